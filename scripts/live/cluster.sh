@@ -84,8 +84,13 @@ add_node() {
 }
 
 launch_node() {
-    "$capstan" start --name "n$1" --data "$work/n$1" --listen "127.0.0.1:${native[$1]}" \
-        --join "$servers" ${options[@]+"${options[@]}"} \
+    launch_node_at "$1" "127.0.0.1:${native[$1]}" "$servers"
+}
+
+launch_node_at() { # N ADDRESS JOIN
+    : >"$work/n$1.out"
+    "$capstan" start --name "n$1" --data "$work/n$1" --listen "$2" \
+        --join "$3" ${options[@]+"${options[@]}"} \
         >"$work/n$1.out" 2>>"$work/n$1.log" &
     background+=" $!"
     disown
@@ -122,6 +127,17 @@ http() {
 start_node() {
     launch_node "$1"
     await_node "$1"
+}
+
+# The node must end by itself, with these words, before it is ready.
+must_not_start() { # NAME FOLDER PORT WORDS
+    local status=0 output=$work/$1.refused
+    timeout 60 "$capstan" start --name "$1" --data "$2" --listen "127.0.0.1:$3" --join "$servers" \
+        >"$output" 2>&1 || status=$?
+    [ "$status" -eq 1 ] || fail "$1 ended with $status: $(tail -n 3 "$output")"
+    ! grep -q '^ready ' "$output" || fail "$1 was ready"
+    grep -q "$4" "$output" || fail "$1 does not say '$4': $(tail -n 3 "$output")"
+    said "refused: $(grep "$4" "$output" | tail -n 1)"
 }
 
 kill_node() {

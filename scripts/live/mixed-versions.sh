@@ -44,17 +44,6 @@ replace_program() { # N PROGRAM
         "$(cat "$work"/*.acked | wc -l) rows are acknowledged"
 }
 
-# The old program must end by itself, with these words, before it is ready.
-must_not_start() { # N WORDS
-    local status=0 name=n$1
-    timeout 60 "$old" start --name "$name" --data "$work/$name" --listen "127.0.0.1:${native[$1]}" \
-        --join "$servers" >"$work/$name.refused" 2>&1 || status=$?
-    [ "$status" -eq 1 ] || fail "the old program as $name ended with $status: $(tail -n 3 "$work/$name.refused")"
-    ! grep -q '^ready ' "$work/$name.refused" || fail "the old program as $name was ready"
-    grep -q "$2" "$work/$name.refused" || fail "$name does not say '$2': $(tail -n 3 "$work/$name.refused")"
-    said "refused: $(grep "$2" "$work/$name.refused" | tail -n 1)"
-}
-
 must_hold_all() {
     local table
     capstan=$old
@@ -94,9 +83,8 @@ said "$(cat "$work/raise")"
 
 kill -TERM "${pid[3]}"
 while kill -0 "${pid[3]}" 2>/dev/null; do sleep 0.05; done
-must_not_start 3 'cluster version 2'
-native[4]=$(free_port)
-must_not_start 4 'cluster version 2'
+capstan=$old must_not_start n3 "$work/n3" "${native[3]}" 'cluster version 3'
+capstan=$old must_not_start n4 "$work/n4" "$(free_port)" 'cluster version 3'
 start_node 3
 await_readiness
 said "n3 runs today's program again"

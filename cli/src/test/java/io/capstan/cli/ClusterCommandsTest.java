@@ -74,7 +74,7 @@ class ClusterCommandsTest {
                 "node remove",
                 "node remove n1 n2",
                 "cluster",
-                "cluster version 2",
+                "cluster version 3",
                 "verify --nodes 0",
                 "verify --nodes 1 --replicas 3",
                 "verify --nodes 1 --faults partition",

@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 final class DataFolder implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger("capstan.node");
 
+    /// The file that tells the folder from its copies.
+    private static final String ORIGINAL = "ORIGINAL";
+
     private final Path folder;
     private final FileChannel lockFile;
 
@@ -69,6 +72,40 @@ final class DataFolder implements AutoCloseable {
         } catch (IOException e) {
             throw new PortFailure("the data folder " + folder + " cannot be locked: " + e, e);
         }
+    }
+
+    /// Whether the folder was copied or restored since [#markAsOriginal]. A copy's `LOCK` is
+    /// another file, with another inode or creation time. Snapshots of a whole file system are not
+    /// noticed.
+    boolean isCopy() {
+        try {
+            String recorded = Files.readString(folder.resolve(ORIGINAL));
+            return !recorded.isEmpty() && !recorded.equals(lockIdentity());
+        } catch (IOException | UnsupportedOperationException _) {
+            return false;
+        }
+    }
+
+    /// Records that the cluster has accepted this very folder.
+    void markAsOriginal() {
+        try {
+            Files.writeString(
+                    folder.resolve(ORIGINAL),
+                    lockIdentity(),
+                    StandardOpenOption.CREATE,
+                    StandardOpenOption.TRUNCATE_EXISTING,
+                    StandardOpenOption.DSYNC);
+        } catch (IOException | UnsupportedOperationException e) {
+            LOG.log(System.Logger.Level.DEBUG, "{0} was not marked: {1}", folder, e);
+        }
+    }
+
+    private String lockIdentity() throws IOException {
+        Path lock = folder.resolve("LOCK");
+        return Files.getAttribute(lock, "unix:ino")
+                + " "
+                + Files.getAttribute(lock, "creationTime")
+                + "\n";
     }
 
     Path log() {

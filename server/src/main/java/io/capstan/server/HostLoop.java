@@ -1,5 +1,7 @@
 package io.capstan.server;
 
+import io.capstan.node.host.NodeExcluded;
+
 import io.capstan.core.Bytes;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.port.Clock;
@@ -62,6 +64,7 @@ public final class HostLoop implements CompletionListener, Inbox {
     private final AtomicLong waitingBytes = new AtomicLong();
     private final AtomicBoolean turnRequested = new AtomicBoolean();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
+    private final CompletableFuture<NodeExcluded> excluded = new CompletableFuture<>();
     private volatile boolean readingPaused;
 
     // Used only by the loop:
@@ -99,6 +102,11 @@ public final class HostLoop implements CompletionListener, Inbox {
     /// Completes after the last turn: normally after [#stop], exceptionally after a failure.
     public CompletableFuture<Void> ended() {
         return ended.copy();
+    }
+
+    /// Completes when the host has learned that its process must end.
+    public CompletableFuture<NodeExcluded> excluded() {
+        return excluded.copy();
     }
 
     /// Stops the loop after the current turn.
@@ -178,6 +186,7 @@ public final class HostLoop implements CompletionListener, Inbox {
             long now = clock.monotonicNanos();
             if (turning.hasWork() || turning.nextTimerNanos() <= now) {
                 turning.turn();
+                turning.exclusion().ifPresent(excluded::complete);
                 lastTurnNanos = now;
                 latestStatus.publishAfterTurn(turning, now);
                 scheduleIdleCheck(IDLE_AFTER_NANOS);

@@ -1,5 +1,8 @@
 package io.capstan.server;
 
+import io.capstan.node.host.NodeExcluded;
+import io.capstan.node.handshake.StartOptions;
+
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.format.ClusterVersion;
 import io.capstan.core.format.SupportedVersions;
@@ -56,12 +59,16 @@ public final class NodeRunner implements AutoCloseable {
     /// The longest time that leaders may take to hand over.
     static final Duration MAX_DRAIN = Duration.ofSeconds(5);
 
-    private static final long DRAIN_POLL_NANOS = 20_000_000;
+    private static final long POLL_NANOS = 20_000_000;
+
+    /// How often the log repeats what a starting node waits for.
+    private static final long LOG_INTERVAL_NANOS = 5_000_000_000L;
 
     private final NodeSettings settings;
     private final ArrayDeque<AutoCloseable> resources = new ArrayDeque<>();
     private final HostLoop loop;
-    private final NettyNetwork network;
+    private final PeerNetwork network;
+    private final DataFolder folder;
     private final Optional<FaultyNetwork> faultyNetwork;
     private final Host host;
     private final AdminHttp admin;
@@ -71,61 +78,123 @@ public final class NodeRunner implements AutoCloseable {
     /// listens. It may wait for other founding nodes. Throws a [io.capstan.server.port.PortFailure]
     /// whose message tells people what failed.
     public static NodeRunner start(NodeSettings settings, Transport transport) {
-        return new NodeRunner(settings, transport);
+        NodeRunner node = launch(settings, transport, false);
+        try {
+            node.awaitReady();
+            return node;
+        } catch (RuntimeException failure) {
+            node.close();
+            throw failure;
+        }
     }
 
-    private NodeRunner(NodeSettings settings, Transport transport) {
+    /// Like [#start], but returns before the other nodes have accepted this one: call [#awaitReady]
+    /// next. `trustData`: see [StartOptions].
+    public static NodeRunner launch(NodeSettings settings, Transport transport, boolean trustData) {
+        return new NodeRunner(settings, transport, trustData);
+    }
+
+    private NodeRunner(NodeSettings settings, Transport transport, boolean trustData) {
         this.settings = settings;
         try {
             SystemClock clock = new SystemClock(clockError());
             telemetry = register(new Telemetry(name(), settings.otlpEndpoint()));
             EventLoops loops = register(transport.loops(name(), settings.loops()));
-            network = register(new NettyNetwork(loops, ConnectionLimits.DEFAULT, telemetry));
-            loop = new HostLoop(loops.hostLoop(), clock, network, telemetry.latestStatus());
-            BootstrapRunner midwife = new BootstrapRunner();
-            InboxSwitch door = new InboxSwitch(midwife);
-            DataFolder folder = register(new DataFolder(settings.data()));
-            network.listen(settings.listen(), door);
-            FileDisk files = register(new FileDisk(folder.log(), door, telemetry::synced));
+            NettyNetwork sockets =
+                    register(new NettyNetwork(loops, ConnectionLimits.DEFAULT, telemetry));
+            network = new PeerNetwork(sockets, settings);
+            loop = new HostLoop(loops.hostLoop(), clock, sockets, telemetry.latestStatus());
+            BootstrapRunner bootstrapRunner = new BootstrapRunner();
+            InboxSwitch inbox = new InboxSwitch(bootstrapRunner);
+            folder = register(new DataFolder(settings.data()));
+            sockets.listen(settings.listen(), inbox);
+            FileDisk files = register(new FileDisk(folder.log(), inbox, telemetry::synced));
             Disk disk = settings.loseUnsyncedWrites() ? new UnsyncedLossDisk(files) : files;
-            Optional<InitialCluster> founding = bootstrap(disk, midwife);
-            Optional<JoinVerifier> inquiry = joinVerifier(disk);
-            door.switchTo(loop);
+            Optional<InitialCluster> founding = bootstrap(disk, bootstrapRunner);
+            Optional<JoinVerifier> joinVerifier = joinVerifier(disk);
+            inbox.switchTo(loop);
             // RocksDB and the node's identity need some space to start, even on a full disk.
             NodeLog.releaseReserve(disk);
-            RocksStore store = register(new RocksStore(folder.store(), door));
+            RocksStore store = register(new RocksStore(folder.store(), inbox));
             faultyNetwork = faultyNetwork(loops);
             Network peers = faultyNetwork.isPresent() ? faultyNetwork.get() : network;
             Ports ports = new Ports(peers, disk, store, clock, new SystemEntropy());
-            NodeMetrics meters = telemetry.metrics();
-            meters.registerCounter(
-                    NodeMetrics.ExternalCounter.FRAMES_DROPPED, network, NettyNetwork::dropped);
-            meters.registerInboxBytes(loop, HostLoop::waitingBytes);
-            meters.registerConnections("native", network, NettyNetwork::connections);
+            NodeMetrics metrics = telemetry.metrics();
+            metrics.registerCounter(
+                    NodeMetrics.ExternalCounter.FRAMES_DROPPED, sockets, NettyNetwork::dropped);
+            metrics.registerInboxBytes(loop, HostLoop::waitingBytes);
+            metrics.registerConnections("native", sockets, NettyNetwork::connections);
             HostObserver observer =
-                    telemetry.observer(clock, this::updatePeer, network::reportRefusedFrame);
+                    telemetry.observer(clock, this::updatePeer, sockets::reportRefusedFrame);
             ProgramVersions program = ProgramVersions.OF_THIS_PROGRAM;
-            host = new Host(settings.host(), founding, ports, observer, program);
+            host =
+                    new Host(
+                            settings.host(),
+                            founding,
+                            ports,
+                            observer,
+                            program,
+                            new StartOptions(joinList(), folder.isCopy(), trustData));
             admin = register(AdminHttp.serve(settings.admin(), this::status, telemetry, transport));
-            meters.registerConnections("admin", admin, AdminHttp::connections);
-            inquiry.ifPresent(JoinVerifier::verify);
+            metrics.registerConnections("admin", admin, AdminHttp::connections);
+            joinVerifier.ifPresent(JoinVerifier::verify);
             loop.start(host, store::releaseIterators);
-            telemetry.logReady();
         } catch (Throwable failure) {
             closeResources();
             throw failure;
         }
     }
 
+    /// Waits until the node serves. Throws [NodeExcluded] if it must not, and a
+    /// [java.util.concurrent.CompletionException] if its loop has failed.
+    public void awaitReady() {
+        long logAtNanos = System.nanoTime() + LOG_INTERVAL_NANOS;
+        for (Optional<String> what = waitsFor(); what.isPresent(); what = waitsFor()) {
+            if (System.nanoTime() >= logAtNanos) {
+                telemetry.logWaiting(what.get());
+                logAtNanos += LOG_INTERVAL_NANOS;
+            }
+            LockSupport.parkNanos(this, POLL_NANOS);
+        }
+        folder.markAsOriginal();
+        admin.markStarted();
+        telemetry.logReady();
+    }
+
+    private Optional<String> waitsFor() {
+        try {
+            Optional<String> what = loop.query(host, Host::waitsFor).join();
+            String stopped = status().join().stopped();
+            if (excluded().isDone()) throw excluded().join();
+            if (!stopped.isEmpty()) throw new PortFailure(stopped);
+            return what;
+        } catch (CancellationException loopHasEnded) {
+            ended().join();
+            throw loopHasEnded;
+        }
+    }
+
+    /// Completes when the node was removed, or another process runs as this node. It only refuses
+    /// clients then.
+    public CompletableFuture<NodeExcluded> excluded() {
+        return loop.excluded();
+    }
+
+    private List<String> joinList() {
+        return settings.bootstrapSource() instanceof BootstrapSource.JoinList(List<String> listed)
+                ? listed
+                : List.of();
+    }
+
     /// Empty if the folder already has an identity; that one is used.
-    private Optional<InitialCluster> bootstrap(Disk disk, BootstrapRunner midwife) {
+    private Optional<InitialCluster> bootstrap(Disk disk, BootstrapRunner bootstrapRunner) {
         Identity.nameConflict(disk, name())
                 .ifPresent(why -> {
                     throw new PortFailure(why);
                 });
         RemovedNodeNotice.readFrom(disk)
                 .ifPresent(why -> {
-                    throw new PortFailure(why);
+                    throw new NodeExcluded(why);
                 });
         RequiredVersion.refusal(disk, SupportedVersions.OF_THIS_PROGRAM)
                 .ifPresent(why -> {
@@ -147,22 +216,21 @@ public final class NodeRunner implements AutoCloseable {
                 BootstrapProposal wanted =
                         ClusterBootstrap.newProposal(
                                 entropy, name(), settings.host().address(), listed);
-                yield Optional.of(midwife.run(disk, entropy, network, wanted, settings::dial));
+                yield Optional.of(
+                        bootstrapRunner.run(disk, entropy, network, wanted, settings::dial));
             }
         };
     }
 
     /// Checks for a `--join` list that names another cluster than the one the folder belongs to.
     private Optional<JoinVerifier> joinVerifier(Disk disk) {
-        return settings.bootstrapSource() instanceof BootstrapSource.JoinList(List<String> listed)
-                ? JoinCheck.of(disk, name(), settings.host().address(), listed)
-                        .map(check ->
-                                new JoinVerifier(
-                                        check,
-                                        settings.data().toString(),
-                                        settings::dial,
-                                        telemetry::logForeignJoinAddress))
-                : Optional.empty();
+        return JoinCheck.of(disk, name(), settings.host().address(), joinList())
+                .map(check ->
+                        new JoinVerifier(
+                                check,
+                                settings.data().toString(),
+                                settings::dial,
+                                telemetry::logForeignJoinAddress));
     }
 
     private Duration clockError() {
@@ -187,7 +255,7 @@ public final class NodeRunner implements AutoCloseable {
     }
 
     private void updatePeer(NodeEntry node) {
-        network.setAddress(node.id(), settings.dial(node.address()));
+        network.setAddress(node.id(), node.address());
         faultyNetwork.ifPresent(links -> links.setAddress(node.id(), node.address()));
     }
 
@@ -226,15 +294,14 @@ public final class NodeRunner implements AutoCloseable {
                             })
                     .get(MAX_DRAIN.toMillis(), TimeUnit.MILLISECONDS);
             while (!isDrained(until) && System.nanoTime() < until)
-                LockSupport.parkNanos(this, DRAIN_POLL_NANOS);
+                LockSupport.parkNanos(this, POLL_NANOS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException | CancellationException e) {
             System.getLogger("capstan." + name())
                     .log(
                             System.Logger.Level.WARNING,
-                            "the node stops without handing over its" + " leaderships: {0}",
-                            e);
+                            "the node stops without handing over its leaderships");
         }
     }
 

@@ -1,5 +1,7 @@
 package io.capstan.server;
 
+import io.capstan.core.port.Network;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.Bytes;
@@ -35,6 +37,14 @@ class HostLoopTest {
 
     @TempDir private Path folder;
 
+    private static final class SilentNetwork implements Network {
+        @Override
+        public void send(NodeId to, Network.Priority priority, Bytes frame) {}
+
+        @Override
+        public void sendToAddress(String address, Bytes frame) {}
+    }
+
     private static Bytes frame(long lamport) {
         Frame.Header header =
                 new Frame.Header(
@@ -52,7 +62,8 @@ class HostLoopTest {
             HostLoop loop = new HostLoop(loops.hostLoop(), clock, () -> {}, new LatestStatus());
             try (FileDisk disk = new FileDisk(Files.createDirectory(folder.resolve("log")), loop);
                     RocksStore store = new RocksStore(folder.resolve("store"), loop)) {
-                Ports ports = new Ports((_, _, _) -> {}, disk, store, clock, new SystemEntropy());
+                Ports ports =
+                        new Ports(new SilentNetwork(), disk, store, clock, new SystemEntropy());
                 Host host =
                         new Host(
                                 HostOptions.named("n1", "here:1"),

@@ -1,5 +1,10 @@
 package io.capstan.cli.start;
 
+import java.util.concurrent.CompletableFuture;
+import java.time.Duration;
+import java.util.concurrent.locks.LockSupport;
+import io.capstan.node.host.NodeExcluded;
+
 import static java.util.Objects.requireNonNull;
 
 import io.capstan.cli.common.ExitCode;
@@ -45,13 +50,17 @@ import picocli.CommandLine.Spec;
             "",
             "At its first start a node needs --join with the founding nodes' addresses. All",
             "founding nodes get the same list, and the cluster forms once all of them run.",
-            "Any other node joins the cluster. Later starts need no --join.",
+            "Any other node joins the cluster. Later starts need --join only if all nodes",
+            "have new addresses.",
             "The line 'ready name=.. native=.. admin=.. pid=..' means that the node serves.",
             "Flags override the environment (CAPSTAN_LISTEN, ..), which overrides the file,",
             "which overrides the defaults. docs/configuration.md lists all settings.",
-            "Exit codes: 0 stopped by a signal, 1 failed, 64 wrong usage."
+            "Exit codes: 0 stopped by a signal, 1 failed or removed, 64 wrong usage."
         })
 public final class StartCommand implements Callable<Integer> {
+    /// How long an excluded node still tells its clients to use other nodes, and saves why it ends.
+    private static final Duration EXCLUDED_LINGER = Duration.ofSeconds(1);
+
     private final Terminal terminal;
     private @Nullable ConfigFlags flags;
 
@@ -69,6 +78,14 @@ public final class StartCommand implements Callable<Integer> {
             hidden = true,
             description = "held: unsynced bytes stay in process memory, to reveal missing syncs.")
     private DiskKind disk = DiskKind.FILE;
+
+    @Option(
+            names = "--trust-data",
+            description =
+                    "Uses a copied or outdated data folder as it is, if too few nodes are left to"
+                        + " confirm or refill it. Acknowledged writes may be lost. Use it for one"
+                        + " start only.")
+    private boolean trustData;
 
     private StartCommand(Terminal terminal) {
         this.terminal = terminal;
@@ -121,13 +138,14 @@ public final class StartCommand implements Callable<Integer> {
         } catch (CompletionException failure) {
             Throwable cause = failure.getCause() == null ? failure : failure.getCause();
             return failed("the node has failed: " + cause.getMessage());
-        } catch (PortFailure | Invariant.Violation failure) {
+        } catch (PortFailure | NodeExcluded | Invariant.Violation failure) {
             return failed(String.valueOf(failure.getMessage()));
         }
     }
 
-    private static NodeRunner start(NodeSettings settings, Transport transport, Shutdown ending) {
-        NodeRunner node = NodeRunner.start(settings, transport);
+    private NodeRunner start(NodeSettings settings, Transport transport, Shutdown ending) {
+        NodeRunner node = NodeRunner.launch(settings, transport, trustData);
+        node.awaitReady();
         ending.setAction(() -> {
             node.drain();
             node.close();
@@ -138,7 +156,11 @@ public final class StartCommand implements Callable<Integer> {
     /// Waits until the node ends. Returns whether it must be started again in this process.
     private static boolean mustRestart(NodeRunner node, Shutdown ending) {
         try {
-            node.ended().join();
+            CompletableFuture.anyOf(node.ended(), node.excluded()).join();
+            if (node.excluded().isDone()) {
+                LockSupport.parkNanos(EXCLUDED_LINGER.toNanos());
+                throw node.excluded().join();
+            }
             ending.await();
             return false;
         } catch (CompletionException failure) {

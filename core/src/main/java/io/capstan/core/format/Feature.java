@@ -8,7 +8,11 @@ package io.capstan.core.format;
 public enum Feature {
     /// A data folder states which cluster version it requires, so that older programs refuse to
     /// start from it.
-    REQUIRED_VERSION(2);
+    REQUIRED_VERSION(2),
+
+    /// Processes introduce themselves to their peers and name themselves in every frame; data
+    /// folders record their starts and the accepted processes of the peers.
+    HANDSHAKES(3);
 
     private final int since;
 

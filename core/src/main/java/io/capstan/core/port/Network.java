@@ -21,4 +21,9 @@ public interface Network {
     /// Sends a frame to a node or client endpoint. Queues are bounded, so a peer that does not
     /// accept its frames loses them.
     void send(NodeId to, Priority priority, Bytes frame);
+
+    /// Sends a frame to whoever listens at this address; to all of them if it is a host name with
+    /// several addresses. They can answer to the client endpoint that the frame names as its
+    /// sender.
+    void sendToAddress(String address, Bytes frame);
 }

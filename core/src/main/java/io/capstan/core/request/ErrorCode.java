@@ -56,7 +56,7 @@ public enum ErrorCode {
     NODE_STOPS(
             1110,
             Retry.SAFE,
-            "The node is about to stop.",
+            "The node is still starting, or about to stop.",
             "Retry with another node. Clients do so automatically."),
     CLOCK_AHEAD(
             1111,

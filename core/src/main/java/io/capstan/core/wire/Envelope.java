@@ -57,4 +57,17 @@ public record Envelope(
     /// The reason why the other side closes the connection or did not accept a frame; a refusal
     /// encoded by [OutcomeCodec]. It has no sending replica.
     public static final int REFUSED = 8;
+
+    /// A process introduces itself to another node, or answers that. It is alone in its frame.
+    public static final int HANDSHAKE = 9;
+
+    /// The process that sends the frame, and the node that it is meant for. It comes first in its
+    /// frame.
+    public static final int ORIGIN = 10;
+
+    /// A message that concerns no shard and no request.
+    public static Envelope ofNode(int kind, Bytes body) {
+        return new Envelope(
+                kind, ShardId.NONE, ReplicaId.NONE, ReplicaId.NONE, 0, TraceContext.NONE, 0, body);
+    }
 }

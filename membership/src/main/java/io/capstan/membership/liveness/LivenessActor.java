@@ -51,10 +51,10 @@ public final class LivenessActor implements Actor<LivenessMessage> {
 
     private static final long NANOS_PER_MILLI = 1_000_000;
 
-    private final long incarnation;
     private final LivenessOptions options;
     private final PeerTable peers;
     private final SwimMember swim;
+    private long incarnation;
     private long sequence;
     private long catalogVersion;
     private long unknownNodesCatalogVersion;
@@ -76,6 +76,12 @@ public final class LivenessActor implements Actor<LivenessMessage> {
     /// forgotten.
     public void setPeers(Collection<NodeId> nodes, Collection<NodeId> sharing) {
         peers.setNodes(nodes, sharing);
+    }
+
+    /// The node continues under a higher incarnation, because its peers knew a later one than its
+    /// data folder.
+    public void setIncarnation(long raised) {
+        incarnation = raised;
     }
 
     /// Sets the catalog version that is sent to the peers.

@@ -1,5 +1,7 @@
 package io.capstan.node.actor;
 
+import io.capstan.core.id.NodeId;
+
 import io.capstan.core.actor.Actor;
 import io.capstan.core.actor.ActorAddress;
 import io.capstan.core.actor.ActorEvent;
@@ -35,9 +37,12 @@ public interface HostObserver {
 
     default void eventPublished(ActorAddress actor, ActorEvent fact) {}
 
-    /// The nodes in this node's catalog. Called at the first turn, and whenever the catalog has
-    /// changed.
-    default void catalogChanged(Collection<NodeEntry> nodes) {}
+    /// The known nodes, with the addresses to which their frames go. Called at the first turn, and
+    /// whenever they may have changed.
+    default void nodesChanged(Collection<NodeEntry> nodes) {}
+
+    /// `witness` has proved that this node's data folder is an old copy.
+    default void folderIsOutdated(NodeId witness) {}
 
     /// A replica has switched to an installed snapshot that covers the log up to `index`.
     default void snapshotInstalled(ActorAddress replica, long index) {}
@@ -58,5 +63,5 @@ public interface HostObserver {
 
     /// A frame from `from` was refused: garbage, another cluster, an old incarnation, or a time too
     /// far ahead.
-    default void frameRefused(io.capstan.core.id.NodeId from, String why) {}
+    default void frameRefused(NodeId from, String why) {}
 }

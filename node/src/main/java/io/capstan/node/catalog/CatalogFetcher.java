@@ -39,6 +39,8 @@ public final class CatalogFetcher implements CatalogActor {
     private long peerVersionSeen;
     private boolean newestRequired;
     private boolean systemReplicaHere;
+    private boolean refreshWanted;
+    private boolean refreshing;
     private boolean watchingProgress;
     private long versionAtWatchStart;
 
@@ -59,6 +61,18 @@ public final class CatalogFetcher implements CatalogActor {
         return isFetchDue();
     }
 
+    /// Asks for a linearizable read that begins after this call, even if a local replica has the
+    /// catalog.
+    public void refresh() {
+        refreshWanted = true;
+        refreshing = false;
+    }
+
+    /// Whether the read that [#refresh] asked for is complete.
+    public boolean isRefreshed() {
+        return !refreshWanted;
+    }
+
     /// Whether a replica of the system group runs here: then its applied state is the catalog.
     public void systemReplicaHere(boolean here) {
         systemReplicaHere = here;
@@ -66,6 +80,7 @@ public final class CatalogFetcher implements CatalogActor {
 
     private boolean isFetchDue() {
         if (pendingCall != null) return false;
+        if (refreshWanted) return true;
         if (systemReplicaHere) return peerVersionSeen > catalog.version() && !watchingProgress;
         return newestRequired || peerVersionSeen > catalog.version() || catalog.version() == 0;
     }
@@ -86,7 +101,13 @@ public final class CatalogFetcher implements CatalogActor {
 
     @Override
     public void timerFired(CurrentTime now, Outbox<NoMessage> out) {
-        if (systemReplicaHere && pendingCall == null && peerVersionSeen > catalog.version()) {
+        if (refreshWanted && pendingCall == null) {
+            refreshing = true;
+            newestRequired = true;
+            watchingProgress = false;
+        } else if (systemReplicaHere
+                && pendingCall == null
+                && peerVersionSeen > catalog.version()) {
             if (!hasStoppedProgressing(out)) return;
             newestRequired = true;
         } else if (!isFetchDue()) {
@@ -129,6 +150,7 @@ public final class CatalogFetcher implements CatalogActor {
         }
         if (rows.isEmpty()) return false;
         newestRequired = false;
+        if (refreshing) refreshWanted = false;
         catalog.replaceAll(rows, firstPageIndex);
         rows.clear();
         if (isFetchDue()) out.schedule(FETCH, Duration.ZERO);

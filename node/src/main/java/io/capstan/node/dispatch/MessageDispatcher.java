@@ -1,10 +1,8 @@
 package io.capstan.node.dispatch;
 
-import io.capstan.core.Bytes;
 import io.capstan.core.actor.ActorAddress;
 import io.capstan.core.actor.Input;
 import io.capstan.core.actor.Message;
-import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.NodeEntryCodec;
 import io.capstan.core.id.NodeId;
@@ -123,15 +121,17 @@ public final class MessageDispatcher implements IncomingFrames.Receiver {
         received.clear();
     }
 
-    /// Refuses all collected requests, because this node was removed from the cluster.
-    public void rejectAll() {
+    /// For a node that does not serve: refuses the collected requests of clients, says to which
+    /// cluster it belongs, and drops the messages of other nodes.
+    public void rejectAll(Outcome.Refused why) {
         for (ReceivedMessage each : received) {
             NodeId from = each.header.from();
-            if (!from.isClient() || each.envelope.kind() != Envelope.REQUEST) continue;
+            if (!from.isClient()) continue;
             try {
-                Request request = RequestCodec.INSTANCE.decode(each.envelope.body());
-                messages.sendOutcome(
-                        from, request.id(), RemovedNodeNotice.refusal(catalog.nameOf(self)));
+                if (each.envelope.kind() == Envelope.REQUEST && !each.repeated)
+                    messages.sendOutcome(
+                            from, RequestCodec.INSTANCE.decode(each.envelope.body()).id(), why);
+                else if (each.envelope.kind() == Envelope.BOOTSTRAP) deliver(each);
             } catch (MalformedDataException e) {
                 observer.frameRefused(from, String.valueOf(e.getMessage()));
             }
@@ -183,18 +183,12 @@ public final class MessageDispatcher implements IncomingFrames.Receiver {
                     messages.sendBootstrap(from, answer(decodeProposal(envelope), envelope));
             }
             case Envelope.REMOVED -> {
-                if (ofNode) ownRemovalReceived(NodeEntryCodec.INSTANCE.decode(envelope.body()));
+                if (ofNode)
+                    RemovedNodeNotice.record(
+                            NodeEntryCodec.INSTANCE.decode(envelope.body()), self, catalog);
             }
             default -> observer.frameRefused(from, "unknown message kind " + envelope.kind());
         }
-    }
-
-    /// A peer reports the removal of this node, as recorded in the system table; the catalog keeps
-    /// it.
-    private void ownRemovalReceived(NodeEntry node) {
-        if (!node.id().equals(self)) return;
-        Bytes row = NodeEntryCodec.INSTANCE.encode(node);
-        catalog.update(CatalogKeys.removedNode(self), Optional.of(row), catalog.version());
     }
 
     private BootstrapMessage answer(BootstrapProposal asker, Envelope question) {

@@ -1,5 +1,7 @@
 package io.capstan.node.host;
 
+import io.capstan.node.handshake.PeerProcesses;
+
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
@@ -41,8 +43,10 @@ final class CatalogSync {
     private final RequestDispatcher requests;
     private final ReplicaEvents events;
     private final ResourceMonitor pressures;
+    private final PeerProcesses peers;
     private final HostObserver observer;
     private long changesSeen = -1;
+    private long nodeChangesSeen = -1;
     private long savedChanges;
     private long saveAtNanos = Long.MAX_VALUE;
     private boolean saving;
@@ -57,7 +61,9 @@ final class CatalogSync {
             RequestDispatcher requests,
             ReplicaEvents events,
             ResourceMonitor pressures,
+            PeerProcesses peers,
             HostObserver observer) {
+        this.peers = peers;
         this.catalog = catalog;
         this.file = file;
         this.disk = disk;
@@ -68,6 +74,13 @@ final class CatalogSync {
         this.pressures = pressures;
         this.observer = observer;
         savedChanges = catalog.changes();
+    }
+
+    /// Tells the observer of new nodes and addresses. Call it before frames are sent.
+    void reportNodes() {
+        long changes = catalog.changes() + peers.changes();
+        if (changes != nodeChangesSeen) observer.nodesChanged(peers.nodes());
+        nodeChangesSeen = changes;
     }
 
     /// Call it before the actors are stepped.
@@ -81,7 +94,7 @@ final class CatalogSync {
             requests.fireNow(actors.replicaReplacerSlot, ReplicaReplacer.REPLACE);
         if (catalog.changes() != changesSeen) {
             changesSeen = catalog.changes();
-            observer.catalogChanged(catalog.nodes());
+
             actors.liveness.setPeers(
                     catalog.nodes().stream().map(NodeEntry::id).toList(), partners());
             events.publishCatalog(actors.catalogPublisher.hasWork());

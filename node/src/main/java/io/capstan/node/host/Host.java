@@ -1,5 +1,11 @@
 package io.capstan.node.host;
 
+import io.capstan.core.request.ErrorCode;
+import io.capstan.node.handshake.FolderHistory;
+import io.capstan.core.request.Outcome;
+import io.capstan.node.handshake.PeerProcesses;
+import io.capstan.node.handshake.StartOptions;
+
 import io.capstan.core.Bytes;
 import io.capstan.core.actor.ActorAddress;
 import io.capstan.core.actor.Input;
@@ -30,7 +36,7 @@ import java.util.Optional;
 ///
 /// A turn takes all waiting inputs, then reads the clocks, steps the actors, and then carries out
 /// their effects once ([OutboxExecutor] has the order). A node does not take part before its
-/// identity is durable; until then inputs wait.
+/// identity is durable; until then inputs wait. Its actors run only once the [Handshakes] allow it.
 public final class Host {
     /// The most frames that can be passed in between two turns; beyond it some are dropped.
     public static final int MAX_FRAMES = IncomingFrames.MAX_FRAMES;
@@ -49,7 +55,7 @@ public final class Host {
     private boolean identityDurable;
     private long turns;
     private String stopped = "";
-    private boolean removed;
+    private Optional<NodeExcluded> exclusion = Optional.empty();
 
     /// Recovers everything from disk and store before it returns. Throws
     /// [io.capstan.core.Invariant.Violation] if the data folder is unusable: it has lost its
@@ -59,7 +65,13 @@ public final class Host {
             Optional<InitialCluster> initialCluster,
             Ports ports,
             HostObserver observer) {
-        this(options, initialCluster, ports, observer, ProgramVersions.WITHOUT_RAISING);
+        this(
+                options,
+                initialCluster,
+                ports,
+                observer,
+                ProgramVersions.WITHOUT_RAISING,
+                StartOptions.DEFAULT);
     }
 
     /// The same for a program that supports other cluster versions, or raises a new cluster.
@@ -68,10 +80,11 @@ public final class Host {
             Optional<InitialCluster> initialCluster,
             Ports ports,
             HostObserver observer,
-            ProgramVersions program) {
+            ProgramVersions program,
+            StartOptions start) {
         this.options = options;
         this.observer = observer;
-        components = new HostComponents(options, initialCluster, ports, observer, program);
+        components = new HostComponents(options, initialCluster, ports, observer, program, start);
     }
 
     /// A frame has arrived. It is dropped if too much is waiting already, data frames before
@@ -86,6 +99,8 @@ public final class Host {
         if (ticket == HostComponents.IDENTITY_TICKET) identityDurable = true;
         else if (ticket == CatalogSync.TICKET) components.catalogSync.saved();
         else if (ticket == VersionTracker.TICKET) versionRequired();
+        else if (ticket == FolderHistory.TICKET) components.handshakes.historySynced();
+        else if (ticket == PeerProcesses.TICKET) components.peers.synced();
         else syncs.add(ticket);
     }
 
@@ -99,6 +114,7 @@ public final class Host {
     /// path stops.
     public void syncFailed(long ticket) {
         if (ticket == CatalogSync.TICKET) components.catalogSync.saved();
+        else if (ticket == PeerProcesses.TICKET) components.peers.synced();
         else failedSync = ticket;
     }
 
@@ -109,9 +125,12 @@ public final class Host {
 
     /// Whether a turn would do something now, apart from due timers.
     public boolean hasWork() {
-        if (removed) return !components.incoming.isEmpty() || components.catalogSync.isUnsaved();
+        if (exclusion.isPresent())
+            return !components.incoming.isEmpty() || components.catalogSync.isUnsaved();
         if (!stopped.isEmpty()) return false;
         if (failedSync != 0) return true;
+        if (!components.handshakes.isServing())
+            return identityDurable && (turns == 0 || !components.incoming.isEmpty());
         return identityDurable
                 && (!components.incoming.isEmpty()
                         || !components.runQueue.isEmpty()
@@ -124,16 +143,17 @@ public final class Host {
     /// Takes all waiting inputs and due timers, reads the clock after that, steps the actors, then
     /// carries out their effects once.
     public void turn() {
-        if (removed) {
-            rejectAll();
+        if (exclusion.isPresent()) {
+            rejectAll(receiveFrames());
             return;
         }
         if (failedSync != 0) stop("sync " + failedSync + " failed; what the disk holds is unknown");
         if (!identityDurable || !stopped.isEmpty()) return;
         turns++;
         CurrentTime now = takeInputs();
-        if (components.catalog.isRemoved(id())) {
-            stopRemoved();
+        if (mayServe()) deliverInputs(now);
+        if (!mayServe()) {
+            rejectAll(now);
             return;
         }
         long nanos = now.monotonicNanos();
@@ -168,17 +188,28 @@ public final class Host {
         components.snapshots.activateFlushed(components.events);
         List<Long> synced = drain(syncs);
         for (long ticket : synced) components.log.synced(ticket);
+        CurrentTime now = receiveFrames();
+        components.handshakeEffects.limitOutdatedReplicas(id());
+        components.handshakes.advance();
+        components.catalogSync.reportNodes();
+        return now;
+    }
+
+    private CurrentTime receiveFrames() {
         components.incoming.markTurn();
         components.clock.read();
+        components.handshakes.startTurn(components.clock.monotonicNanos());
         components.incoming.drain(components.clock.wallMillis(), components.messages);
-        CurrentTime now = components.clock.now();
+        return components.clock.now();
+    }
+
+    private void deliverInputs(CurrentTime now) {
         components.requests.startTurn(now);
         components.messages.deliver();
         components.requests.router().elapsed(now);
         fire(now.monotonicNanos());
         components.resources.check(now.monotonicNanos());
         forgetExpired(now.monotonicNanos());
-        return now;
     }
 
     private void fire(long nanos) {
@@ -247,20 +278,44 @@ public final class Host {
         observer.actorStopped(ActorAddress.ofNode(id()), new CorruptRecord(why));
     }
 
-    /// This node was removed from the cluster. From now on it only tells its clients so.
-    private void stopRemoved() {
-        removed = true;
-        stopped = RemovedNodeNotice.stoppedMessage(components.catalog.nameOf(id()));
-        observer.actorStopped(ActorAddress.ofNode(id()), new NodeRemoved(stopped));
-        rejectAll();
+    /// Whether the actors may run. If this process turns out to be excluded, they never run again.
+    private boolean mayServe() {
+        if (exclusion.isPresent()) return false;
+        exclusion = findExclusion();
+        if (exclusion.isEmpty()) return components.handshakes.isServing();
+        stopped = String.valueOf(exclusion.get().getMessage());
+        observer.actorStopped(ActorAddress.ofNode(id()), exclusion.get());
+        return false;
     }
 
-    private void rejectAll() {
-        components.incoming.markTurn();
-        components.clock.read();
-        components.incoming.drain(components.clock.wallMillis(), components.messages);
-        CurrentTime now = components.clock.now();
-        components.messages.rejectAll();
+    private Optional<NodeExcluded> findExclusion() {
+        if (components.catalog.isRemoved(id()))
+            return Optional.of(new NodeExcluded(RemovedNodeNotice.stoppedMessage(options.name())));
+        return components
+                .handshakes
+                .duplicateAddress()
+                .map(address -> NodeExcluded.asDuplicate(options.name(), address));
+    }
+
+    /// Why this process must end; empty if it need not. Until it ends, it only refuses clients.
+    public Optional<NodeExcluded> exclusion() {
+        return exclusion;
+    }
+
+    /// What the node waits for before it is ready; empty once it is.
+    public Optional<String> waitsFor() {
+        return components.handshakes.waitsFor();
+    }
+
+    private Outcome.Refused refusal() {
+        if (components.catalog.isRemoved(id())) return RemovedNodeNotice.refusal(options.name());
+        String state = exclusion.isPresent() ? " is shutting down" : " is still starting";
+        return new Outcome.Refused(
+                ErrorCode.NODE_STOPS, options.name() + state + "; connect to another node");
+    }
+
+    private void rejectAll(CurrentTime now) {
+        components.messages.rejectAll(refusal());
         components.catalogSync.saveNow(now.monotonicNanos());
         components.outgoing.flush(now.hybrid(), components.incoming.lamport());
     }
@@ -268,12 +323,12 @@ public final class Host {
     /// When the next timer is due, on the clock's monotonic scale; [Long#MAX_VALUE] if there is
     /// none.
     public long nextTimerNanos() {
-        if (removed) return components.catalogSync.nextSaveNanos();
+        if (exclusion.isPresent()) return components.catalogSync.nextSaveNanos();
         if (!identityDurable || !stopped.isEmpty()) return Long.MAX_VALUE;
-        long next =
-                Math.min(
-                        components.timers.nextDeadline(),
-                        components.requests.router().nextCheckNanos());
+        long next = components.handshakes.nextTimerNanos();
+        if (!components.handshakes.isServing()) return next;
+        next = Math.min(next, components.timers.nextDeadline());
+        next = Math.min(next, components.requests.router().nextCheckNanos());
         next = Math.min(next, components.log.nextStallNanos());
         next = Math.min(next, components.store.nextRetryNanos());
         next = Math.min(next, components.catalogSync.nextSaveNanos());
@@ -291,10 +346,10 @@ public final class Host {
         components.resources.stopLeading();
     }
 
-    /// Whether a draining node can stop: it was removed, or every accepted request is answered and
+    /// Whether a draining node can stop: it is excluded, or every accepted request is answered and
     /// it leads no shard that another live node could lead.
     public boolean isDrained() {
-        return removed
+        return exclusion.isPresent()
                 || (components.requests.router().pending() == 0
                         && !components.replicas.leadsForOthers(this::isOtherAlive));
     }

@@ -32,6 +32,10 @@ final class HostClock {
         wall = clock.wall();
     }
 
+    long monotonicNanos() {
+        return monotonicNanos;
+    }
+
     /// The wall time of the last reading.
     TimeInterval wall() {
         return wall;

@@ -1,5 +1,11 @@
 package io.capstan.node.host;
 
+import io.capstan.node.handshake.FolderHistory;
+import io.capstan.node.handshake.Handshakes;
+import io.capstan.node.replica.OutdatedReplicas;
+import io.capstan.node.handshake.PeerProcesses;
+import io.capstan.node.handshake.StartOptions;
+
 import io.capstan.core.Invariant;
 import io.capstan.core.actor.ActorAddress;
 import io.capstan.core.actor.Liveness;
@@ -78,26 +84,33 @@ final class HostComponents {
     final ResourceMonitor resources;
     final CatalogSync catalogSync;
     final VersionTracker versions;
+    final PeerProcesses peers;
+    final Handshakes handshakes;
+    final HandshakeEffects handshakeEffects;
 
     HostComponents(
             HostOptions options,
             Optional<InitialCluster> initialCluster,
             Ports ports,
             HostObserver observer,
-            ProgramVersions program) {
+            ProgramVersions program,
+            StartOptions startOptions) {
         RequiredVersion.refusal(ports.disk(), program.supported())
                 .ifPresent(why -> {
                     throw Invariant.violation("%s", why);
                 });
         Identity.Start start =
                 Identity.start(ports.disk(), ports.entropy(), options.name(), initialCluster);
-        identity = start.identity();
+        OutdatedReplicas outdated = new OutdatedReplicas(catalog, startOptions.trustData());
+        FolderHistory folder = new FolderHistory(ports.disk(), outdated);
+        identity = start.identity().after(folder.latestIncarnation());
         NodeId self = identity.id();
+        NodeEntry ownEntry =
+                new NodeEntry(self, options.name(), options.address(), options.adminAddress());
         Randomness random = new Randomness(ports.entropy().nextLong());
         TicketSequence tickets = new TicketSequence();
         clock = new HostClock(ports.clock(), options.replication().maxClockErrorMillis());
         timers = new Timers(Math.max(1, options.replication().heartbeatInterval().toNanos() / 4));
-        incoming = new IncomingFrames(identity.cluster(), clock.hybrid());
         outgoing =
                 new OutgoingFrames(
                         ports.network(), identity.cluster(), self, identity.incarnation());
@@ -140,6 +153,7 @@ final class HostComponents {
                                 runQueue,
                                 versions),
                         snapshots,
+                        outdated,
                         observer);
         SystemTableRequests calls =
                 new SystemTableRequests(self, new ClientId(ports.entropy().nextLong()));
@@ -162,11 +176,7 @@ final class HostComponents {
                                 catalog,
                                 calls,
                                 identity.initialCluster(),
-                                new NodeEntry(
-                                        self,
-                                        options.name(),
-                                        options.address(),
-                                        options.adminAddress()),
+                                ownEntry,
                                 program.ofNewCluster()),
                         new CatalogFetcher(catalog, calls),
                         new ClusterOperations(
@@ -213,6 +223,23 @@ final class HostComponents {
                 new OutboxExecutor(
                         log, store, snapshots, outgoing, observer, tracer, requests, events);
         resources = new ResourceMonitor(log, store, replicas);
+        peers = new PeerProcesses(ports.disk(), catalog, options.liveness().suspectAfter());
+        handshakeEffects =
+                new HandshakeEffects(
+                        nodeLog, actors, outgoing, replicas, outdated, events, observer);
+        handshakes =
+                new Handshakes(
+                        identity,
+                        ownEntry,
+                        random.stream("process").nextLong(),
+                        startOptions,
+                        catalog,
+                        versions,
+                        folder,
+                        peers,
+                        ports.network(),
+                        handshakeEffects);
+        incoming = new IncomingFrames(identity.cluster(), clock.hybrid(), handshakes);
         catalogSync =
                 new CatalogSync(
                         catalog,
@@ -223,6 +250,7 @@ final class HostComponents {
                         requests,
                         events,
                         resources,
+                        peers,
                         observer);
         replicas.recover();
         for (ReplicaSlot<?> slot : replicas.all()) events.opened(slot);

@@ -59,6 +59,11 @@ public record Identity(NodeId id, InitialCluster initialCluster, long incarnatio
         return new Start(now, toSync.orElseThrow());
     }
 
+    /// This identity with an incarnation above `former`.
+    public Identity after(long former) {
+        return new Identity(id, initialCluster, Math.max(incarnation, former + 1));
+    }
+
     /// The identity in the folder; if there is one, the folder belongs to a cluster.
     public static Optional<Identity> readFrom(Disk disk) {
         return new DualSlotFile(disk, FILE).read().map(Identity::decode);

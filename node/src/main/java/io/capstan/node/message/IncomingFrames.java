@@ -1,5 +1,8 @@
 package io.capstan.node.message;
 
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
 import io.capstan.core.Bytes;
 import io.capstan.core.id.ClusterId;
 import io.capstan.core.id.NodeId;
@@ -57,7 +60,16 @@ public final class IncomingFrames {
         void ofOtherCluster(Frame.Header header, Envelope envelope);
     }
 
+    /// Decides which processes speak for their nodes.
+    public interface SenderCheck {
+        void handshakeReceived(NodeId from, Bytes body);
+
+        /// Whether a node's frame is delivered. `origin`: null if the sender uses no handshakes.
+        boolean accepts(Frame.Header header, @Nullable FrameOrigin origin);
+    }
+
     private final ClusterId cluster;
+    private final SenderCheck senderCheck;
     private final HybridClock hybrid;
     private final ArrayDeque<BufferedFrame> liveness = new ArrayDeque<>();
     private final ArrayDeque<BufferedFrame> data = new ArrayDeque<>();
@@ -68,7 +80,8 @@ public final class IncomingFrames {
     private long lamport;
     private long delivered;
 
-    public IncomingFrames(ClusterId cluster, HybridClock hybrid) {
+    public IncomingFrames(ClusterId cluster, HybridClock hybrid, SenderCheck senderCheck) {
+        this.senderCheck = senderCheck;
         this.cluster = cluster;
         this.hybrid = hybrid;
     }
@@ -156,17 +169,39 @@ public final class IncomingFrames {
             to.refused(from, clockAheadMessage(header.hybrid().millis() - wallMillis));
             return;
         }
+        List<Envelope> envelopes = frame.envelopes();
+        if (!newcomer && beginsWith(envelopes, Envelope.HANDSHAKE)) {
+            senderCheck.handshakeReceived(sender, envelopes.getFirst().body());
+            return;
+        }
+        FrameOrigin origin =
+                beginsWith(envelopes, Envelope.ORIGIN)
+                        ? FrameOrigin.decode(envelopes.getFirst().body())
+                        : null;
+        if (sender.isClient() || senderCheck.accepts(header, origin))
+            deliverMessages(
+                    header,
+                    origin == null ? envelopes : envelopes.subList(1, envelopes.size()),
+                    to);
+    }
+
+    private static boolean beginsWith(List<Envelope> envelopes, int kind) {
+        return !envelopes.isEmpty() && envelopes.getFirst().kind() == kind;
+    }
+
+    private void deliverMessages(Frame.Header header, List<Envelope> envelopes, Receiver to) {
+        NodeId sender = header.from();
         SeenFrames seen = senders.computeIfAbsent(sender, s -> new SeenFrames());
         if (senders.size() > MAX_SENDERS) forgetOneSender(sender);
         if (!seen.acceptsIncarnation(header.incarnation())) {
-            to.refused(from, "the frame is of old incarnation " + header.incarnation());
+            to.refused(sender, "the frame is of old incarnation " + header.incarnation());
             return;
         }
         boolean leaps = sender.isClient() && header.lamport() - lamport > MAX_CLIENT_LAMPORT_JUMP;
         if (!leaps) lamport = Math.max(lamport, header.lamport());
         delivered++;
         boolean repeated = !seen.isNew(header.lamport());
-        for (Envelope envelope : frame.envelopes()) to.envelope(header, envelope, repeated);
+        for (Envelope envelope : envelopes) to.envelope(header, envelope, repeated);
     }
 
     /// Both sides see this message. Setting a clock back does not help a running node: its hybrid

@@ -1,5 +1,9 @@
 package io.capstan.node.message;
 
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
 import io.capstan.core.Bytes;
 import io.capstan.core.id.ClusterId;
 import io.capstan.core.id.NodeId;
@@ -28,7 +32,13 @@ public final class OutgoingFrames {
     private static final int TARGET_BYTES = 2 << 20;
 
     private static final int MAX_BODY_BYTES =
-            FrameCodec.MAX_FRAME_BYTES - FrameCodec.HEADER_BYTES - FrameCodec.ENVELOPE_BYTES;
+            FrameCodec.MAX_FRAME_BYTES
+                    - FrameCodec.HEADER_BYTES
+                    - 2 * FrameCodec.ENVELOPE_BYTES
+                    - FrameOrigin.MAX_BYTES;
+
+    /// Leaves room for the [FrameOrigin].
+    private static final int MAX_MESSAGES = FrameCodec.MAX_ENVELOPES - 1;
 
     /// The most peers whose empty buffers are kept for the next turn.
     private static final int MAX_IDLE_BATCHES = 1_024;
@@ -66,8 +76,10 @@ public final class OutgoingFrames {
     private final Network network;
     private final ClusterId cluster;
     private final NodeId self;
-    private final long incarnation;
+
     private final Map<Priority, PriorityClass> byPriority = new EnumMap<>(Priority.class);
+    private long incarnation;
+    private @Nullable Function<NodeId, FrameOrigin> origins;
     private long lamport;
     private long sent;
 
@@ -78,6 +90,12 @@ public final class OutgoingFrames {
         this.incarnation = incarnation;
         for (Priority priority : Priority.values())
             byPriority.put(priority, new PriorityClass(priority));
+    }
+
+    /// From now on frames carry this incarnation, and those to nodes begin with a [FrameOrigin].
+    public void nameProcess(long processId, long ofIncarnation, LongSupplier logPosition) {
+        incarnation = ofIncarnation;
+        origins = to -> new FrameOrigin(to, processId, logPosition.getAsLong());
     }
 
     public void add(NodeId to, Priority priority, Envelope envelope) {
@@ -112,8 +130,7 @@ public final class OutgoingFrames {
         for (int i = 0; i < parcel.envelopes.size(); i++) {
             Bytes body = parcel.envelopes.get(i).body();
             long grown = bytes + body.length() + FrameCodec.ENVELOPE_BYTES;
-            boolean full =
-                    i > from && (grown > TARGET_BYTES || i - from >= FrameCodec.MAX_ENVELOPES);
+            boolean full = i > from && (grown > TARGET_BYTES || i - from >= MAX_MESSAGES);
             if (full) {
                 sendFrame(to, priority, parcel.envelopes.subList(from, i), hybrid);
                 from = i;
@@ -131,6 +148,14 @@ public final class OutgoingFrames {
         sent++;
         Frame.Header header =
                 new Frame.Header(priority, cluster, self, incarnation, hybrid, lamport);
-        network.send(to, priority, FrameCodec.encode(new Frame(header, envelopes)));
+        network.send(to, priority, FrameCodec.encode(new Frame(header, withOrigin(to, envelopes))));
+    }
+
+    private List<Envelope> withOrigin(NodeId to, List<Envelope> messages) {
+        if (origins == null || to.isClient()) return messages;
+        List<Envelope> all = new ArrayList<>(messages.size() + 1);
+        all.add(origins.apply(to).toEnvelope());
+        all.addAll(messages);
+        return all;
     }
 }

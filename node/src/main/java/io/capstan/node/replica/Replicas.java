@@ -56,6 +56,7 @@ public final class Replicas implements ReplicaReplacer.LocalReplicas {
     private final PendingReplicas pending;
     private final LostReplicas lost = new LostReplicas();
     private final ClosedReplicas closedReplicas;
+    private final OutdatedReplicas outdated;
     private long catalogChangesSeen = -1;
 
     public Replicas(
@@ -67,7 +68,9 @@ public final class Replicas implements ReplicaReplacer.LocalReplicas {
             StoreWriter storeWriter,
             ReplicaFactory openings,
             SnapshotTransfers snapshots,
+            OutdatedReplicas outdated,
             HostObserver observer) {
+        this.outdated = outdated;
         this.self = self;
         this.catalog = catalog;
         this.logWriter = logWriter;
@@ -81,12 +84,14 @@ public final class Replicas implements ReplicaReplacer.LocalReplicas {
         closedReplicas = new ClosedReplicas(log, kv, storeWriter);
     }
 
-    @Nullable public ReplicaSlot<?> of(ShardId shard) {
+    @Nullable
+    public ReplicaSlot<?> of(ShardId shard) {
         return open.get(shard);
     }
 
     /// A replica of the shard that has not stopped.
-    @Nullable public ReplicaSlot<?> running(ShardId shard) {
+    @Nullable
+    public ReplicaSlot<?> running(ShardId shard) {
         ReplicaSlot<?> slot = open.get(shard);
         return slot != null && slot.runs() ? slot : null;
     }
@@ -109,6 +114,7 @@ public final class Replicas implements ReplicaReplacer.LocalReplicas {
     @Override
     public boolean isUnusable(ShardId shard, ReplicaId replica) {
         return lost.has(shard, replica)
+                || outdated.contains(shard, replica)
                 || log.mayHaveLostRecords(shard, replica)
                 || isClosed(shard, replica);
     }
@@ -135,6 +141,8 @@ public final class Replicas implements ReplicaReplacer.LocalReplicas {
     private Optional<ReplicaSlot<?>> open(
             Optional<ShardStore> store, ShardId shard, ReplicaId replica) {
         try {
+            if (outdated.contains(shard, replica))
+                throw new CorruptRecord(OutdatedReplicas.reason(shard, replica));
             Invariant.check(
                     store.isPresent(), "%s/%s has a log and no state in the store", shard, replica);
             Optional<ReplicaSlot<?>> slot = pending.open(store.orElseThrow());
@@ -218,7 +226,12 @@ public final class Replicas implements ReplicaReplacer.LocalReplicas {
             lost.add(shard, replica, shard + "/" + replica + " was closed on this node");
         } else if (log.replica(shard, replica).isEmpty() && !lost.has(shard, replica)) {
             String why =
-                    shard + "/" + replica + " may be a replica whose records this node has lost";
+                    outdated.contains(shard, replica)
+                            ? OutdatedReplicas.reason(shard, replica)
+                            : shard
+                                    + "/"
+                                    + replica
+                                    + " may be a replica whose records this node has lost";
             lost.add(shard, replica, why);
             observer.actorStopped(new ActorAddress(self, shard, replica), new CorruptRecord(why));
         }
@@ -265,7 +278,9 @@ public final class Replicas implements ReplicaReplacer.LocalReplicas {
 
     /// Whether this replica ever was here.
     private boolean existed(ShardId shard, ReplicaId replica) {
-        return log.replica(shard, replica).isPresent() || log.mayHaveLostRecords(shard, replica);
+        return log.replica(shard, replica).isPresent()
+                || log.mayHaveLostRecords(shard, replica)
+                || outdated.contains(shard, replica);
     }
 
     private boolean isClosed(ShardId shard, ReplicaId replica) {

@@ -45,6 +45,12 @@ public final class MemoryDisk implements Disk {
         durable.keySet().retainAll(current.keySet());
     }
 
+    void restoreFrom(MemoryDisk other) {
+        durable.clear();
+        durable.putAll(other.durable);
+        crash();
+    }
+
     public void crash() {
         syncs.clear();
         current.clear();

@@ -49,6 +49,11 @@ public final class MemoryStore implements KvStore {
         durable = flush.content();
     }
 
+    void restoreFrom(MemoryStore other) {
+        durable = other.durable;
+        crash();
+    }
+
     void crash() {
         flushes.clear();
         rows = new TreeMap<>(durable);

@@ -126,9 +126,8 @@ public final class TestClient {
         Frame.Header header =
                 new Frame.Header(Priority.DATA, clusterId, endpoint, 1, HybridTime.ZERO, ++lamport);
         Bytes frame = FrameCodec.encode(new Frame(header, List.of(envelope)));
-        NodeId node = to.id();
-        cluster.schedule(() -> cluster.deliver(endpoint, node, frame));
-        if (repeating) cluster.schedule(() -> cluster.deliver(endpoint, node, frame));
+        cluster.schedule(() -> cluster.deliver(endpoint, to, frame));
+        if (repeating) cluster.schedule(() -> cluster.deliver(endpoint, to, frame));
     }
 
     /// From now on every frame is delivered twice.

@@ -43,7 +43,9 @@ public final class TestCluster implements Clock {
     private final Map<String, TestNode> nodes = new LinkedHashMap<>();
     private final Map<NodeId, TestNode> byId = new TreeMap<>();
     private final Map<NodeId, TestClient> clients = new TreeMap<>();
-    private final TreeSet<NodeId> isolatedNodes = new TreeSet<>();
+    private final TreeSet<String> isolatedNodes = new TreeSet<>();
+    private final TreeSet<String> otherSide = new TreeSet<>();
+    private final ProgramVersions program;
     private final PriorityQueue<Event> events =
             new PriorityQueue<>((a, b) ->
                     a.at != b.at ? Long.compare(a.at, b.at) : Long.compare(a.order, b.order));
@@ -63,12 +65,31 @@ public final class TestCluster implements Clock {
     }
 
     public TestCluster(int founders, ReplicationOptions replication, LogOptions log) {
+        this(founders, replication, log, ProgramVersions.WITHOUT_RAISING);
+    }
+
+    /// A cluster that has reached the newest cluster version.
+    public static TestCluster atNewestVersion(int founders) {
+        TestCluster cluster =
+                new TestCluster(
+                        founders,
+                        ReplicationOptions.DEFAULT,
+                        new LogOptions(1 << 20, 16, 4_096, 1 << 20, 1 << 20, 16L << 20),
+                        ProgramVersions.OF_THIS_PROGRAM);
+        cluster.awaitCatalog();
+        cluster.run(Duration.ofSeconds(3));
+        return cluster;
+    }
+
+    private TestCluster(
+            int founders, ReplicationOptions replication, LogOptions log, ProgramVersions program) {
+        this.program = program;
         this.replication = replication;
         this.log = log;
         random = new Randomness(42);
         List<NodeEntry> entries = new ArrayList<>();
         for (int i = 1; i <= founders; i++)
-            entries.add(new NodeEntry(new NodeId(i), "n" + i, "host" + i + ":1"));
+            entries.add(new NodeEntry(new NodeId(i), "n" + i, "n" + i + ":1"));
         founding = new InitialCluster(new ClusterId(7), entries);
         for (NodeEntry entry : entries) start(entry.name());
     }
@@ -112,18 +133,33 @@ public final class TestCluster implements Clock {
 
     /// Starts a node: a founder, a joining one, or one that was killed.
     public TestNode start(String name) {
-        return start(name, ProgramVersions.WITHOUT_RAISING);
+        return start(name, program);
     }
 
     /// The same with a program that knows other cluster versions.
     public TestNode start(String name, ProgramVersions program) {
         TestNode machine = nodes.computeIfAbsent(name, n -> new TestNode(this, n));
         machine.start(
-                HostOptions.named(name, name + ":1").with(replication).with(log),
+                HostOptions.named(machine.nodeName, machine.address).with(replication).with(log),
                 Optional.of(founding),
                 program);
         byId.put(machine.id(), machine);
         return machine;
+    }
+
+    /// Copies the durable part of a node's data folder to a new machine, which is not started yet.
+    public TestNode copy(String name, String machineName) {
+        TestNode copy = new TestNode(this, machineName);
+        copy.restoreFrom(node(name));
+        nodes.put(machineName, copy);
+        return copy;
+    }
+
+    /// Separates these machines from the others; without names, ends the partition. Clients reach
+    /// both sides.
+    public void partition(String... side) {
+        otherSide.clear();
+        otherSide.addAll(List.of(side));
     }
 
     public void kill(String name) {
@@ -132,9 +168,8 @@ public final class TestCluster implements Clock {
 
     /// Disconnects the node from the network, or connects it again.
     public void isolate(String name, boolean isolated) {
-        NodeId id = node(name).id();
-        if (isolated) isolatedNodes.add(id);
-        else isolatedNodes.remove(id);
+        if (isolated) isolatedNodes.add(name);
+        else isolatedNodes.remove(name);
     }
 
     /// A table of three replicas and this many hash shards.
@@ -182,11 +217,10 @@ public final class TestCluster implements Clock {
                                 1),
                         List.of());
         Bytes whole = FrameCodec.encode(frame);
-        NodeId id = to.id();
-        schedule(() -> deliver(stranger, id, Bytes.utf8("GET / HTTP/1.1")));
-        schedule(() -> deliver(stranger, id, Bytes.EMPTY));
-        schedule(() -> deliver(stranger, id, whole.slice(0, whole.length() - 1)));
-        schedule(() -> deliver(stranger, id, whole));
+        schedule(() -> deliver(stranger, to, Bytes.utf8("GET / HTTP/1.1")));
+        schedule(() -> deliver(stranger, to, Bytes.EMPTY));
+        schedule(() -> deliver(stranger, to, whole.slice(0, whole.length() - 1)));
+        schedule(() -> deliver(stranger, to, whole));
     }
 
     public TestClient client() {
@@ -195,17 +229,42 @@ public final class TestCluster implements Clock {
         return client;
     }
 
+    /// Like a real network, it uses the address that the sender knows, or else the connection that
+    /// the receiver has opened.
     void send(TestNode from, NodeId to, Bytes frame) {
-        NodeId sender = from.id();
-        laterIfUp(from, () -> deliver(sender, to, frame));
+        String address = from.peerAddresses.get(to);
+        if (address != null) {
+            sendToAddress(from, address, frame);
+            return;
+        }
+        laterIfUp(
+                from,
+                () -> {
+                    TestClient client = clients.get(to);
+                    if (client != null && !isolatedNodes.contains(from.name)) client.receive(frame);
+                    TestNode node = byId.get(to);
+                    if (node != null) transmit(from, node, frame);
+                });
     }
 
-    void deliver(NodeId from, NodeId to, Bytes frame) {
-        if (isolatedNodes.contains(from) || isolatedNodes.contains(to)) return;
-        TestClient client = clients.get(to);
-        if (client != null) client.receive(frame);
-        TestNode node = byId.get(to);
-        if (node != null) node.receive(from, frame);
+    void sendToAddress(TestNode from, String address, Bytes frame) {
+        byId.put(FrameCodec.sender(frame), from);
+        laterIfUp(
+                from,
+                () -> {
+                    for (TestNode node : nodes.values())
+                        if (node.address.equals(address)) transmit(from, node, frame);
+                });
+    }
+
+    private void transmit(TestNode from, TestNode to, Bytes frame) {
+        boolean sameSide = otherSide.contains(from.name) == otherSide.contains(to.name);
+        if (sameSide && !isolatedNodes.contains(from.name))
+            deliver(FrameCodec.sender(frame), to, frame);
+    }
+
+    void deliver(NodeId from, TestNode to, Bytes frame) {
+        if (!isolatedNodes.contains(to.name)) to.receive(from, frame);
     }
 
     /// Runs something a millisecond from now, if the node has not been restarted or killed by then.

@@ -1,5 +1,17 @@
 package io.capstan.node.harness;
 
+import java.util.Collection;
+import java.util.Map;
+import io.capstan.core.port.Network;
+import io.capstan.core.catalog.NodeEntry;
+import io.capstan.node.host.NodeStatus;
+import io.capstan.core.id.ReplicaId;
+import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.core.id.ShardId;
+import java.util.SortedMap;
+import io.capstan.node.handshake.StartOptions;
+import java.util.TreeMap;
+
 import io.capstan.core.Bytes;
 import io.capstan.core.actor.Actor;
 import io.capstan.core.actor.ActorAddress;
@@ -45,6 +57,15 @@ public final class TestNode implements HostObserver {
     /// Inputs delivered to actors so far.
     public long steps;
 
+    /// Where the machine listens, and what its next start is told.
+    public String address;
+
+    public StartOptions startOptions = StartOptions.DEFAULT;
+
+    /// The node whose data folder is on this machine.
+    String nodeName;
+
+    final Map<NodeId, String> peerAddresses = new TreeMap<>();
     final TestCluster cluster;
     boolean syncing = true;
     boolean flushing = true;
@@ -54,6 +75,15 @@ public final class TestNode implements HostObserver {
     TestNode(TestCluster cluster, String name) {
         this.cluster = cluster;
         this.name = name;
+        nodeName = name;
+        address = name + ":1";
+    }
+
+    /// Replaces the data folder by the durable part of another machine's.
+    public void restoreFrom(TestNode other) {
+        nodeName = other.nodeName;
+        disk.restoreFrom(other.disk);
+        store.restoreFrom(other.store);
     }
 
     public Host host() {
@@ -70,14 +100,52 @@ public final class TestNode implements HostObserver {
     }
 
     void start(HostOptions options, Optional<InitialCluster> founding, ProgramVersions program) {
-        Ports ports =
-                new Ports(
-                        (to, priority, frame) -> cluster.send(this, to, frame),
-                        disk,
-                        store,
-                        clock(),
-                        cluster.random::nextLong);
-        host = new Host(options, founding, ports, this, program);
+        Ports ports = new Ports(network(), disk, store, clock(), cluster.random::nextLong);
+        host = new Host(options, founding, ports, this, program, startOptions);
+    }
+
+    private Network network() {
+        return new Network() {
+            @Override
+            public void send(NodeId to, Priority priority, Bytes frame) {
+                cluster.send(TestNode.this, to, frame);
+            }
+
+            @Override
+            public void sendToAddress(String to, Bytes frame) {
+                cluster.sendToAddress(TestNode.this, to, frame);
+            }
+        };
+    }
+
+    @Override
+    public void nodesChanged(Collection<NodeEntry> nodes) {
+        for (NodeEntry node : nodes) peerAddresses.put(node.id(), node.address());
+    }
+
+    /// The ids of its replicas, by shard.
+    public SortedMap<ShardId, ReplicaId> replicas() {
+        SortedMap<ShardId, ReplicaId> here = new TreeMap<>();
+        for (NodeStatus.ReplicaStatus each : host().status().replicas())
+            here.put(each.address().shard(), each.address().replica());
+        return here;
+    }
+
+    /// Whether it has this many replicas, each one of three voters, and none that is lost.
+    public boolean votesInShards(int shards) {
+        NodeStatus status = host().status();
+        return status.lost().isEmpty()
+                && status.replicas().size() == shards
+                && status.replicas().stream().allMatch(this::isOneOfThreeVoters);
+    }
+
+    private boolean isOneOfThreeVoters(NodeStatus.ReplicaStatus replica) {
+        ShardDescriptor shard = replica.descriptor();
+        ReplicaId id = replica.address().replica();
+        return shard.configuration().voters().size() == 3
+                && !shard.configuration().isJoint()
+                && shard.nodeOf(id).equals(Optional.of(id()))
+                && shard.configuration().isVoter(id);
     }
 
     private Clock clock() {
@@ -101,6 +169,7 @@ public final class TestNode implements HostObserver {
 
     void kill() {
         host = null;
+        peerAddresses.clear();
         disk.crash();
         store.crash();
     }
@@ -152,6 +221,7 @@ public final class TestNode implements HostObserver {
 
     void run() {
         if (host == null) return;
+        while (host.hasWork() || host.nextTimerNanos() <= cluster.monotonicNanos()) host.turn();
         if (syncing)
             for (MemoryDisk.PendingSync sync : disk.takeSyncs())
                 cluster.laterIfUp(
@@ -168,7 +238,6 @@ public final class TestNode implements HostObserver {
                             store.complete(flush);
                             host().flushed(flush.ticket());
                         });
-        while (host.hasWork() || host.nextTimerNanos() <= cluster.monotonicNanos()) host.turn();
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.capstan.node.message;
 
+import org.jspecify.annotations.Nullable;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.Bytes;
@@ -24,7 +26,8 @@ class IncomingFramesTest {
     private static final NodeId NODE = new NodeId(7);
     private static final NodeId CLIENT = NodeId.client(9);
 
-    private final IncomingFrames frames = new IncomingFrames(CLUSTER, new HybridClock(250));
+    private final IncomingFrames frames =
+            new IncomingFrames(CLUSTER, new HybridClock(250), new AnySender());
     private final List<String> received = new ArrayList<>();
 
     private final IncomingFrames.Receiver receiver =
@@ -101,5 +104,15 @@ class IncomingFramesTest {
         frames.markTurn();
         frames.drain(0, receiver);
         assertThat(received).containsExactly("n7", "c9");
+    }
+
+    private static final class AnySender implements IncomingFrames.SenderCheck {
+        @Override
+        public void handshakeReceived(NodeId from, Bytes body) {}
+
+        @Override
+        public boolean accepts(Frame.Header header, @Nullable FrameOrigin origin) {
+            return true;
+        }
     }
 }

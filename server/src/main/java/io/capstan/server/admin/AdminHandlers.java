@@ -36,6 +36,7 @@ final class AdminHandlers {
     private final PeerReports peers = new PeerReports();
     private CompletableFuture<AdminResponse> pendingSafety =
             CompletableFuture.failedFuture(new NotRequestedYet());
+    private volatile boolean started;
     private volatile boolean stopping;
 
     /// No status has been requested yet.
@@ -46,6 +47,11 @@ final class AdminHandlers {
     AdminHandlers(Supplier<CompletableFuture<NodeStatus>> status, Telemetry telemetry) {
         this.status = status;
         this.telemetry = telemetry;
+    }
+
+    /// Until this call `/readyz` answers 503.
+    void markStarted() {
+        started = true;
     }
 
     /// Marks the node as stopping: from now on `/readyz` answers 503.
@@ -134,6 +140,7 @@ final class AdminHandlers {
 
     private AdminResponse readiness(NodeStatus now) {
         List<String> missing = stopping ? List.of("the node is stopping") : Readiness.missing(now);
+        if (!started) missing = List.of("the other nodes have not accepted this process yet");
         return checkResponse("ready", ErrorCode.NOT_READY, missing);
     }
 

@@ -155,6 +155,11 @@ public final class AdminHttp implements AutoCloseable {
         scheduleTimeoutCheck(loop);
     }
 
+    /// Until this call `/readyz` answers 503.
+    public void markStarted() {
+        handlers.markStarted();
+    }
+
     /// Marks the node as stopping: from now on `/readyz` answers 503.
     public void markStopping() {
         handlers.markStopping();

@@ -62,8 +62,9 @@ final class NodeSchema {
                     "--join",
                     new EndpointListType(),
                     new DefaultValue.None<>(),
-                    "The addresses of the cluster's founding nodes, including this node's own if"
-                            + " it is one. Required at the first start.");
+                    "The addresses of the cluster's founding nodes, including this node's own if it"
+                        + " is one. Required at the first start, and after all nodes got new"
+                        + " addresses.");
 
     static final Setting<Boolean> INSECURE =
             Setting.of(

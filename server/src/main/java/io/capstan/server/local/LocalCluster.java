@@ -1,5 +1,7 @@
 package io.capstan.server.local;
 
+import io.capstan.node.host.NodeExcluded;
+
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.id.ClusterId;
 import io.capstan.core.id.NodeId;
@@ -56,10 +58,25 @@ public final class LocalCluster implements AutoCloseable {
     private LocalCluster(Plan plan) {
         try {
             founding = clusterFile(plan).founding();
-            for (NodeEntry entry : founding.founders()) nodes.put(entry.id(), start(plan, entry));
+            for (NodeEntry entry : founding.founders())
+                unlessRemoved(entry, () -> nodes.put(entry.id(), launch(plan, entry)));
+            for (NodeEntry entry : founding.founders()) {
+                NodeRunner node = nodes.get(entry.id());
+                if (node != null) unlessRemoved(entry, node::awaitReady);
+            }
         } catch (Throwable failure) {
             close();
             throw failure;
+        }
+    }
+
+    /// The cluster starts without the nodes that were removed from it.
+    private void unlessRemoved(NodeEntry node, Runnable step) {
+        try {
+            step.run();
+        } catch (NodeExcluded why) {
+            System.getLogger("capstan.node").log(System.Logger.Level.WARNING, why.getMessage());
+            stop(node);
         }
     }
 
@@ -102,10 +119,10 @@ public final class LocalCluster implements AutoCloseable {
                             + known.ports().getFirst());
     }
 
-    private NodeRunner start(Plan plan, NodeEntry entry) {
+    private NodeRunner launch(Plan plan, NodeEntry entry) {
         InetSocketAddress listen = Addresses.parse(entry.address());
         InetSocketAddress admin = Addresses.loopback(LocalPorts.adminOf(listen.getPort()));
-        return NodeRunner.start(
+        return NodeRunner.launch(
                 new NodeSettings(
                         HostOptions.named(entry.name(), entry.address())
                                 .withAdminAddress("127.0.0.1:" + admin.getPort()),
@@ -118,7 +135,8 @@ public final class LocalCluster implements AutoCloseable {
                         LogFormat.AUTO,
                         Optional.empty(),
                         Map.of()),
-                transport);
+                transport,
+                false);
     }
 
     /// The nodes, ordered by name.

@@ -77,18 +77,27 @@ public final class FaultyNetwork implements Network {
     @Override
     public void send(NodeId to, Priority priority, Bytes frame) {
         String address = to.isClient() ? "" : addresses.getOrDefault(to, "");
+        applyRules(address, () -> network.send(to, priority, frame));
+    }
+
+    @Override
+    public void sendToAddress(String address, Bytes frame) {
+        applyRules(address, () -> network.sendToAddress(address, frame));
+    }
+
+    private void applyRules(String address, Runnable send) {
         for (LinkRule line : address.isEmpty() ? List.<LinkRule>of() : rules) {
             if (!line.address.equals("*")
                     && !line.address.equals(address)
                     && !line.address.equals(self)) continue;
-            if (!line.cut) sendDelayed(line.delayNanos, to, priority, frame);
+            if (!line.cut) sendDelayed(line.delayNanos, send);
             return;
         }
-        network.send(to, priority, frame);
+        send.run();
     }
 
     /// Frames with the same delay keep their order.
-    private void sendDelayed(long nanos, NodeId to, Priority priority, Bytes frame) {
-        var _ = loop.schedule(() -> network.send(to, priority, frame), nanos, TimeUnit.NANOSECONDS);
+    private void sendDelayed(long nanos, Runnable send) {
+        var _ = loop.schedule(send, nanos, TimeUnit.NANOSECONDS);
     }
 }

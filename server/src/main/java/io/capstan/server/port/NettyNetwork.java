@@ -2,7 +2,7 @@ package io.capstan.server.port;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.id.NodeId;
-import io.capstan.core.port.Network;
+import io.capstan.core.port.Network.Priority;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.wire.FrameCodec;
 import io.capstan.core.wire.MalformedDataException;
@@ -25,17 +25,16 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// The network port over TCP. It opens one connection per peer and priority class, when first
-/// needed ([OutboundConnection]), and accepts those of peers and clients ([InboundConnection]).
-/// Clients are answered over their own connection, and so are joining nodes whose address is not
-/// known yet.
+/// Carries frames over TCP. It opens one connection per peer and priority class, when first needed
+/// ([OutboundConnection]), and accepts those of peers and clients ([InboundConnection]). Clients
+/// are answered over their own connection, and so are joining nodes whose address is not known yet.
 ///
 /// Bounds
 /// - [OutboundConnection#MAX_FRAMES] and [OutboundConnection#MAX_BYTES] for each peer; frames
 ///   beyond are dropped and counted.
 /// - [ConnectionLimits] for accepted connections: their number, timeouts and bytes.
 /// - While the inbox is full, connections that bring more frames are not read.
-public final class NettyNetwork implements Network, Inbox.Reader, AutoCloseable {
+public final class NettyNetwork implements Inbox.Reader, AutoCloseable {
     private static final int BACKLOG = 1024;
 
     /// The name of this port in metrics and log.
@@ -70,6 +69,7 @@ public final class NettyNetwork implements Network, Inbox.Reader, AutoCloseable 
     private final InboundConnections inboundConnections;
     private final RefusalListener refusals;
     private final Duration maxSilence;
+    private final AddressProbes probes;
     private @Nullable Inbox inbox;
     private @Nullable Channel listener;
 
@@ -85,6 +85,7 @@ public final class NettyNetwork implements Network, Inbox.Reader, AutoCloseable 
         this.loops = loops;
         this.inboundConnections = new InboundConnections(bounds);
         this.refusals = watch;
+        probes = new AddressProbes(loops.transport(), this::probeAnswered);
     }
 
     /// Starts to accept connections; their frames go to `into`. Returns the port, which the system
@@ -174,7 +175,7 @@ public final class NettyNetwork implements Network, Inbox.Reader, AutoCloseable 
         return lastHeardNanos.get(node);
     }
 
-    @Override
+    /// See [io.capstan.core.port.Network#send].
     public void send(NodeId to, Priority priority, Bytes frame) {
         InetSocketAddress address = to.isClient() ? null : addresses.get(to);
         if (address == null) {
@@ -183,6 +184,16 @@ public final class NettyNetwork implements Network, Inbox.Reader, AutoCloseable 
         }
         outbound.computeIfAbsent(new OutboundKey(to, priority), lane -> newOutbound(lane, address))
                 .send(frame);
+    }
+
+    /// See [io.capstan.core.port.Network#sendToAddress].
+    public void sendToAddress(InetSocketAddress address, Bytes frame) {
+        probes.send(address, frame);
+    }
+
+    private void probeAnswered(SocketAddress peer, Bytes frame) {
+        Optional<NodeId> from = senderUnlessRefused(peer, frame);
+        if (from.isPresent() && inbox != null) inbox.received(from.get(), frame);
     }
 
     private OutboundConnection newOutbound(OutboundKey lane, InetSocketAddress address) {
@@ -220,15 +231,19 @@ public final class NettyNetwork implements Network, Inbox.Reader, AutoCloseable 
     /// A frame that came back over an outbound connection: from a peer that does not know this
     /// node's address, or that refuses this node.
     private void receivedBack(PausableConnection connection, SocketAddress peer, Bytes frame) {
+        senderUnlessRefused(peer, frame).ifPresent(from -> received(connection, from, frame));
+    }
+
+    private Optional<NodeId> senderUnlessRefused(SocketAddress peer, Bytes frame) {
         Optional<Outcome.Refused> refused = FrameDecoder.refusalNotice(frame);
         if (refused.isPresent()) {
             refusals.refusedBy(peer, refused.get());
-            return;
+            return Optional.empty();
         }
         NodeId from = FrameCodec.sender(frame);
         if (from.isNone() || from.isClient())
             throw new MalformedDataException("a peer identifies itself as " + from);
-        received(connection, from, frame);
+        return Optional.of(from);
     }
 
     void received(PausableConnection connection, NodeId from, Bytes frame) {

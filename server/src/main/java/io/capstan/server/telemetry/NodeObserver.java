@@ -56,7 +56,20 @@ final class NodeObserver implements HostObserver {
     }
 
     @Override
-    public void catalogChanged(Collection<NodeEntry> entries) {
+    public void folderIsOutdated(NodeId witness) {
+        log.log(
+                LogEvent.of(
+                        LogEventKind.NODE_OUTDATED,
+                        "the data folder is an old copy: "
+                                + nodes.getOrDefault(witness, witness.toString())
+                                + " has seen a later state of this node. Its replicas are filled"
+                                + " again from the other nodes, which needs a majority of each"
+                                + " shard; if most nodes were restored from old copies, start one"
+                                + " of them once with --trust-data"));
+    }
+
+    @Override
+    public void nodesChanged(Collection<NodeEntry> entries) {
         for (NodeEntry entry : entries) {
             nodes.put(entry.id(), entry.name());
             names.put(entry.id().toString(), entry.name());

@@ -126,6 +126,11 @@ public final class Telemetry implements RefusalListener, AutoCloseable {
         clientSpans.add(client, startMicros, tookMicros);
     }
 
+    /// The node has recovered, but cannot serve yet.
+    public void logWaiting(String what) {
+        log.log(LogEvent.of(LogEventKind.NODE_WAITS, "waiting for " + what));
+    }
+
     /// The node has recovered and listens.
     public void logReady() {
         log.log(LogEvent.of(LogEventKind.NODE_READY, LogEventKind.NODE_READY.doc()));

@@ -1,5 +1,7 @@
 package io.capstan.sim.disk;
 
+import java.util.SortedMap;
+
 import io.capstan.core.Bytes;
 import io.capstan.core.port.Disk;
 import io.capstan.core.random.Randomness;
@@ -223,6 +225,19 @@ public final class SimDisk implements Disk {
         durableSizes.clear();
         used = 0;
         busyUntil = 0;
+    }
+
+    /// The disk durably holds these files and no others.
+    public void replaceAll(SortedMap<String, Bytes> files) {
+        wipe();
+        step++;
+        files.forEach((name, content) -> {
+            SimFile file = directory.create(name, step);
+            file.write(0, content, step, -1);
+            resized(file, content.length());
+            file.synced(step);
+        });
+        directory.synced(step);
     }
 
     /// No sync completes before this moment of the world's time.

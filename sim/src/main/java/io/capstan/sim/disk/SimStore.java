@@ -1,5 +1,7 @@
 package io.capstan.sim.disk;
 
+import java.util.SortedMap;
+
 import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
 import io.capstan.core.port.KvBatch;
@@ -151,6 +153,12 @@ public final class SimStore implements KvStore {
         unflushed.clear();
         unflushedBytes = 0;
         durable = written;
+    }
+
+    /// The store durably holds these rows and no others.
+    public void replaceAll(SortedMap<Bytes, Bytes> all) {
+        wipe();
+        all.forEach(rows::set);
     }
 
     /// Until this moment of the world's time writes are refused and no flush completes.

@@ -131,8 +131,10 @@ public enum FaultKind {
     CREATE_TABLE(Group.CHANGE),
 
     /// The machine of a shard's leader is suspended: like a pause, but its monotonic clock stops.
-    /// This kind is last, so that recorded seeds without it still produce the same runs.
-    SUSPEND(Group.PROCESS);
+    SUSPEND(Group.PROCESS),
+    /// The target crashes, its data folder is copied, and it restarts. After the duration it
+    /// crashes again and restarts from the copy.
+    RESTORE(Group.DISK);
 
     /// What a kind affects.
     public enum Group {

@@ -79,6 +79,7 @@ public final class NetworkFaults {
                     WIPE,
                     TORN_WRITE,
                     ROT,
+                    RESTORE,
                     SLOW_DISK,
                     STALLED_DISK,
                     FULL_DISK,

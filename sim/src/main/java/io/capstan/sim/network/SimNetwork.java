@@ -64,6 +64,15 @@ public final class SimNetwork {
         incarnations[place]++;
     }
 
+    /// Sends a frame to whoever is at `toPlace`. Answers to the endpoint that the frame names reach
+    /// `fromPlace` until another process starts there.
+    public void sendToPlace(int fromPlace, NodeId endpoint, int toPlace, Bytes frame) {
+        places.put(endpoint, fromPlace);
+        places.forEach((id, place) -> {
+            if (place == toPlace && !id.isClient()) send(fromPlace, endpoint, id, frame);
+        });
+    }
+
     public void send(int fromPlace, NodeId from, NodeId to, Bytes frame) {
         Integer toPlace = places.get(to);
         sent++;

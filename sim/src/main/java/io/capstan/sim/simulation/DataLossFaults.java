@@ -1,5 +1,9 @@
 package io.capstan.sim.simulation;
 
+import io.capstan.sim.fault.FaultKind;
+import io.capstan.core.format.Feature;
+import io.capstan.sim.world.FolderCopy;
+
 import io.capstan.core.actor.ActorAddress;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.shard.ShardDescriptor;
@@ -17,6 +21,9 @@ import java.util.function.Consumer;
 /// Such a fault is injected only if the cluster claims to tolerate it: at one place at a time,
 /// until every affected replica has been replaced. So no shard ever loses a majority.
 final class DataLossFaults {
+    /// How long a node is down while its data folder is copied or restored.
+    private static final long COPY_NANOS = 100_000_000L;
+
     private final World world;
     private final SimulationPlan plan;
     private final ClusterAdmin operator;
@@ -204,6 +211,25 @@ final class DataLossFaults {
                 node -> {
                     if (node.corruptLog(bytes, fault.durationNanos())) damagedPlace = node.place();
                 });
+    }
+
+    void restoreOldCopy(Fault fault) {
+        SimNode copied = world.node(fault.target());
+        if (isForbidden(copied) || !copied.hasServed() || !allUseHandshakes()) return;
+        copied.crash(FaultKind.CRASH, 0, COPY_NANOS);
+        FolderCopy copy = copied.devices().copy();
+        Consumer<SimNode> restore =
+                node -> {
+                    damagedPlace = node.place();
+                    node.restore(copy, COPY_NANOS);
+                };
+        world.scheduler()
+                .at(world.now() + fault.durationNanos(), () -> applyIfTolerated(copied, restore));
+    }
+
+    private boolean allUseHandshakes() {
+        return world.nodes().stream()
+                .allMatch(node -> node.clusterVersion() >= Feature.HANDSHAKES.since());
     }
 
     /// A replica or a node's whole data path has stopped permanently. Returns whether a fault

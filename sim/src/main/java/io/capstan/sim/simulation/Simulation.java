@@ -1,5 +1,7 @@
 package io.capstan.sim.simulation;
 
+import io.capstan.sim.fault.FaultKind;
+
 import io.capstan.client.ClientOptions;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.consistency.Consistency;
@@ -205,6 +207,9 @@ public final class Simulation {
     }
 
     private boolean bootstrap() {
+        // Clusters of the first and of the newest version must both keep their guarantees.
+        if (plan.seed() % 2 == 0 || config.faultKinds().contains(FaultKind.RESTORE))
+            world.useNewestVersion();
         for (int place = 1; place <= config.nodes(); place++) world.startNode(place, "n" + place);
         for (TableSpec table : config.tables()) {
             admin.createTable(

@@ -1,5 +1,8 @@
 package io.capstan.sim.world;
 
+import io.capstan.core.Bytes;
+import java.util.TreeMap;
+
 import io.capstan.core.port.KvStore;
 import io.capstan.core.random.Randomness;
 import io.capstan.sim.disk.DeviceCompletions;
@@ -59,6 +62,22 @@ public final class NodeDevices {
         disk.crash();
         store.crash();
         return lostWrites() > before;
+    }
+
+    /// Call it while the node is down.
+    public FolderCopy copy() {
+        FolderCopy copy = new FolderCopy(new TreeMap<>(), new TreeMap<>());
+        for (String file : disk.files())
+            copy.files().put(file, disk.read(file, 0, (int) disk.size(file)));
+        try (KvStore.Cursor all = store.latest().scan(Bytes.EMPTY, Bytes.EMPTY)) {
+            while (all.next()) copy.rows().put(all.key(), all.value());
+        }
+        return copy;
+    }
+
+    void restore(FolderCopy copy) {
+        disk.replaceAll(copy.files());
+        store.replaceAll(copy.rows());
     }
 
     private long lostWrites() {

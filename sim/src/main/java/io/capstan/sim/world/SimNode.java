@@ -1,5 +1,10 @@
 package io.capstan.sim.world;
 
+import io.capstan.core.wire.FrameCodec;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import io.capstan.node.handshake.StartOptions;
+
 import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
 import io.capstan.core.actor.ActorAddress;
@@ -43,13 +48,16 @@ public final class SimNode implements Endpoint {
     private NodeId id = NodeId.NONE;
     private ProcessRun process = new ProcessRun();
     private NodeEventLoop eventLoop;
+    private @Nullable FolderCopy restored;
     private int incarnation;
     private boolean wiped;
-    private ProgramVersions program = ProgramVersions.WITHOUT_RAISING;
+    private boolean folderIsCopy;
+    private ProgramVersions program;
 
     SimNode(World world, int place, HostOptions options, NodeDevices devices, Randomness random) {
         this.world = world;
         this.place = place;
+        this.program = world.program();
         this.options = options;
         this.devices = devices;
         this.random = random;
@@ -108,6 +116,8 @@ public final class SimNode implements Endpoint {
     /// Starts the process, which recovers from its devices.
     public void start() {
         if (isUp() || wiped) return;
+        if (hasServed()) folderIsCopy = false;
+        if (restored != null) restoreFolder(restored);
         clock.resume();
         ProcessRun newProcess = new ProcessRun();
         NodeEventLoop newLoop = new NodeEventLoop(world, place, newProcess, clock, random);
@@ -143,7 +153,8 @@ public final class SimNode implements Endpoint {
                             Optional.of(world.initialCluster()),
                             ports,
                             observer,
-                            program));
+                            program,
+                            new StartOptions(List.of(), folderIsCopy, false)));
         } catch (Invariant.Violation unusable) {
             newProcess.end();
             if (devices.isFull()) world.scheduler().at(world.now() + RETRY_NANOS, this::start);
@@ -152,9 +163,20 @@ public final class SimNode implements Endpoint {
     }
 
     private Network network(ProcessRun mine) {
-        return (to, priority, frame) -> {
-            mine.beforeEffect();
-            world.network().send(place, id, to, frame);
+        return new Network() {
+            @Override
+            public void send(NodeId to, Priority priority, Bytes frame) {
+                mine.beforeEffect();
+                world.network().send(place, id, to, frame);
+            }
+
+            @Override
+            public void sendToAddress(String address, Bytes frame) {
+                mine.beforeEffect();
+                world.network()
+                        .sendToPlace(
+                                place, FrameCodec.sender(frame), World.placeOf(address), frame);
+            }
         };
     }
 
@@ -242,6 +264,24 @@ public final class SimNode implements Endpoint {
         world.logEvent(place, "crashed; " + spoilt + " bytes of its log are corrupt");
         world.scheduler().at(world.now() + downNanos, this::start);
         return spoilt > 0;
+    }
+
+    /// Whether the latest process has been accepted by its peers.
+    public boolean hasServed() {
+        return eventLoop.hasStarted() && eventLoop.host().waitsFor().isEmpty();
+    }
+
+    /// Crashes the process, and restarts it after this time from an old copy of its data folder.
+    public void restore(FolderCopy copy, long downNanos) {
+        restored = copy;
+        crash(FaultKind.RESTORE, 0, downNanos);
+    }
+
+    private void restoreFolder(FolderCopy copy) {
+        devices.restore(copy);
+        restored = null;
+        folderIsCopy = true;
+        world.logEvent(place, "restored from an old copy of its data folder");
     }
 
     public void setClockDrift(long partsPerMillion) {

@@ -1,5 +1,7 @@
 package io.capstan.sim.world;
 
+import io.capstan.node.version.ProgramVersions;
+
 import io.capstan.core.Invariant;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.id.ClusterId;
@@ -37,6 +39,8 @@ public final class World {
     /// Enough for a few dozen rows: so few that rows are evicted and loaded again all the time.
     private static final long ROW_CACHE_BYTES = 8 << 10;
 
+    private static final String ADDRESS_PREFIX = "place-";
+
     private final Scheduler scheduler = new Scheduler();
     private final WorldOptions options;
     private final Randomness random;
@@ -49,6 +53,7 @@ public final class World {
     private final List<NodeDevices> devices = new ArrayList<>();
     private final @Nullable Endpoint[] endpoints;
     private BooleanSupplier clientsWaiting = () -> true;
+    private ProgramVersions program = ProgramVersions.WITHOUT_RAISING;
     private int nestingDepth;
     private int generation;
 
@@ -74,8 +79,22 @@ public final class World {
     private static InitialCluster initialCluster(int nodes) {
         List<NodeEntry> founders = new ArrayList<>();
         for (int place = 1; place <= nodes; place++)
-            founders.add(new NodeEntry(new NodeId(place), "n" + place, "place-" + place));
+            founders.add(new NodeEntry(new NodeId(place), "n" + place, ADDRESS_PREFIX + place));
         return new InitialCluster(new ClusterId(1), founders);
+    }
+
+    static int placeOf(String address) {
+        return Integer.parseInt(address.substring(ADDRESS_PREFIX.length()));
+    }
+
+    /// The cluster will run at the newest cluster version instead of the first. Call it before
+    /// nodes start.
+    public void useNewestVersion() {
+        program = ProgramVersions.OF_THIS_PROGRAM;
+    }
+
+    ProgramVersions program() {
+        return program;
     }
 
     /// Starts a new node with an empty disk in this place. It is a founding member if the initial
@@ -84,7 +103,7 @@ public final class World {
         HostOptions of =
                 new HostOptions(
                         name,
-                        "place-" + place,
+                        ADDRESS_PREFIX + place,
                         "",
                         options.replication(),
                         options.diskStallAfter(),

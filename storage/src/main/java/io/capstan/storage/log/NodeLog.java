@@ -231,6 +231,12 @@ public final class NodeLog {
         return syncs.durableTicket();
     }
 
+    /// The number of the last durable batch. Unlike tickets, batch numbers continue after a
+    /// restart.
+    public long durableBatch() {
+        return syncs.durableBatch();
+    }
+
     /// The ticket of the last record appended.
     public long lastTicket() {
         return writer.lastTicket();

@@ -1,0 +1,40 @@
+package io.capstan.node.handshake;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.id.ClusterId;
+import io.capstan.core.wire.Envelope;
+import io.capstan.core.wire.Frame;
+import io.capstan.core.wire.FrameCodec;
+import io.capstan.core.time.HybridTime;
+import java.util.List;
+import io.capstan.core.port.Network;
+import io.capstan.core.id.NodeId;
+
+/// Sends handshake messages, each in a frame of its own.
+///
+/// A process asks like a client, under an endpoint of its own. So the answer reaches this process,
+/// even if the peer accepts another one for the node, or knows another address.
+record HandshakeSender(Network network, ClusterId cluster) {
+    void ask(String address, HandshakeMessage.Question question) {
+        network.sendToAddress(
+                address, frame(NodeId.client(question.sender().processId()), question));
+    }
+
+    void answer(NodeId endpoint, HandshakeMessage.Answer answer) {
+        network.send(endpoint, Network.Priority.LIVENESS, frame(answer.sender().node(), answer));
+    }
+
+    private Bytes frame(NodeId from, HandshakeMessage message) {
+        Frame.Header header =
+                new Frame.Header(
+                        Network.Priority.LIVENESS,
+                        cluster,
+                        from,
+                        message.sender().incarnation(),
+                        HybridTime.ZERO,
+                        0);
+        Envelope envelope =
+                Envelope.ofNode(Envelope.HANDSHAKE, HandshakeCodec.INSTANCE.encode(message));
+        return FrameCodec.encode(new Frame(header, List.of(envelope)));
+    }
+}

@@ -1,0 +1,254 @@
+package io.capstan.node.handshake;
+
+import io.capstan.core.Bytes;
+import io.capstan.node.catalog.Catalog;
+import io.capstan.core.format.ClusterVersion;
+import io.capstan.core.format.Feature;
+import io.capstan.core.wire.Frame;
+import io.capstan.node.message.FrameOrigin;
+import io.capstan.node.identity.Identity;
+import io.capstan.node.message.IncomingFrames;
+import java.util.List;
+import io.capstan.core.port.Network;
+import io.capstan.core.catalog.NodeEntry;
+import io.capstan.core.id.NodeId;
+import org.jspecify.annotations.Nullable;
+import java.util.Optional;
+import io.capstan.node.catalog.RemovedNodeNotice;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/// Introduces this process to its peers, answers their introductions, and acts on their verdicts.
+/// It is silent while all peers are alive and have accepted this process.
+///
+/// A node uses handshakes once the cluster version allows them; a peer's handshake proves that too.
+public final class Handshakes implements IncomingFrames.SenderCheck {
+    /// The time between two rounds of questions while the process starts, or a peer has just
+    /// appeared.
+    private static final long SHORT_INTERVAL_NANOS = 100_000_000L;
+
+    /// The time between two rounds otherwise.
+    private static final long INTERVAL_NANOS = 1_000_000_000L;
+
+    /// The rest of the node.
+    public interface LocalNode {
+        boolean isAlive(NodeId peer);
+
+        /// The last durable batch of the log.
+        long logPosition();
+
+        /// From now on frames name this process and incarnation.
+        void startIsDurable(long processId, long incarnation);
+
+        /// `witness` has proved that the data folder is an old copy.
+        void folderIsOutdated(NodeId witness);
+    }
+
+    private final NodeEntry self;
+    private final StartHistory.Start start;
+    private final StartOptions options;
+    private final Catalog catalog;
+    private final ClusterVersion version;
+    private final FolderHistory folder;
+    private final PeerProcesses peers;
+    private final LocalNode node;
+    private final HandshakeSender sender;
+    private final PeerAddresses addresses;
+    private final StartProgress progress;
+    private final SortedSet<NodeId> toAskSoon = new TreeSet<>();
+    private Optional<String> duplicateAddress = Optional.empty();
+    private boolean enabled;
+    private long nowNanos;
+    private long nextRoundNanos = Long.MAX_VALUE;
+    private long readyAtNanos = Long.MAX_VALUE;
+
+    public Handshakes(
+            Identity identity,
+            NodeEntry self,
+            long processId,
+            StartOptions options,
+            Catalog catalog,
+            ClusterVersion version,
+            FolderHistory folder,
+            PeerProcesses peers,
+            Network network,
+            LocalNode node) {
+        this.self = self;
+        this.options = options;
+        this.catalog = catalog;
+        this.version = version;
+        this.folder = folder;
+        this.peers = peers;
+        this.node = node;
+        start = new StartHistory.Start(identity.incarnation(), processId, node.logPosition());
+        sender = new HandshakeSender(network, identity.cluster());
+        addresses = new PeerAddresses(self, catalog, peers, options.joinAddresses());
+        progress =
+                new StartProgress(
+                        self.id(), catalog, isAllowed() ? StartStage.ASKING : StartStage.SERVING);
+        if (isAllowed() || identity.incarnation() == 1 || catalog.nodes().size() == 1)
+            readyAtNanos = Long.MIN_VALUE;
+    }
+
+    private boolean isAllowed() {
+        return folder.latestIncarnation() > 0 || version.allows(Feature.HANDSHAKES);
+    }
+
+    private void enable() {
+        if (!enabled) folder.addStart(start, nowNanos);
+        enabled = true;
+    }
+
+    /// Whether the node's actors may run.
+    public boolean isServing() {
+        return progress.stage() == StartStage.SERVING;
+    }
+
+    /// Why the node is not ready yet; empty if it is. Without handshakes it serves at once, but is
+    /// ready only after a peer had the chance to say that it was removed.
+    public Optional<String> waitsFor() {
+        if (isServing() && nowNanos >= readyAtNanos) return Optional.empty();
+        List<String> missing =
+                progress.missingConfirmations().stream().map(catalog::nameOf).sorted().toList();
+        if (isServing() || !needsConfirmation() || missing.isEmpty())
+            return Optional.of("the other nodes to accept this process");
+        return Optional.of(
+                String.join(", ", missing)
+                        + " to confirm that the data folder is up to date, because it is a copy; if"
+                        + " they are lost and the original is not in use, start once with"
+                        + " --trust-data");
+    }
+
+    /// The address of another process of this node, if this one must end in its favour.
+    public Optional<String> duplicateAddress() {
+        return duplicateAddress;
+    }
+
+    private boolean needsConfirmation() {
+        return options.folderIsCopy() && !options.trustData() && !folder.hasGivenUpAllReplicas();
+    }
+
+    /// Call it before the frames of a turn are delivered.
+    public void startTurn(long turnNanos) {
+        nowNanos = turnNanos;
+        readyAtNanos = Math.min(readyAtNanos, nowNanos + StartProgress.FIRST_ANSWER_NANOS);
+        if (!enabled && isAllowed()) enable();
+    }
+
+    /// Call it after the frames of a turn were delivered.
+    public void advance() {
+        if (!enabled) return;
+        folder.saveIfDue(nowNanos);
+        peers.saveIfDue(nowNanos);
+        StartHistory history = folder.durableHistory();
+        if (history == null) return;
+        while (!isServing()
+                && progress.advance(addresses.byNode().keySet(), needsConfirmation(), nowNanos))
+            nextRoundNanos = nowNanos;
+        if (nowNanos >= nextRoundNanos) askPeers(introduction(history));
+    }
+
+    /// When [#advance] has something to do without a new frame.
+    public long nextTimerNanos() {
+
+        long nextSave = Math.min(folder.nextSaveNanos(), peers.nextSaveNanos());
+        return folder.durableHistory() == null ? nextSave : Math.min(nextSave, nextRoundNanos);
+    }
+
+    /// The sync with [FolderHistory#TICKET] is complete.
+    public void historySynced() {
+        folder.synced();
+        StartHistory history = folder.durableHistory();
+        if (history == null) return;
+        node.startIsDurable(start.processId(), history.latest().incarnation());
+        nextRoundNanos = nowNanos;
+    }
+
+    private ProcessIntroduction introduction(StartHistory history) {
+        return new ProcessIntroduction(self.id(), self.address(), progress.stage(), history);
+    }
+
+    private void askPeers(ProcessIntroduction own) {
+        for (String address : addresses.search(this::mustAsk))
+            sender.ask(address, new HandshakeMessage.Question(own, nowNanos));
+        toAskSoon.clear();
+        nextRoundNanos = nowNanos + (isServing() ? INTERVAL_NANOS : SHORT_INTERVAL_NANOS);
+    }
+
+    private boolean mustAsk(NodeId peer) {
+        if (toAskSoon.contains(peer)) return true;
+        if (peer.equals(self.id())) return !isServing();
+        return !progress.isAcceptedBy(peer) || !node.isAlive(peer);
+    }
+
+    private void askSoon(NodeId peer) {
+        toAskSoon.add(peer);
+        nextRoundNanos = Math.min(nextRoundNanos, nowNanos + SHORT_INTERVAL_NANOS);
+    }
+
+    @Override
+    public boolean accepts(Frame.Header header, @Nullable FrameOrigin origin) {
+        // This node may have got the former address of the intended receiver.
+        if (origin != null && !origin.receiver().equals(self.id())) return false;
+        readyAtNanos = Long.MIN_VALUE;
+        if (peers.acceptsFrame(header, origin, nowNanos)) return true;
+        askSoon(header.from());
+        return false;
+    }
+
+    @Override
+    public void handshakeReceived(NodeId from, Bytes body) {
+        if (duplicateAddress.isPresent() || catalog.isRemoved(self.id())) return;
+        HandshakeMessage message = HandshakeCodec.INSTANCE.decode(body);
+        enable();
+        StartHistory history = folder.durableHistory();
+        if (history == null || message.sender().processId() == start.processId()) return;
+        ProcessIntroduction own = introduction(history);
+        switch (message) {
+            case HandshakeMessage.Question question ->
+                    sender.answer(
+                            from,
+                            new HandshakeMessage.Answer(
+                                    own,
+                                    question.sender().processId(),
+                                    question.askedNanos(),
+                                    judge(question, own),
+                                    peers.all()));
+            case HandshakeMessage.Answer answer -> {
+                if (answer.askerProcessId() == start.processId()) answerReceived(answer, own);
+            }
+        }
+    }
+
+    private HandshakeVerdict judge(HandshakeMessage message, ProcessIntroduction own) {
+        NodeId peer = message.sender().node();
+        HandshakeVerdict verdict =
+                peer.equals(self.id())
+                        ? new HandshakeVerdict.Duplicate(own)
+                        : peers.judge(message, nowNanos);
+        addresses.report(peer, message.sender().address());
+        // Asks both processes of the node, to learn whether both run.
+        if (verdict instanceof HandshakeVerdict.Undecided
+                || verdict instanceof HandshakeVerdict.Duplicate) askSoon(peer);
+        return verdict;
+    }
+
+    private void answerReceived(HandshakeMessage.Answer answer, ProcessIntroduction own) {
+        NodeId peer = answer.sender().node();
+        if (judge(answer, own) instanceof HandshakeVerdict.Removed) return;
+        for (KnownProcess known : answer.peers()) addresses.report(known.node(), known.address());
+        progress.verdictReceived(peer, answer.verdict(), nowNanos);
+        switch (answer.verdict()) {
+            case HandshakeVerdict.Accepted _, HandshakeVerdict.NoObjection _ -> {}
+            case HandshakeVerdict.Undecided _ -> askSoon(peer);
+            case HandshakeVerdict.Duplicate(ProcessIntroduction other) -> {
+                if (own.yieldsTo(other)) duplicateAddress = Optional.of(other.address());
+            }
+            case HandshakeVerdict.Outdated(KnownProcess former) -> {
+                if (folder.giveUpIfOlderThan(former, nowNanos)) node.folderIsOutdated(peer);
+            }
+            case HandshakeVerdict.Removed(NodeEntry entry) ->
+                    RemovedNodeNotice.record(entry, self.id(), catalog);
+        }
+    }
+}

@@ -1,0 +1,18 @@
+package io.capstan.node.handshake;
+
+import java.util.List;
+
+/// What the owner of a host knows about this start.
+///
+/// - `joinAddresses`: further addresses at which nodes of the cluster may listen.
+/// - `folderIsCopy`: the data folder was copied or restored since its last use. The original may be
+///   newer or still in use, so the node takes part only once enough peers have accepted it.
+/// - `trustData`: the operator wants the node to take part without that confirmation, and to keep
+///   its Raft replicas even if they are outdated.
+public record StartOptions(List<String> joinAddresses, boolean folderIsCopy, boolean trustData) {
+    public static final StartOptions DEFAULT = new StartOptions(List.of(), false, false);
+
+    public StartOptions {
+        joinAddresses = List.copyOf(joinAddresses);
+    }
+}

@@ -1,0 +1,102 @@
+package io.capstan.node.replica;
+
+import io.capstan.node.catalog.Catalog;
+import java.util.LinkedHashSet;
+import java.util.List;
+import io.capstan.core.shard.Member;
+import io.capstan.core.id.NodeId;
+import io.capstan.storage.log.NodeLog;
+import java.util.Optional;
+import io.capstan.core.id.ReplicaId;
+import io.capstan.storage.log.ReplicaLog;
+import java.util.Set;
+import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.core.id.ShardId;
+import io.capstan.core.wire.WireReader;
+import io.capstan.core.wire.WireWriter;
+
+/// The replicas that this node had before its data folder was restored from an old copy. They have
+/// forgotten votes and acknowledged writes, so they count as lost and are replaced under new ids.
+///
+/// The folder does not even know the replicas that the node got after the copy was made. So at
+/// first every id counts as outdated, until the node has read the current catalog.
+///
+/// A replica that its shard could not replace is kept: the only one, or one of two in a Raft group,
+/// where the other one has every committed entry and votes for no shorter log.
+public final class OutdatedReplicas {
+    private record ShardReplica(ShardId shard, ReplicaId replica) {}
+
+    private final Catalog catalog;
+    private final boolean keepRaftReplicas;
+    private final Set<ShardReplica> listed = new LinkedHashSet<>();
+    private boolean all;
+    private boolean changed;
+
+    public OutdatedReplicas(Catalog catalog, boolean keepRaftReplicas) {
+        this.catalog = catalog;
+        this.keepRaftReplicas = keepRaftReplicas;
+    }
+
+    /// Why such a replica has stopped, for messages.
+    public static String reason(ShardId shard, ReplicaId replica) {
+        return shard
+                + "/"
+                + replica
+                + " is outdated, because the data folder was restored from an old copy";
+    }
+
+    public boolean contains(ShardId shard, ReplicaId replica) {
+        return (all || listed.contains(new ShardReplica(shard, replica))) && isReplaceable(shard);
+    }
+
+    private boolean isReplaceable(ShardId shard) {
+        Optional<ShardDescriptor> row = catalog.shard(shard);
+        if (row.isEmpty()) return true;
+        int voters = row.get().configuration().voters().size();
+        return catalog.isLeaderless(row.get()) ? voters > 1 : voters > 2 && !keepRaftReplicas;
+    }
+
+    /// Every id counts as outdated until [#limitToExisting].
+    public void addAll() {
+        all = true;
+    }
+
+    public boolean needsCurrentCatalog() {
+        return all;
+    }
+
+    /// The catalog is current now: only the replicas that it names on this node, and those in the
+    /// log, remain outdated.
+    public void limitToExisting(NodeId self, NodeLog log) {
+        listed.clear();
+        for (ReplicaLog each : log.replicas())
+            if (!each.isClosed()) listed.add(new ShardReplica(each.shard(), each.replica()));
+        for (ShardDescriptor row : catalog.shards())
+            for (Member member : row.members())
+                if (member.node().equals(self))
+                    listed.add(new ShardReplica(row.shard(), member.replica()));
+        all = false;
+        changed = true;
+    }
+
+    /// Whether [#limitToExisting] has run since the last call.
+    public boolean takeChangedFlag() {
+        boolean was = changed;
+        changed = false;
+        return was;
+    }
+
+    /// Omits the replicas that are kept, so that later starts keep them too.
+    public void write(WireWriter out) {
+        List<ShardReplica> givenUp =
+                listed.stream().filter(each -> isReplaceable(each.shard())).toList();
+        out.bool(all).varint(givenUp.size());
+        for (ShardReplica each : givenUp) out.i64(each.shard().value()).i64(each.replica().value());
+    }
+
+    public void read(WireReader in) {
+        all = in.bool();
+        for (int left = in.count(); left > 0; left--)
+            listed.add(new ShardReplica(new ShardId(in.i64()), new ReplicaId(in.i64())));
+    }
+}

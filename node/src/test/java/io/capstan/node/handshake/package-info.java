@@ -1,0 +1,4 @@
+@NullMarked
+package io.capstan.node.handshake;
+
+import org.jspecify.annotations.NullMarked;
