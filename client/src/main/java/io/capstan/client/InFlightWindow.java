@@ -117,11 +117,16 @@ final class InFlightWindow {
     }
 
     private Bytes encodedRequest(PendingRequest pending, SessionToken seen) {
+        // A read may be sent with the time of a wrong clock, which later writes must not inherit.
+        HybridTime startTime =
+                pending.operation() instanceof Query
+                        ? pending.startTime()
+                        : stamps.next(pending.startTime(), seen);
         RequestTag tag =
                 new RequestTag(
                         new RequestId(id, pending.number),
                         inFlight.firstKey(),
-                        stamps.next(pending.startTime(), seen),
+                        startTime,
                         pending.isStartTimeConfirmed(),
                         pending.expiry());
         Request request =

@@ -3,7 +3,7 @@ package io.capstan.client;
 import io.capstan.core.consistency.SessionToken;
 import io.capstan.core.time.HybridTime;
 
-/// Assigns start times to a session's requests: each later than the one before, and later than
+/// Assigns start times to a session's writes: each later than the one before, and later than
 /// everything that the session has seen. So on tables where the last writer wins, a session never
 /// loses to a value that it has already read.
 final class TimestampSource {

@@ -65,6 +65,18 @@ class ClusterClockTest {
         assertThat(node.onlyOutcome()).isInstanceOf(Outcome.Refused.class);
     }
 
+    @Test
+    void aWriteDoesNotInheritTheWrongTimeOfAFirstRead() {
+        for (long error : ERRORS) {
+            FakeNode node = new FakeNode(ClientOptions.DEFAULT, FakeNode.N1);
+            node.wallErrorMillis = error;
+            node.submit(Requests.get(FakeNode.KEY));
+            node.answer(node.onlySent(), FakeNode.DONE);
+            node.put();
+            hasTheClustersTime(node, node.onlySent());
+        }
+    }
+
     /// While a machine sleeps its monotonic clock may stand still, and the wall clock is right.
     @Test
     void aTimeToldLongAgoIsAskedForAgainWhereTheWallClockDiffers() {

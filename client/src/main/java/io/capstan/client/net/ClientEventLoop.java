@@ -143,7 +143,7 @@ final class ClientEventLoop implements NodeConnection.Listener, AutoCloseable {
     private static Outcome timeIsOver() {
         return new Outcome.Refused(
                 ErrorCode.EXPIRED,
-                "the time for the whole was over before this request was sent; allow more time");
+                "the total deadline had passed before this request was sent; allow more time");
     }
 
     private static RequestResult ended(Outcome outcome, int attempts) {
