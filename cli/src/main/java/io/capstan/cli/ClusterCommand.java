@@ -95,7 +95,7 @@ public final class ClusterCommand implements Runnable {
     }
 
     private static Optional<VersionReport> report(ServerOptions server) {
-        return new StatusQuery().of(server.addresses()).map(ClusterReport::version);
+        return StatusQuery.of(server).map(ClusterReport::version);
     }
 
     private void print(VersionReport report, boolean json) {

@@ -1,5 +1,10 @@
 package io.capstan.cli;
 
+import java.nio.file.Files;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.io.TempDir;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.cli.common.ExitCode;
@@ -54,6 +59,17 @@ class CapstanTest {
                 .contains("the ledger does not add up")
                 .contains("CAPSTAN_DEBUG=1")
                 .doesNotContain("Exception", "at io.capstan");
+    }
+
+    @Test
+    void aFolderThatCannotBeCreatedIsExplainedWithoutJavaNames(@TempDir Path folder)
+            throws IOException {
+        Path belowAFile = Files.createFile(folder.resolve("file")).resolve("data");
+        assertThat(run("demo", "--port", "0", "--keep", belowAFile.toString()))
+                .isEqualTo(ExitCode.FAILED);
+        assertThat(err.toString())
+                .contains("cannot be created", "--keep")
+                .doesNotContain("Exception");
     }
 
     @Test

@@ -1,5 +1,7 @@
 package io.capstan.server;
 
+import io.capstan.server.port.IoErrorText;
+
 import io.capstan.server.port.FileDisk;
 import io.capstan.server.port.PortFailure;
 import java.io.IOException;
@@ -36,7 +38,8 @@ final class DataFolder implements AutoCloseable {
                             StandardOpenOption.CREATE,
                             StandardOpenOption.WRITE);
         } catch (IOException e) {
-            throw new PortFailure("the data folder " + folder + " cannot be created: " + e, e);
+            throw new PortFailure(
+                    "the data folder " + folder + " cannot be created: " + IoErrorText.of(e), e);
         }
         if (lock() == null) {
             close();
@@ -70,7 +73,8 @@ final class DataFolder implements AutoCloseable {
         } catch (OverlappingFileLockException e) {
             return null;
         } catch (IOException e) {
-            throw new PortFailure("the data folder " + folder + " cannot be locked: " + e, e);
+            throw new PortFailure(
+                    "the data folder " + folder + " cannot be locked: " + IoErrorText.of(e), e);
         }
     }
 
@@ -121,7 +125,8 @@ final class DataFolder implements AutoCloseable {
         try {
             lockFile.close();
         } catch (IOException e) {
-            throw new PortFailure("cannot release the lock of " + folder + ": " + e, e);
+            throw new PortFailure(
+                    "cannot release the lock of " + folder + ": " + IoErrorText.of(e), e);
         }
     }
 }

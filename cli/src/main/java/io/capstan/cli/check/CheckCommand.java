@@ -16,7 +16,7 @@ import io.capstan.checker.linearizability.CheckLimits;
 import io.capstan.checker.linearizability.Verdict;
 import io.capstan.checker.report.CheckReport;
 import io.capstan.cli.common.ExitCode;
-import io.capstan.cli.common.IoErrorText;
+import io.capstan.server.port.IoErrorText;
 import io.capstan.core.consistency.ParseResult;
 import java.io.FileInputStream;
 import java.io.FilterInputStream;

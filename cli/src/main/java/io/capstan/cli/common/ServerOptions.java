@@ -1,5 +1,8 @@
 package io.capstan.cli.common;
 
+import java.util.Collections;
+import java.util.OptionalLong;
+
 import io.capstan.client.ClientOptions;
 import io.capstan.client.ReadOptions;
 import io.capstan.client.net.Address;
@@ -31,9 +34,16 @@ public final class ServerOptions {
     private static final Duration SHORTEST = Duration.ofMillis(1);
     private static final Duration LONGEST = Duration.ofHours(1);
 
-    /// Commands that go over any number of rows, and take as long as that takes.
+    /// Commands that read or move any number of rows. Their deadline applies to each request.
     private static final List<String> UNBOUNDED =
-            List.of("import", "export", "scan", "shard verify", "bench kv");
+            List.of(
+                    "import",
+                    "export",
+                    "scan",
+                    "shard verify",
+                    "bench kv",
+                    "node replace",
+                    "node remove");
 
     /// Names the cluster for all commands of a shell.
     private static final String VARIABLE = "CAPSTAN_SERVER";
@@ -43,7 +53,7 @@ public final class ServerOptions {
             "; start a cluster with ./capstan demo, or name a node with --server";
 
     /// The timeout for each part of the catalog; half of it is for the linearizable attempt.
-    private static final Duration MAP_TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration CATALOG_TIMEOUT = Duration.ofSeconds(3);
 
     @Spec(Spec.Target.MIXEE)
     private CommandSpec mixee = CommandSpec.create();
@@ -63,6 +73,11 @@ public final class ServerOptions {
                     "How long the command may take, in seconds or as 250ms (default:"
                             + " ${DEFAULT-VALUE}); where it goes over many rows, each request.")
     private String deadline = "10";
+
+    /// When the command first asked for a share of its deadline.
+    private OptionalLong startNanos = OptionalLong.empty();
+
+    private List<String> silentContacts = List.of();
 
     /// Whether `--server` was given.
     public boolean isSpecified() {
@@ -103,6 +118,33 @@ public final class ServerOptions {
         throw usage("--deadline takes 1ms to 1h, or a number of seconds, not " + deadline);
     }
 
+    /// How long each round of requests to the admin ports may take. A command needs two of them,
+    /// and the rest of its deadline for the catalog.
+    public Duration adminTimeout() {
+        if (startNanos.isEmpty()) startNanos = OptionalLong.of(System.nanoTime());
+        return requestTimeout().dividedBy(3);
+    }
+
+    /// These contacts have just failed to answer, so the command spends no more time on them,
+    /// unless it has no others.
+    public void skipContacts(List<String> addresses) {
+        silentContacts = List.copyOf(addresses);
+    }
+
+    private List<Address> remainingContacts() {
+        List<Address> left =
+                addresses().stream()
+                        .filter(each -> !silentContacts.contains(each.toString()))
+                        .toList();
+        return left.isEmpty() ? addresses() : left;
+    }
+
+    private Duration remainingTime() {
+        if (startNanos.isEmpty()) return requestTimeout();
+        Duration left = requestTimeout().minusNanos(System.nanoTime() - startNanos.getAsLong());
+        return Collections.max(List.of(left, adminTimeout(), SHORTEST));
+    }
+
     /// Opens another client session; the caller closes it.
     public CapstanClient client() {
         return new CapstanClient(addresses(), ClientOptions.DEFAULT, requestTimeout());
@@ -112,9 +154,9 @@ public final class ServerOptions {
     /// the table, the request itself.
     private CapstanClient clientForCommand() {
         ClientBuilder builder =
-                CapstanClient.builder().contacts(addresses()).deadline(requestTimeout());
+                CapstanClient.builder().contacts(remainingContacts()).deadline(requestTimeout());
         boolean bounded = UNBOUNDED.stream().noneMatch(mixee.qualifiedName()::endsWith);
-        return (bounded ? builder.totalDeadline(requestTimeout()) : builder).build();
+        return (bounded ? builder.totalDeadline(remainingTime()) : builder).build();
     }
 
     /// Runs `deed` with a client, and closes it. A refusal returns exit code 1, an unknown outcome
@@ -149,9 +191,11 @@ public final class ServerOptions {
 
     /// Like [#withClient], also with the latest catalog. Without a majority, the catalog is what
     /// one node knows, and that is reported: people often inspect a cluster when nodes are down.
-    public int withMap(Terminal terminal, ToIntBiFunction<CapstanClient, ClusterCatalog> deed) {
+    public int withCatalog(Terminal terminal, ToIntBiFunction<CapstanClient, ClusterCatalog> deed) {
         Duration time =
-                requestTimeout().compareTo(MAP_TIMEOUT) < 0 ? requestTimeout() : MAP_TIMEOUT;
+                requestTimeout().compareTo(CATALOG_TIMEOUT) < 0
+                        ? requestTimeout()
+                        : CATALOG_TIMEOUT;
         ReadOptions wish =
                 ReadOptions.at(Consistency.LINEARIZABLE)
                         .orElse(Consistency.EVENTUAL)

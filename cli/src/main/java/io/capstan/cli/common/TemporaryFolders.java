@@ -1,5 +1,7 @@
 package io.capstan.cli.common;
 
+import io.capstan.server.port.IoErrorText;
+
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -59,7 +61,13 @@ public final class TemporaryFolders {
         try {
             delete(folder);
         } catch (IOException e) {
-            terminal.err().println(command + ": " + folder + " could not be deleted: " + e);
+            terminal.err()
+                    .println(
+                            command
+                                    + ": "
+                                    + folder
+                                    + " could not be deleted: "
+                                    + IoErrorText.of(e));
         }
         release(folder);
     }

@@ -1,5 +1,7 @@
 package io.capstan.cli.doctor;
 
+import io.capstan.server.port.IoErrorText;
+
 import io.capstan.cli.common.LatencyHistogram;
 import io.capstan.server.config.MachineRequirements;
 import java.io.IOException;
@@ -46,7 +48,7 @@ final class DiskChecks {
             findings.add(
                     CheckResult.fail(
                             "disk",
-                            folder + " cannot be written: " + e.getMessage(),
+                            folder + " cannot be written: " + IoErrorText.of(e),
                             "make the folder writable for the node's user, or choose another with"
                                     + " --data"));
         }

@@ -1,7 +1,7 @@
 package io.capstan.cli.kv;
 
 import io.capstan.cli.common.ExitCode;
-import io.capstan.cli.common.IoErrorText;
+import io.capstan.server.port.IoErrorText;
 import io.capstan.cli.common.ServerOptions;
 import io.capstan.cli.common.TableOptions;
 import io.capstan.cli.common.Terminal;

@@ -79,10 +79,13 @@ public final class NodeCommand implements Runnable {
             @Mixin ServerOptions server,
             @Option(names = "--json", description = "Print JSON, one object per line.")
                     boolean json) {
-        return server.withMap(
+        Optional<ClusterReport> report =
+                ServerOptions.noneListening(server.addresses())
+                        ? Optional.empty()
+                        : StatusQuery.of(server);
+        return server.withCatalog(
                 terminal,
                 (client, map) -> {
-                    Optional<ClusterReport> report = new StatusQuery().of(server.addresses());
                     JobFormatter jobs = JobFormatter.of(map);
                     NodeFormatter nodes = new NodeFormatter(map.nodes(), report, jobs.jobs());
                     (json ? nodes.json() : nodes.lines()).forEach(terminal.out()::println);

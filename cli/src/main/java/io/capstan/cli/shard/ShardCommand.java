@@ -67,7 +67,7 @@ public final class ShardCommand implements Runnable {
         return withShards(
                 server,
                 (client, map, lines) -> {
-                    Optional<ClusterReport> report = new StatusQuery().of(server.addresses());
+                    Optional<ClusterReport> report = StatusQuery.of(server);
                     List<ShardDescriptor> shards = shards(map, table);
                     lines.of(shards, shard -> leader(report, shard), json)
                             .forEach(terminal.out()::println);
@@ -78,7 +78,7 @@ public final class ShardCommand implements Runnable {
     /// Runs `deed` with a client, the catalog, and a formatter that knows the names of tables and
     /// nodes.
     private int withShards(ServerOptions server, ShardAction deed) {
-        return server.withMap(
+        return server.withCatalog(
                 terminal,
                 (client, map) ->
                         deed.with(client, map, new ShardFormatter(map.tables(), map.nodes())));

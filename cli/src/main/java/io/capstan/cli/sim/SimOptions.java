@@ -1,6 +1,6 @@
 package io.capstan.cli.sim;
 
-import io.capstan.cli.common.IoErrorText;
+import io.capstan.server.port.IoErrorText;
 import io.capstan.node.Protocols;
 import io.capstan.sim.fault.FaultKind;
 import io.capstan.sim.fault.FaultSchedule;

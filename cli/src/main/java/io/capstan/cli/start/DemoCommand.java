@@ -1,5 +1,7 @@
 package io.capstan.cli.start;
 
+import java.nio.file.FileSystemException;
+
 import io.capstan.cli.common.ExitCode;
 import io.capstan.cli.common.TemporaryFolders;
 import io.capstan.cli.common.Terminal;
@@ -108,9 +110,11 @@ public final class DemoCommand implements Callable<Integer> {
             return run(cluster, folder, ending);
         } catch (PortFailure failure) {
             removeFolder(folder);
-            return failed(
-                    failure.getMessage()
-                            + "; choose other ports with --port, or --port 0 for free ones");
+            String hint =
+                    failure.getCause() instanceof FileSystemException
+                            ? "; choose another folder with --keep"
+                            : "; choose other ports with --port, or --port 0 for free ones";
+            return failed(failure.getMessage() + hint);
         } catch (CapstanException failure) {
             return failed("the cluster did not become ready: " + failure.getMessage());
         }
@@ -133,7 +137,7 @@ public final class DemoCommand implements Callable<Integer> {
             return ExitCode.OK;
         } catch (CompletionException e) {
             Throwable cause = e.getCause() == null ? e : e.getCause();
-            return failed("a node has failed: " + cause);
+            return failed("a node has failed: " + cause.getMessage());
         }
     }
 

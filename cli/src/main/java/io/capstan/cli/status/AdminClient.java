@@ -24,14 +24,26 @@ import tools.jackson.core.JacksonException;
 /// Sends HTTP requests to the admin ports of nodes. The catalog has each node's admin address.
 /// Without the catalog, this class assumes the default distance below the native port.
 public final class AdminClient {
-    private static final Duration PATIENCE = Duration.ofSeconds(3);
+    private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(3);
     private static final int OK = 200;
 
     /// The latest catalog, or else what any node knows: commands look for nodes when some are down.
     private static final ReadOptions ANY =
             ReadOptions.at(Consistency.LINEARIZABLE).orElse(Consistency.EVENTUAL);
 
-    private final HttpClient http = HttpClient.newBuilder().connectTimeout(PATIENCE).build();
+    private final HttpClient http = HttpClient.newBuilder().connectTimeout(DEFAULT_TIMEOUT).build();
+
+    private final Duration timeout;
+
+    public AdminClient() {
+        this(DEFAULT_TIMEOUT);
+    }
+
+    /// `timeout`: for each request; it is cut to the default if that is shorter.
+    AdminClient(Duration timeout) {
+        this.timeout =
+                Duration.ofMillis(Math.clamp(timeout.toMillis(), 1, DEFAULT_TIMEOUT.toMillis()));
+    }
 
     /// A node's response: a page, or an error with the node's own message.
     public record AdminResponse(int status, String body) {
@@ -72,8 +84,8 @@ public final class AdminClient {
     }
 
     /// The nodes in the catalog of this cluster; empty if no contact answers.
-    public static List<NodeEntry> nodes(List<Address> contacts) {
-        try (CapstanClient client = new CapstanClient(contacts, ClientOptions.DEFAULT, PATIENCE)) {
+    public List<NodeEntry> nodes(List<Address> contacts) {
+        try (CapstanClient client = new CapstanClient(contacts, ClientOptions.DEFAULT, timeout)) {
             return client.catalog(ANY).nodes();
         } catch (CapstanException nobody) {
             return List.of();
@@ -83,7 +95,8 @@ public final class AdminClient {
     /// How many nodes may fail; empty if no contact answers with the catalog.
     public static Optional<FaultTolerance> faultTolerance(
             List<Address> contacts, ClusterReport report) {
-        try (CapstanClient client = new CapstanClient(contacts, ClientOptions.DEFAULT, PATIENCE)) {
+        try (CapstanClient client =
+                new CapstanClient(contacts, ClientOptions.DEFAULT, DEFAULT_TIMEOUT)) {
             ClusterCatalog catalog = client.catalog(ANY);
             return FaultTolerance.of(report, catalog.tables(), catalog.shards());
         } catch (CapstanException nobody) {
@@ -94,22 +107,23 @@ public final class AdminClient {
     /// The admin address of the node with this native address, from the catalog or else the default
     /// one.
     public static Address findAddress(Address node) {
-        return nodes(List.of(node)).stream()
-                .filter(entry -> entry.address().equals(node.toString()))
-                .map(entry -> addressOf(entry.adminAddress(), node))
-                .findFirst()
-                .orElseGet(() -> defaultAddress(node));
+        return new AdminClient()
+                .nodes(List.of(node)).stream()
+                        .filter(entry -> entry.address().equals(node.toString()))
+                        .map(entry -> addressOf(entry.adminAddress(), node))
+                        .findFirst()
+                        .orElseGet(() -> defaultAddress(node));
     }
 
     /// Empty if the node does not answer.
     public Optional<AdminResponse> get(Address admin, String page) {
-        return send(HttpRequest.newBuilder(uri(admin, page)).timeout(PATIENCE).build());
+        return send(HttpRequest.newBuilder(uri(admin, page)).timeout(timeout).build());
     }
 
     public Optional<AdminResponse> post(Address admin, String page) {
         return send(
                 HttpRequest.newBuilder(uri(admin, page))
-                        .timeout(PATIENCE)
+                        .timeout(timeout)
                         .POST(HttpRequest.BodyPublishers.noBody())
                         .build());
     }

@@ -39,9 +39,7 @@ public final class StatusCommand implements Callable<Integer> {
     public Integer call() {
         List<Address> contacts = server.addresses();
         Optional<ClusterReport> report =
-                ServerOptions.noneListening(contacts)
-                        ? Optional.empty()
-                        : new StatusQuery().of(contacts);
+                ServerOptions.noneListening(contacts) ? Optional.empty() : StatusQuery.of(server);
         if (report.isEmpty()) {
             terminal.err()
                     .println(
@@ -51,7 +49,7 @@ public final class StatusCommand implements Callable<Integer> {
                                     + " --server");
             return ExitCode.FAILED;
         }
-        return server.withMap(
+        return server.withCatalog(
                 terminal,
                 (client, map) -> {
                     List<TableEntry> tables = map.tables();

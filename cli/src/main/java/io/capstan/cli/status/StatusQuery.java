@@ -1,5 +1,12 @@
 package io.capstan.cli.status;
 
+import java.util.concurrent.CompletableFuture;
+import java.time.Duration;
+import java.util.function.Function;
+import io.capstan.core.id.NodeId;
+import io.capstan.cli.common.ServerOptions;
+import java.util.stream.Stream;
+
 import io.capstan.client.net.Address;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.server.admin.NodeReport;
@@ -13,22 +20,59 @@ import tools.jackson.core.JacksonException;
 public final class StatusQuery {
     private static final String PAGE = "/status";
 
-    private final AdminClient pages = new AdminClient();
+    private final AdminClient pages;
+
+    public StatusQuery() {
+        pages = new AdminClient();
+    }
+
+    /// `timeout`: for each round of requests. A round asks all its nodes at once.
+    public StatusQuery(Duration timeout) {
+        pages = new AdminClient(timeout);
+    }
+
+    /// Queries the cluster that a command names, within that command's deadline.
+    public static Optional<ClusterReport> of(ServerOptions server) {
+        Optional<ClusterReport> report =
+                new StatusQuery(server.adminTimeout()).of(server.addresses());
+        server.skipContacts(
+                report.stream()
+                        .flatMap(cluster -> cluster.nodes().stream())
+                        .filter(node -> node.report().isEmpty())
+                        .map(ClusterReport.Node::address)
+                        .toList());
+        return report;
+    }
 
     /// Empty if no contact answers.
     public Optional<ClusterReport> of(List<Address> contacts) {
-        for (Address contact : contacts) {
-            ClusterReport.Node first =
-                    query("", contact.toString(), AdminClient.defaultAddress(contact), "");
-            if (first.report().isPresent()) return Optional.of(queryPeers(first));
-        }
-        for (NodeEntry node : AdminClient.nodes(contacts)) {
-            Address admin =
-                    AdminClient.addressOf(node.adminAddress(), Address.parse(node.address()));
-            ClusterReport.Node first = query(node.name(), node.address(), admin, "");
-            if (first.report().isPresent()) return Optional.of(queryPeers(first));
-        }
-        return Optional.empty();
+        return firstAnswer(
+                        contacts.stream()
+                                .map(contact -> new NodeEntry(NodeId.NONE, "", contact.toString()))
+                                .toList())
+                .or(() -> firstAnswer(pages.nodes(contacts)))
+                .map(this::queryPeers);
+    }
+
+    /// The answer of the first node in the list that has one, so that the report does not depend on
+    /// timing.
+    private Optional<ClusterReport.Node> firstAnswer(List<NodeEntry> nodes) {
+        return allAtOnce(
+                        nodes,
+                        node -> query(node.name(), node.address(), AdminClient.addressOf(node), ""))
+                .filter(node -> node.report().isPresent())
+                .findFirst();
+    }
+
+    private static <T> Stream<ClusterReport.Node> allAtOnce(
+            List<T> nodes, Function<T, ClusterReport.Node> query) {
+        List<CompletableFuture<ClusterReport.Node>> started =
+                nodes.stream()
+                        .map(node ->
+                                CompletableFuture.supplyAsync(
+                                        () -> query.apply(node), Thread::startVirtualThread))
+                        .toList();
+        return started.stream().map(CompletableFuture::join);
     }
 
     private ClusterReport queryPeers(ClusterReport.Node first) {
@@ -38,11 +82,13 @@ public final class StatusQuery {
                 said.name(),
                 new ClusterReport.Node(
                         said.name(), first.address(), first.admin(), first.report(), "", ""));
-        for (NodeReport.PeerReport peer : said.peers()) {
-            Address admin = AdminClient.addressOf(peer.admin(), Address.parse(peer.address()));
-            nodes.put(peer.name(), query(peer.name(), peer.address(), admin, peer.liveness()));
-        }
+        allAtOnce(said.peers(), this::queryPeer).forEach(peer -> nodes.put(peer.name(), peer));
         return new ClusterReport(said.cluster(), nodes.values().stream().toList());
+    }
+
+    private ClusterReport.Node queryPeer(NodeReport.PeerReport peer) {
+        Address admin = AdminClient.addressOf(peer.admin(), Address.parse(peer.address()));
+        return query(peer.name(), peer.address(), admin, peer.liveness());
     }
 
     private ClusterReport.Node query(String name, String address, Address admin, String liveness) {

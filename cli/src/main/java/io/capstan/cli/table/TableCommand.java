@@ -122,7 +122,7 @@ public final class TableCommand implements Runnable {
             @Mixin ServerOptions server,
             @Option(names = "--json", description = "Print JSON, one object per line.")
                     boolean json) {
-        return server.withMap(
+        return server.withCatalog(
                 terminal,
                 (client, map) -> {
                     for (TableEntry table : map.tables())
@@ -139,7 +139,7 @@ public final class TableCommand implements Runnable {
             @Mixin ServerOptions server,
             @Parameters(paramLabel = "NAME", description = "The table's name.") String name,
             @Option(names = "--json", description = "Print JSON.") boolean json) {
-        return server.withMap(
+        return server.withCatalog(
                 terminal,
                 (_, map) -> {
                     terminal.out().println(describe(map.table(name), json));

@@ -38,7 +38,7 @@ public final class TraceQuery {
                         tookMicros);
         for (Address contact : contacts)
             if (reportClientSpan(AdminClient.defaultAddress(contact), part)) return;
-        for (NodeEntry node : AdminClient.nodes(contacts))
+        for (NodeEntry node : pages.nodes(contacts))
             if (!node.adminAddress().isEmpty()
                     && reportClientSpan(Address.parse(node.adminAddress()), part)) return;
     }

@@ -1,5 +1,7 @@
 package io.capstan.cli.verify;
 
+import io.capstan.server.port.IoErrorText;
+
 import io.capstan.checker.io.EdnHistoryWriter;
 import io.capstan.cli.common.ExitCode;
 import io.capstan.cli.common.TemporaryFolders;
@@ -144,7 +146,8 @@ public final class VerifyCommand implements Callable<Integer> {
         try {
             text = Files.readString(file);
         } catch (IOException e) {
-            throw new ParameterException(spec.commandLine(), "cannot read " + file + ": " + e, e);
+            throw new ParameterException(
+                    spec.commandLine(), "cannot read " + file + ": " + IoErrorText.of(e), e);
         }
         return withFolder((launch, folder) -> {
             Scenario played;

@@ -139,17 +139,13 @@ class NodeCommandIT {
         removedNodeRefusesToStart();
     }
 
-    /// At the first start its peers tell the node that it was removed; later it knows by itself. It
-    /// may notice that its peers refuse its frames before it learns the reason.
+    /// At the first start its peers tell the node that it was removed; later it knows by itself.
     private void removedNodeRefusesToStart() throws IOException {
         String told = "node n3 was removed from the cluster";
         NodeProcess back = start(3, "data3");
-        assertThat(back.firstLine()).startsWith("ready name=n3");
-        for (int tries = 0; tries < 600 && !back.errors().contains(told); tries++)
-            assertThat(run("status")).as(err.toString()).isEqualTo(ExitCode.OK);
+        assertThat(back.firstLine()).isEmpty();
+        assertThat(back.exitCode()).isEqualTo(ExitCode.FAILED);
         assertThat(back.errors()).contains(told);
-        back.terminate();
-        assertThat(back.exitCode()).isEqualTo(ExitCode.OK);
         NodeProcess again = start(3, "data3");
         assertThat(again.firstLine()).isEmpty();
         assertThat(again.exitCode()).isEqualTo(ExitCode.FAILED);

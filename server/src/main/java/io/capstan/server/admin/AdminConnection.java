@@ -1,5 +1,7 @@
 package io.capstan.server.admin;
 
+import io.capstan.server.port.IoErrorText;
+
 import io.capstan.server.port.RefusalReason;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
@@ -269,7 +271,7 @@ final class AdminConnection extends SimpleChannelInboundHandler<FullHttpRequest>
                     refuse(
                             AdminResponse.FAILED,
                             RefusalReason.MALFORMED,
-                            "cannot answer the request: " + cause);
+                            "cannot answer the request: " + IoErrorText.of(cause));
         }
     }
 

@@ -1,5 +1,7 @@
 package io.capstan.server.local;
 
+import io.capstan.server.port.IoErrorText;
+
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.id.ClusterId;
 import io.capstan.core.id.NodeId;
@@ -62,7 +64,8 @@ record ClusterFile(ClusterId cluster, List<Integer> ports) {
             Files.move(draft, folder.resolve(NAME), StandardCopyOption.ATOMIC_MOVE);
             force(folder, StandardOpenOption.READ);
         } catch (IOException e) {
-            throw new PortFailure("the folder " + folder + " cannot be written: " + e, e);
+            throw new PortFailure(
+                    "the folder " + folder + " cannot be written: " + IoErrorText.of(e), e);
         }
     }
 

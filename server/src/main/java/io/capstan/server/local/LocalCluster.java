@@ -1,5 +1,7 @@
 package io.capstan.server.local;
 
+import io.capstan.server.port.IoErrorText;
+
 import io.capstan.node.host.NodeExcluded;
 
 import io.capstan.core.catalog.NodeEntry;
@@ -95,7 +97,8 @@ public final class LocalCluster implements AutoCloseable {
         try {
             Files.createDirectories(plan.folder());
         } catch (IOException e) {
-            throw new PortFailure("the folder " + plan.folder() + " cannot be created: " + e, e);
+            throw new PortFailure(
+                    "the folder " + plan.folder() + " cannot be created: " + IoErrorText.of(e), e);
         }
         fresh.write(plan.folder());
         return fresh;

@@ -67,7 +67,8 @@ public final class FileDisk implements Disk, AutoCloseable {
             for (OpenFile file : files.values()) file.channel.force(true);
             syncFolder(folder);
         } catch (IOException e) {
-            throw new PortFailure("the folder " + folder + " cannot be read: " + e, e);
+            throw new PortFailure(
+                    "the folder " + folder + " cannot be read: " + IoErrorText.of(e), e);
         }
         syncs = new SyncThread(folder, completions, tookNanos);
     }
@@ -112,7 +113,8 @@ public final class FileDisk implements Disk, AutoCloseable {
             while (buffer.hasRemaining())
                 if (open.channel.read(buffer, offset + buffer.position()) < 0) break;
         } catch (IOException e) {
-            throw new PortFailure("reading " + folder.resolve(file) + " failed: " + e, e);
+            throw new PortFailure(
+                    "reading " + folder.resolve(file) + " failed: " + IoErrorText.of(e), e);
         }
         return Bytes.wrap(buffer.array(), 0, buffer.position());
     }
@@ -183,7 +185,8 @@ public final class FileDisk implements Disk, AutoCloseable {
         try {
             Files.deleteIfExists(folder.resolve(file));
         } catch (IOException e) {
-            throw new PortFailure("deleting " + folder.resolve(file) + " failed: " + e, e);
+            throw new PortFailure(
+                    "deleting " + folder.resolve(file) + " failed: " + IoErrorText.of(e), e);
         }
         syncs.close(open);
         namesChanged = true;
@@ -196,7 +199,8 @@ public final class FileDisk implements Disk, AutoCloseable {
         try {
             Files.move(folder.resolve(from), folder.resolve(to), StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException e) {
-            throw new PortFailure("renaming " + folder.resolve(from) + " failed: " + e, e);
+            throw new PortFailure(
+                    "renaming " + folder.resolve(from) + " failed: " + IoErrorText.of(e), e);
         }
         files.remove(from);
         OpenFile replaced = files.put(to, moved);

@@ -310,10 +310,7 @@ final class InboundConnection extends ByteToMessageDecoder
             case IOException _ -> closeNow();
             case FrameDecoder.UnsupportedVersion _ -> refuse(RefusalReason.VERSION, message);
             case FrameDecoder.FrameTooLarge _ -> refuse(RefusalReason.OVERSIZE, message);
-            default ->
-                    refuse(
-                            RefusalReason.MALFORMED,
-                            bare instanceof MalformedDataException ? message : "" + bare);
+            default -> refuse(RefusalReason.MALFORMED, message);
         }
     }
 }

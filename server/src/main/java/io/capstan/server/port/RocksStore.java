@@ -80,7 +80,8 @@ public final class RocksStore implements KvStore, AutoCloseable {
             db = requirement.db();
         } catch (IOException e) {
             options.close();
-            throw new PortFailure("cannot open the store in " + folder + ": " + e, e);
+            throw new PortFailure(
+                    "cannot open the store in " + folder + ": " + IoErrorText.of(e), e);
         } catch (RocksDBException e) {
             options.close();
             throw new PortFailure("cannot open the store in " + folder + ": " + errorText(e), e);

@@ -86,7 +86,8 @@ final class StoreRequirement implements AutoCloseable {
             try {
                 each.close();
             } catch (Exception e) {
-                throw new PortFailure("the options of the store do not close: " + e, e);
+                throw new PortFailure(
+                        "the options of the store do not close: " + IoErrorText.of(e), e);
             }
         }
     }

@@ -84,7 +84,7 @@ public final class PortFuzzer {
             } catch (IOException e) {
                 count(trick, false, true);
                 if (failures.size() < MAX_FAILURES)
-                    failures.add(trick.label() + " at " + at + ": " + e);
+                    failures.add(trick.label() + " at " + at + ": " + e.getMessage());
             }
             LockSupport.parkNanos(PAUSE_NANOS);
         }

@@ -157,7 +157,8 @@ final class LinkProxy implements AutoCloseable {
             } catch (SocketException e) {
                 // It is already closed.
             } catch (IOException e) {
-                throw new LiveRunException("cannot close a connection of a proxy: " + e, e);
+                throw new LiveRunException(
+                        "cannot close a connection of a proxy: " + e.getMessage(), e);
             }
         }
     }

@@ -1,6 +1,8 @@
-package io.capstan.cli.common;
+package io.capstan.server.port;
 
-import java.io.IOException;
+import java.nio.charset.CharacterCodingException;
+import java.io.UncheckedIOException;
+
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
@@ -13,8 +15,11 @@ import java.nio.file.NotDirectoryException;
 public final class IoErrorText {
     private IoErrorText() {}
 
-    public static String of(IOException trouble) {
-        return switch (trouble) {
+    public static String of(Throwable error) {
+        return switch (error) {
+            case UncheckedIOException wrapped when wrapped.getCause() != null ->
+                    of(wrapped.getCause());
+            case CharacterCodingException _ -> "it is not UTF-8 text";
             case NoSuchFileException _ -> "there is no such file or folder";
             case AccessDeniedException _ -> "this is not permitted";
             case FileAlreadyExistsException _ -> "there is such a file already";
@@ -22,9 +27,7 @@ public final class IoErrorText {
             case FileSystemLoopException _ -> "its links lead in a circle";
             case FileSystemException failed when failed.getReason() != null -> failed.getReason();
             default ->
-                    trouble.getMessage() == null
-                            ? "the system gives no reason"
-                            : trouble.getMessage();
+                    error.getMessage() == null ? "the system gives no reason" : error.getMessage();
         };
     }
 }

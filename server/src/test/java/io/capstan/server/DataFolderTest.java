@@ -1,0 +1,42 @@
+package io.capstan.server;
+
+import java.nio.file.Files;
+import java.io.IOException;
+import java.util.List;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThat;
+
+class DataFolderTest {
+    @TempDir private Path parent;
+
+    private boolean isCopy(String name) {
+        try (DataFolder folder = new DataFolder(parent.resolve(name))) {
+            boolean isCopy = folder.isCopy();
+            folder.markAsOriginal();
+            return isCopy;
+        }
+    }
+
+    @Test
+    void aCopyIsRecognizedUntilItIsAccepted() throws IOException {
+        assertThat(isCopy("original")).isFalse();
+        Path copy = Files.createDirectory(parent.resolve("copy"));
+        for (String file : List.of("LOCK", "ORIGINAL"))
+            Files.copy(
+                    parent.resolve("original").resolve(file),
+                    copy.resolve(file),
+                    StandardCopyOption.COPY_ATTRIBUTES);
+        assertThat(isCopy("copy")).isTrue();
+        assertThat(isCopy("copy")).isFalse();
+    }
+
+    @Test
+    void aRenamedFolderIsNoCopy() throws IOException {
+        assertThat(isCopy("original")).isFalse();
+        Files.move(parent.resolve("original"), parent.resolve("renamed"));
+        assertThat(isCopy("renamed")).isFalse();
+    }
+}
