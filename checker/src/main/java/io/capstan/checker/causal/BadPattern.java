@@ -16,10 +16,14 @@ sealed interface BadPattern {
 
     /// A session read the initial value although the write comes first in every order that explains
     /// the session's reads.
-    record WriteHBInitRead(int write, int read) implements BadPattern {}
+    ///
+    /// @param premises the nodes from which that order follows
+    record WriteHBInitRead(int write, int read, List<Integer> premises) implements BadPattern {}
 
     /// Like [CyclicCF], but for the order that explains the reads of one session.
-    record CyclicHB(List<CycleStep> steps) implements BadPattern {}
+    ///
+    /// @param premises the nodes from which the forced orders follow
+    record CyclicHB(List<CycleStep> steps, List<Integer> premises) implements BadPattern {}
 
     /// A node of a cycle, with the reason why it comes before the next one.
     ///

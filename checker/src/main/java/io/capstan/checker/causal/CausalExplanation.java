@@ -2,10 +2,12 @@ package io.capstan.checker.causal;
 
 import io.capstan.checker.history.History;
 import io.capstan.checker.history.OperationFormatter;
+import io.capstan.checker.history.OperationOutcome;
 import io.capstan.checker.linearizability.Counterexample;
 import io.capstan.checker.report.CounterexampleBuilder;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// Explains a causal violation: what is wrong, and the chain of operations that establishes the
 /// order.
@@ -37,7 +39,15 @@ final class CausalExplanation {
     static Counterexample of(History history, CausalOrder order, BadPattern pattern) {
         CausalExplanation story = new CausalExplanation(history, order);
         story.explain(pattern);
-        return CounterexampleBuilder.of(history, story.sentences, story.proof);
+        return CounterexampleBuilder.of(history, story.sentences, story.proofRows());
+    }
+
+    /// Each read comes with the write that it found; without it, the read would prove something
+    /// else.
+    private List<Integer> proofRows() {
+        Stream<Integer> sources =
+                proof.stream().filter(order::isRead).map(order::origin).filter(write -> write >= 0);
+        return Stream.concat(proof.stream(), sources).map(order::row).toList();
     }
 
     private void explain(BadPattern pattern) {
@@ -46,10 +56,14 @@ final class CausalExplanation {
             case BadPattern.WriteCORead(int first, int second, int read) ->
                     explainReplacedRead(first, second, read);
             case BadPattern.CyclicCF(List<BadPattern.CycleStep> steps) -> explainConflicts(steps);
-            case BadPattern.WriteHBInitRead(int write, int read) ->
-                    explainImpossibleInitialRead(write, read);
-            case BadPattern.CyclicHB(List<BadPattern.CycleStep> steps) ->
-                    explainSessionCycle(steps);
+            case BadPattern.WriteHBInitRead(int write, int read, List<Integer> premises) -> {
+                explainImpossibleInitialRead(write, read);
+                proof.addAll(premises);
+            }
+            case BadPattern.CyclicHB(List<BadPattern.CycleStep> steps, List<Integer> premises) -> {
+                explainSessionCycle(steps);
+                proof.addAll(premises);
+            }
         }
     }
 
@@ -81,7 +95,7 @@ final class CausalExplanation {
     }
 
     private void explainImpossibleInitialRead(int write, int read) {
-        proof.addAll(List.of(order.row(write), order.row(read)));
+        proof.addAll(List.of(write, read));
         sentences.add(
                 describe(read)
                         + ", the initial value, although "
@@ -119,7 +133,7 @@ final class CausalExplanation {
     }
 
     private void explainOrder(int older, int newer, int read, String why) {
-        proof.addAll(List.of(order.row(older), order.row(newer), order.row(read)));
+        proof.addAll(List.of(older, newer, read));
         sentences.add(
                 "  "
                         + value(newer)
@@ -157,18 +171,21 @@ final class CausalExplanation {
     private void chain(List<Integer> nodes, String margin) {
         for (int begin = 0; begin < nodes.size(); ) {
             int end = begin;
-            while (end + 1 < nodes.size() && isSame(nodes.get(begin), nodes.get(end + 1))) end++;
+            while (end + 1 < nodes.size()
+                    && precedesInSession(nodes.get(begin), nodes.get(end + 1))) end++;
+            proof.addAll(List.of(nodes.get(begin), nodes.get(end)));
             addProcessSteps(margin, order.row(nodes.get(begin)), order.row(nodes.get(end)));
             begin = end + 1;
         }
     }
 
-    private boolean isSame(int node, int other) {
-        return history.process(order.row(node)) == history.process(order.row(other));
+    /// A write of unknown outcome does not precede the later operations of its process.
+    private boolean precedesInSession(int node, int other) {
+        return history.outcome(order.row(node)) == OperationOutcome.OK
+                && history.process(order.row(node)) == history.process(order.row(other));
     }
 
     private void addProcessSteps(String margin, int first, int last) {
-        proof.addAll(List.of(first, last));
         String then =
                 first == last
                         ? ""

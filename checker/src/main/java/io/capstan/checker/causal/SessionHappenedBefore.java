@@ -6,6 +6,7 @@ import io.capstan.checker.history.ReadsFrom;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -119,7 +120,7 @@ final class SessionHappenedBefore {
         if (origin == ReadsFrom.INITIAL) {
             return others.size() == 0
                     ? Optional.empty()
-                    : Optional.of(new BadPattern.WriteHBInitRead(others.cell(0), read));
+                    : Optional.of(initialRead(others.cell(0), read));
         }
         for (int j = 0; j < others.size(); j++) {
             addForcedOrder(others.cell(j), origin, read);
@@ -140,10 +141,8 @@ final class SessionHappenedBefore {
         moveBefore(write, level[origin]);
     }
 
-    private Optional<BadPattern> cycle() {
-        if (older.size() == 0) {
-            return Optional.empty();
-        }
+    /// The edges of the causal order, then the forced ones in the order in which they were derived.
+    private DirectedGraph graph() {
         DirectedGraph whole = new DirectedGraph(order.size());
         for (int edge = 0; edge < before.edges(); edge++) {
             whole.add(/* tail= */ before.head(edge), /* head= */ before.tail(edge));
@@ -151,12 +150,48 @@ final class SessionHappenedBefore {
         for (int i = 0; i < older.size(); i++) {
             whole.add(older.cell(i), newer.cell(i));
         }
+        return whole;
+    }
+
+    private BadPattern initialRead(int write, int read) {
+        DirectedGraph whole = graph();
+        return new BadPattern.WriteHBInitRead(
+                write, read, premises(whole, whole.path(write, read)));
+    }
+
+    /// The nodes from which the edges follow. A forced edge follows from a path of earlier edges
+    /// that leads from the older write to the forcing read. An edge within a session needs no
+    /// nodes.
+    private List<Integer> premises(DirectedGraph whole, int[] edges) {
+        TreeSet<Integer> nodes = new TreeSet<>();
+        TreeSet<Integer> pending = new TreeSet<>(Arrays.stream(edges).boxed().toList());
+        while (!pending.isEmpty()) {
+            int edge = pending.removeLast();
+            int tail = whole.tail(edge);
+            int head = whole.head(edge);
+            if (edge >= before.edges()) {
+                int read = forcingReads.cell(edge - before.edges());
+                nodes.addAll(List.of(tail, head, read));
+                Arrays.stream(whole.path(tail, read, edge)).forEach(pending::add);
+            } else if (order.lane(tail) != order.lane(head)) {
+                nodes.addAll(List.of(tail, head));
+            }
+        }
+        return List.copyOf(nodes);
+    }
+
+    private Optional<BadPattern> cycle() {
+        if (older.size() == 0) {
+            return Optional.empty();
+        }
+        DirectedGraph whole = graph();
         int[] cycle = whole.cycle();
         if (cycle.length == 0) {
             return Optional.empty();
         }
         return Optional.of(
                 new BadPattern.CyclicHB(
-                        CausalChecker.steps(whole, cycle, before.edges(), forcingReads)));
+                        CausalChecker.steps(whole, cycle, before.edges(), forcingReads),
+                        premises(whole, cycle)));
     }
 }

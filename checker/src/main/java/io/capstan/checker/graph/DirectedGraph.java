@@ -93,7 +93,12 @@ public final class DirectedGraph {
 
     /// The edges of a shortest path, in order; empty if there is none or the nodes are the same.
     public int[] path(int source, int target) {
-        return ShortestPathSearch.path(this, source, target);
+        return path(source, target, edges());
+    }
+
+    /// Like [#path(int, int)], but only over the edges with a number below the bound.
+    public int[] path(int source, int target, int edgeBound) {
+        return ShortestPathSearch.path(this, source, target, edgeBound);
     }
 
     /// The edges of a short cycle, in order, beginning anywhere; empty if there is none.

@@ -14,18 +14,22 @@ final class ShortestPathSearch {
     private static final int SOURCE = -2;
 
     private final DirectedGraph graph;
+    private final int edgeBound;
     private final int[] reachedBy;
     private final int[] queue;
     private long edgesLeft = MAX_EDGES;
 
-    private ShortestPathSearch(DirectedGraph graph) {
+    private ShortestPathSearch(DirectedGraph graph, int edgeBound) {
         this.graph = graph;
+        this.edgeBound = edgeBound;
         this.reachedBy = new int[graph.nodes()];
         this.queue = new int[graph.nodes()];
     }
 
-    static int[] path(DirectedGraph graph, int source, int target) {
-        return source == target ? new int[0] : new ShortestPathSearch(graph).path(source, target);
+    static int[] path(DirectedGraph graph, int source, int target, int edgeBound) {
+        return source == target
+                ? new int[0]
+                : new ShortestPathSearch(graph, edgeBound).path(source, target);
     }
 
     /// The edges from source to target, or a cycle if they are the same node; empty if there is no
@@ -37,6 +41,7 @@ final class ShortestPathSearch {
         int waiting = 1;
         for (int done = 0; done < waiting; done++) {
             for (int edge : graph.outgoing(queue[done])) {
+                if (edge >= edgeBound) break;
                 edgesLeft--;
                 int head = graph.head(edge);
                 if (head == target) {
@@ -67,7 +72,7 @@ final class ShortestPathSearch {
         int[] order = graph.order();
         return order.length == graph.nodes()
                 ? new int[0]
-                : new ShortestPathSearch(graph).cycle(order);
+                : new ShortestPathSearch(graph, graph.edges()).cycle(order);
     }
 
     /// The shortest cycle found within the edge limit; at least one cycle is always found.
