@@ -192,6 +192,11 @@ public final class History {
         return metadata.isFinalRead(row);
     }
 
+    /// Whether a write appends its value to that of the key, instead of replacing it (`kv` only).
+    public boolean isAppend(int row) {
+        return metadata.isAppend(row);
+    }
+
     /// Whether a write was sent more than once, so that two copies of it may exist.
     public boolean wasRetried(int row) {
         return metadata.wasRetried(row);
@@ -252,6 +257,17 @@ public final class History {
                 outcome(row),
                 invoked[row],
                 completed[row]);
+    }
+
+    /// Who ran a row, and when.
+    public OperationSpan span(int row) {
+        return new OperationSpan(
+                processes.value(process[row]),
+                outcome[row],
+                invoked[row],
+                completed[row],
+                line(invoked[row]),
+                completed[row] == NEVER ? 0 : line(completed[row]));
     }
 
     /// The rows of each key, in order; keys in order of their first appearance.

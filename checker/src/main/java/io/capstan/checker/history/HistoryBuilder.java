@@ -1,9 +1,9 @@
 package io.capstan.checker.history;
 
+import io.capstan.checker.history.EventPairing.PendingOperation;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.stream.Stream;
 
 /// Builds a history from events: pairs each invocation with its completion and reports precisely
 /// what does not match.
@@ -24,12 +24,14 @@ public final class HistoryBuilder {
     /// Heap per open operation: its event and the map entry.
     private static final long OPEN_BYTES = 250;
 
+    private static final int NIL = 0;
+
     private final HistoryWorkload workload;
     private final Value initial;
     private final ValueInterner values = new ValueInterner();
     private final ValueInterner keys = new ValueInterner();
     private final ValueInterner processes = new ValueInterner();
-    private final Map<Value, PendingOperation> open = new LinkedHashMap<>();
+    private final EventPairing pairing = new EventPairing();
     private final List<RegisterOperationKind> kind = new ArrayList<>();
     private final List<OperationOutcome> outcome = new ArrayList<>();
     private final IntColumn process = new IntColumn();
@@ -41,14 +43,11 @@ public final class HistoryBuilder {
     private final IntColumn lines = new IntColumn();
     private int events;
     private int skipped;
-    private long lastIndex = HistoryEvent.NO_INDEX;
     private final KeyedValueDetector registers;
     private final OperationMetadata metadata = new OperationMetadata();
     private final ValueInterner pairKeys = new ValueInterner();
     private final IntColumn pairKey = new IntColumn();
     private boolean valuesHoldKeys;
-
-    private record PendingOperation(int operation, HistoryEvent invocation) {}
 
     public HistoryBuilder(HistoryWorkload workload, Value initial) {
         this.workload = workload;
@@ -60,7 +59,7 @@ public final class HistoryBuilder {
 
     /// Adds the next event.
     public void add(HistoryEvent event) throws MalformedHistoryException {
-        requireOrder(event);
+        pairing.requireOrder(event);
         int number = events++;
         lines.add((int) event.location().line());
         if (!HistoryEvent.isClient(event.process())) {
@@ -75,37 +74,8 @@ public final class HistoryBuilder {
         }
     }
 
-    private void requireOrder(HistoryEvent event) throws MalformedHistoryException {
-        if (event.index() == HistoryEvent.NO_INDEX) {
-            return;
-        }
-        if (event.index() <= lastIndex) {
-            throw new MalformedHistoryException(
-                    event.location(),
-                    ":index "
-                            + event.index()
-                            + " follows :index "
-                            + lastIndex
-                            + "; sort the operations by :index");
-        }
-        lastIndex = event.index();
-    }
-
     private void invoke(HistoryEvent event, int number) throws MalformedHistoryException {
-        PendingOperation before = open.get(event.process());
-        if (before != null) {
-            throw new MalformedHistoryException(
-                    event.location(),
-                    "process "
-                            + event.process()
-                            + " invokes :"
-                            + event.function()
-                            + " while its :"
-                            + before.invocation.function()
-                            + " of "
-                            + before.invocation.location()
-                            + " has no completion; a crashed process must return under a new id");
-        }
+        pairing.invoke(event, kind.size());
         HistoryWorkload.ParsedOperation call = workload.call(event);
         KeyedValueDetector.requireOneRegister(event, workload.isKeyed());
         if (!workload.isKeyed()) {
@@ -113,7 +83,7 @@ public final class HistoryBuilder {
             pairKey.add(pairKeys.number(registers.key(event, call.kind())));
         }
         recordMetadata(event, number, kind.size());
-        open.put(event.process(), new PendingOperation(kind.size(), event));
+        if (event.function().equals("append")) metadata.markAppend(kind.size());
         kind.add(call.kind());
         outcome.add(OperationOutcome.INFO);
         process.add(processes.number(event.process()));
@@ -126,30 +96,20 @@ public final class HistoryBuilder {
 
     private void complete(HistoryEvent event, int number, OperationOutcome became)
             throws MalformedHistoryException {
-        PendingOperation call = open.remove(event.process());
-        if (call == null) {
-            throw new MalformedHistoryException(
-                    event.location(),
-                    "process "
-                            + event.process()
-                            + " completes :"
-                            + event.function()
-                            + " but has no operation under way; its invocation is missing");
-        }
-        requireSameFunction(event, call.invocation);
-        outcome.set(call.operation, became);
-        recordMetadata(event, number, call.operation);
+        PendingOperation call = pairing.complete(event);
+        outcome.set(call.operation(), became);
+        recordMetadata(event, number, call.operation());
         if (became == OperationOutcome.INFO) {
             return;
         }
-        completed.set(call.operation, number);
+        completed.set(call.operation(), number);
         if (became == OperationOutcome.OK) {
-            HistoryWorkload.ParsedOperation asked = workload.call(call.invocation);
+            HistoryWorkload.ParsedOperation asked = workload.call(call.invocation());
             if (asked.kind() == RegisterOperationKind.READ) {
-                registers.read(event, call.invocation);
+                registers.read(event, call.invocation());
                 recordResult(event, call);
             } else {
-                requireSameValue(event, call.invocation);
+                requireSameValue(event, call.invocation());
             }
         }
     }
@@ -167,31 +127,15 @@ public final class HistoryBuilder {
 
     private void recordResult(HistoryEvent event, PendingOperation call)
             throws MalformedHistoryException {
-        Value result = workload.result(event, call.invocation);
+        Value result = workload.result(event, call.invocation());
         if (workload.readsCollections()) {
             Value collection =
-                    registers.namesKey(call.invocation)
+                    registers.namesKey(call.invocation())
                             ? KeyedValueDetector.valueOfPair(result)
                             : result;
-            metadata.setElements(event, call.operation, workload.collection(collection), values);
+            metadata.setElements(event, call.operation(), workload.collection(collection), values);
         } else {
-            first.set(call.operation, values.number(result));
-        }
-    }
-
-    private static void requireSameFunction(HistoryEvent event, HistoryEvent invocation)
-            throws MalformedHistoryException {
-        if (!event.function().equals(invocation.function())) {
-            throw new MalformedHistoryException(
-                    event.location(),
-                    "process "
-                            + event.process()
-                            + " completes :"
-                            + event.function()
-                            + " but invoked :"
-                            + invocation.function()
-                            + " at "
-                            + invocation.location());
+            first.set(call.operation(), values.number(result));
         }
     }
 
@@ -218,7 +162,7 @@ public final class HistoryBuilder {
     public long bytes() {
         return kind.size() * OPERATION_BYTES
                 + events * EVENT_BYTES
-                + open.size() * OPEN_BYTES
+                + pairing.openCount() * OPEN_BYTES
                 + values.bytes()
                 + keys.bytes()
                 + pairKeys.bytes()
@@ -236,10 +180,11 @@ public final class HistoryBuilder {
         if (valuesHoldKeys) {
             splitPairs();
         }
+        int absent = metadata.hasAppends() ? replaceNilByEmpty() : NIL;
         return new History(
                 workload,
                 workload.isKeyed() || valuesHoldKeys || registers.haveKeyField(),
-                values.number(initial),
+                initial.isNil() ? absent : values.number(initial),
                 events,
                 skipped,
                 values,
@@ -255,6 +200,23 @@ public final class HistoryBuilder {
                 completed.toArray(),
                 lines.toArray(),
                 metadata);
+    }
+
+    /// A store with appends may return an empty string or list for an absent key. Returns the
+    /// number of the value that now stands for both.
+    private int replaceNilByEmpty() {
+        int empty =
+                Stream.of(Value.of(""), Value.vector())
+                        .filter(values::contains)
+                        .findFirst()
+                        .map(values::number)
+                        .orElse(NIL);
+        for (int row = 0; row < kind.size(); row++) {
+            if (first.cell(row) == NIL && !metadata.isAppend(row)) first.set(row, empty);
+            if (second.cell(row) == NIL && kind.get(row) == RegisterOperationKind.CAS)
+                second.set(row, empty);
+        }
+        return empty;
     }
 
     /// Splits the values into keys and values. They were stored whole until the end of the input

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// | --- | --- | --- |
 /// | `register` | `read`, `write` | the value |
 /// | `cas-register` | and `cas` | `[old new]` |
-/// | `kv` | `get`/`read`, `put`/`write`, `delete`, `cas` | `[key value]`, `[key [old new]]` |
+/// | `kv` | `get`/`read`, `put`/`write`, `delete`, `cas`, `append` | `[key value]`, `[key [old new]]` |
 /// | `sessions`, `causal`, `bounded`, `convergence` | `read`/`get`, `write`/`put`, `delete` | the value, or `[key value]` |
 /// | `siblings` | the same | a read finds a set of values |
 /// | `set`, `set-full` | `add`, `read` | an element; the set of elements |
@@ -183,15 +183,14 @@ public enum HistoryWorkload {
                 return "; try --workload " + other.label();
             }
         }
-        return "; no workload has it: queues, counters, lists, locks and transactions"
-                + " are not supported";
+        return "; other functions belong to the workloads " + OperationWorkload.labels();
     }
 
     private List<String> functions() {
         return switch (this) {
             case REGISTER -> List.of("read", "write");
             case CAS_REGISTER -> List.of("read", "write", "cas");
-            case KV -> List.of("get", "put", "delete", "read", "write", "cas");
+            case KV -> List.of("get", "put", "delete", "read", "write", "cas", "append");
             case SESSIONS, CAUSAL, BOUNDED, CONVERGENCE, SIBLINGS ->
                     List.of("read", "write", "get", "put", "delete");
             case SET, SET_FULL -> List.of("add", "read");

@@ -16,6 +16,10 @@ public final class IntColumn {
         cells[size++] = cell;
     }
 
+    public void removeLast() {
+        size--;
+    }
+
     public void set(int row, int cell) {
         cells[row] = cell;
     }

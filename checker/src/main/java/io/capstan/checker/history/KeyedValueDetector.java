@@ -61,9 +61,7 @@ final class KeyedValueDetector {
         if (several) {
             throw new MalformedHistoryException(
                     event.location(),
-                    value
-                            + " accesses several registers at once; capstan check supports only"
-                            + " operations on one register each");
+                    value + " accesses several registers at once; try --workload rw-register");
         }
     }
 

@@ -2,7 +2,7 @@ package io.capstan.checker.history;
 
 /// The input is not a valid history: what is wrong, where, and how to fix it.
 ///
-/// It does not leave the module: the readers turn it into a result.
+/// It does not leave the module: the package `io` turns it into a result.
 public final class MalformedHistoryException extends Exception {
     private static final long serialVersionUID = 1L;
 

@@ -59,6 +59,7 @@ public final class OperationFormatter {
 
     /// Like [HistoryOperation#description], but with the function name of the workload.
     public String describe(HistoryOperation o) {
+        if (history.isAppend(o.index())) return "append " + o.first();
         boolean adds =
                 history.workload().isSetWorkload() && o.kind() == RegisterOperationKind.WRITE;
         return adds ? "add " + o.first() : o.description();

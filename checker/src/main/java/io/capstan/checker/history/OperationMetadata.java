@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 final class OperationMetadata {
     private final LongColumn versions = new LongColumn();
     private final LongColumn times = new LongColumn();
+    private final BitSet appends = new BitSet();
     private final BitSet finalReads = new BitSet();
     private final BitSet retriedWrites = new BitSet();
     private final ListColumn contexts = new ListColumn();
@@ -103,6 +104,18 @@ final class OperationMetadata {
 
     boolean isFinalRead(int row) {
         return finalReads.get(row);
+    }
+
+    void markAppend(int row) {
+        appends.set(row);
+    }
+
+    boolean isAppend(int row) {
+        return appends.get(row);
+    }
+
+    boolean hasAppends() {
+        return !appends.isEmpty();
     }
 
     boolean wasRetried(int row) {

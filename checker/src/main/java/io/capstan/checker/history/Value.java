@@ -41,6 +41,26 @@ public sealed interface Value {
         return new VectorValue(List.of(elements));
     }
 
+    default boolean isNil() {
+        return this instanceof Nil;
+    }
+
+    /// The text without quotes or a leading colon: the same for `:r` in EDN and `"r"` in JSON.
+    default String plainText() {
+        String text = this instanceof TextValue(String content) ? content : toString();
+        return text.startsWith(":") ? text.substring(1) : text;
+    }
+
+    /// The text for messages; of a long value only the beginning and the end.
+    default String abbreviated() {
+        int kept = 60;
+        String text = toString();
+        if (text.codePointCount(0, text.length()) <= 2 * kept) return text;
+        return text.substring(0, text.offsetByCodePoints(0, kept / 2))
+                + "..."
+                + text.substring(text.offsetByCodePoints(text.length(), -kept));
+    }
+
     /// Approximate heap usage of the value, for memory limits.
     default long heapBytes() {
         return switch (this) {

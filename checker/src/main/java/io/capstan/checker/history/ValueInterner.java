@@ -27,6 +27,10 @@ final class ValueInterner {
         return number;
     }
 
+    boolean contains(Value value) {
+        return numbers.containsKey(value);
+    }
+
     Value value(int number) {
         return values.get(number);
     }

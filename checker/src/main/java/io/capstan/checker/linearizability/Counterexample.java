@@ -8,7 +8,8 @@ import java.util.List;
 /// order explains.
 ///
 /// The part proves the violation of the whole history, because an operation is left out only if its
-/// absence cannot make a valid history invalid.
+/// absence cannot make a valid history invalid. For keys with appends it has only the last
+/// operations of each failed order.
 ///
 /// @param key the key whose operations they are; nil for workloads without keys
 /// @param operations the operations of the part, by invocation

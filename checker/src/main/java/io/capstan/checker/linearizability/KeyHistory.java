@@ -65,7 +65,7 @@ final class KeyHistory {
                 gather(history, Arrays.copyOf(kept, n)));
     }
 
-    private static boolean constrains(History history, int row) {
+    static boolean constrains(History history, int row) {
         return switch (history.outcome(row)) {
             case OK -> true;
             case FAIL -> false;

@@ -2,6 +2,7 @@ package io.capstan.checker.linearizability;
 
 import io.capstan.checker.history.History;
 import io.capstan.checker.history.OperationFormatter;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -40,17 +41,28 @@ public final class LinearizabilityChecker {
                 unknown = "the time limit was reached; raise it";
                 break;
             }
-            KeyHistory operations = KeyHistory.of(history, rows);
-            switch (check(operations, limits)) {
-                case SearchResult.Linearizable _ -> {}
-                case SearchResult.NotLinearizable broken -> {
-                    return new Verdict.Violated(counterexample(rows, operations, broken));
+            switch (checkKey(rows)) {
+                case Verdict.Valid _ -> {}
+                case Verdict.Violated violated -> {
+                    return violated;
                 }
-                case SearchResult.Undecided(String reason) ->
+                case Verdict.Unknown(String reason) ->
                         unknown = new OperationFormatter(history).subject(rows[0]) + ": " + reason;
             }
         }
         return unknown == null ? new Verdict.Valid() : new Verdict.Unknown(unknown);
+    }
+
+    private Verdict checkKey(int[] rows) {
+        if (Arrays.stream(rows).anyMatch(history::isAppend))
+            return AppendModel.check(history, rows, limits);
+        KeyHistory operations = KeyHistory.of(history, rows);
+        return switch (check(operations, limits)) {
+            case SearchResult.Linearizable _ -> new Verdict.Valid();
+            case SearchResult.NotLinearizable broken ->
+                    new Verdict.Violated(counterexample(rows, operations, broken));
+            case SearchResult.Undecided(String reason) -> new Verdict.Unknown(reason);
+        };
     }
 
     /// Only the breadth-first search knows which completion made the history invalid. If it cannot

@@ -69,6 +69,8 @@ final class LinearizabilityExplanation {
             sentences.add("  ... " + skipped + " earlier operations ...");
         }
         operations.stream().skip(skipped).forEach(o -> sentences.add("  " + formatter.line(o)));
+        if (operations.size() > 1)
+            sentences.addAll(new RegisterModel(history, part).failedOrders());
     }
 
     private Value initial() {

@@ -117,11 +117,11 @@ class HistoryDialectsTest {
                 HistoryWorkload.REGISTER,
                 operation.formatted(":read", "[[:r 0 nil] [:r 1 nil]]"),
                 "several");
+        refused(HistoryWorkload.REGISTER, operation.formatted(":txn", "[[:w 0 1]]"), "rw-register");
         refused(
                 HistoryWorkload.REGISTER,
-                operation.formatted(":txn", "[[:w 0 1]]"),
-                "not supported");
-        refused(HistoryWorkload.KV, operation.formatted(":append", "[1 \"x\"]"), "not supported");
+                operation.formatted(":append", "[1 \"x\"]"),
+                "--workload kv");
         refused(
                 HistoryWorkload.REGISTER,
                 operation.formatted(":cas", "[1 2]"),
