@@ -6,6 +6,7 @@ import io.capstan.checker.history.History;
 import io.capstan.checker.history.ReadsFrom;
 import io.capstan.checker.linearizability.CheckLimits;
 import io.capstan.checker.linearizability.LinearizabilityChecker;
+import io.capstan.checker.linearizability.Verdict;
 import io.capstan.checker.report.CheckReport;
 import io.capstan.checker.session.SessionChecker;
 import io.capstan.checker.set.FinalSetChecker;
@@ -16,6 +17,8 @@ import java.util.Optional;
 
 /// Checks a history with the checker that belongs to its workload.
 public final class HistoryChecker {
+    static final String EMPTY = "the history has no operations, so there is nothing to check";
+
     private HistoryChecker() {}
 
     /// Why the history cannot be checked: something that its workload needs is missing.
@@ -28,7 +31,20 @@ public final class HistoryChecker {
         };
     }
 
+    /// An empty history is unknown: more likely than not, its recording failed.
     public static CheckReport check(History history, CheckOptions terms, CheckLimits limits) {
+        CheckReport report = checkWorkload(history, terms, limits);
+        return history.size() > 0
+                ? report
+                : new CheckReport(
+                        new Verdict.Unknown(EMPTY),
+                        report.guarantee(),
+                        report.violation(),
+                        report.figures());
+    }
+
+    private static CheckReport checkWorkload(
+            History history, CheckOptions terms, CheckLimits limits) {
         return switch (history.workload()) {
             case REGISTER, CAS_REGISTER, KV ->
                     CheckReport.ofLinearizability(LinearizabilityChecker.check(history, limits));

@@ -4,6 +4,8 @@
 /// - `history`: the operations that clients observed, each with an invocation and a completion.
 /// - `linearizability`, `session`, `causal`, `staleness`, `convergence`, `siblings`, `set`: a
 ///   checker for each guarantee, for whole histories; it explains the violation that it finds.
+/// - `transaction`, `bank`, `counter`, `queue`, `mutex`: checkers that name the anomalies they
+///   find.
 /// - `report`: a verdict with its description and figures; `graph`: directed graphs and their
 ///   cycles.
 /// - `streaming`: checkers for histories that are still being recorded.

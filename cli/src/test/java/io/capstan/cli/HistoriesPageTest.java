@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Runs every command in `docs/histories.md` on the history shown before it, and compares the
+/// Runs every command of the pages on histories on the history shown before it, and compares the
 /// output word for word.
 class HistoriesPageTest {
     private static final Pattern BLOCK = Pattern.compile("(?ms)^```(edn|sh|text)\\n(.*?)^```$");
@@ -60,7 +60,10 @@ class HistoriesPageTest {
     }
 
     private static List<Example> examples() throws IOException {
-        String page = Files.readString(RepositoryRoot.path().resolve("docs/histories.md"));
+        String page =
+                Files.readString(RepositoryRoot.path().resolve("docs/histories.md"))
+                        + Files.readString(
+                                RepositoryRoot.path().resolve("docs/transaction-histories.md"));
         List<Example> examples = new ArrayList<>();
         String history = "";
         for (Matcher block = BLOCK.matcher(page); block.find(); ) {

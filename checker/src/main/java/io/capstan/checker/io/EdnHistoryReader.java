@@ -100,7 +100,7 @@ final class EdnHistoryReader {
             draft.put(key, parser.form(1));
         }
         in.take();
-        return sink.take(draft.build());
+        return sink.take(draft.build(sink.takesTransactions()));
     }
 
     /// Detects a missing brace at its operation map; otherwise it would be noticed at the end of

@@ -84,7 +84,11 @@ final class EventBuilder {
     }
 
     /// The event; call this after all fields were stored.
-    HistoryEvent build() throws MalformedHistoryException {
+    HistoryEvent build(boolean isTransaction) throws MalformedHistoryException {
+        if (isTransaction && fields[TYPE] != null) {
+            if (fields[PROCESS] == null) fields[PROCESS] = Value.of(0);
+            if (name(fields[FUNCTION]).isEmpty()) fields[FUNCTION] = new Value.Keyword("txn");
+        }
         Value process = fields[PROCESS];
         if (process == null || process instanceof Value.Nil) {
             throw fault("this map is not an operation: it has no :process");

@@ -47,12 +47,33 @@ public final class HistoryReader {
     /// Reads the history; the format is detected from its beginning unless it is given.
     public HistoryReadResult read(InputStream bytes, Optional<HistoryFormat> named) {
         HistoryBuilder builder = new HistoryBuilder(workload, initial);
+        Optional<String> diagnosis = readEvents(bytes, named, bounded(builder));
+        if (diagnosis.isPresent()) return new HistoryReadResult.Malformed(diagnosis.get());
+        try {
+            builder.finish();
+        } catch (MalformedHistoryException e) {
+            return new HistoryReadResult.Malformed(e.diagnosis());
+        }
+        return builder.bytes() > memoryBytes
+                ? new HistoryReadResult.TooLarge(tooLarge(memoryBytes))
+                : new HistoryReadResult.Success(builder.build(), builder.bytes());
+    }
+
+    static String tooLarge(long memoryBytes) {
+        return "the history does not fit the memory limit of "
+                + (memoryBytes >> 10)
+                + " KiB; raise it";
+    }
+
+    /// Passes all events to the sink; returns what is wrong with the input, if anything.
+    static Optional<String> readEvents(
+            InputStream bytes, Optional<HistoryFormat> named, EventSink sink) {
         try {
             BufferedInputStream in = new BufferedInputStream(bytes, FormatSniffer.LENGTH);
             FormatSniffer beginning = sniff(in);
             Optional<String> complaint = beginning.unsupportedFormat();
             if (complaint.isPresent()) {
-                return new HistoryReadResult.Malformed(complaint.get());
+                return complaint;
             }
             HistoryFormat format = named.orElseGet(beginning::format);
             Reader text =
@@ -62,25 +83,18 @@ public final class HistoryReader {
                                     .newDecoder()
                                     .onMalformedInput(CodingErrorAction.REPORT)
                                     .onUnmappableCharacter(CodingErrorAction.REPORT));
-            EventSink sink = bounded(builder);
             switch (format) {
                 case EDN -> EdnHistoryReader.read(text, sink);
                 case JSON -> JsonHistoryReader.read(text, sink);
             }
-            builder.finish();
+            return Optional.empty();
         } catch (MalformedHistoryException e) {
-            return new HistoryReadResult.Malformed(e.diagnosis());
+            return Optional.of(e.diagnosis());
         } catch (CharacterCodingException e) {
-            return new HistoryReadResult.Malformed("the input is not UTF-8 text");
+            return Optional.of("the input is not UTF-8 text");
         } catch (IOException e) {
-            return new HistoryReadResult.Malformed("the input cannot be read: " + e.getMessage());
+            return Optional.of("the input cannot be read: " + e.getMessage());
         }
-        return builder.bytes() > memoryBytes
-                ? new HistoryReadResult.TooLarge(
-                        "the history does not fit the memory limit of "
-                                + (memoryBytes >> 10)
-                                + " KiB; raise it")
-                : new HistoryReadResult.Success(builder.build(), builder.bytes());
     }
 
     private EventSink bounded(HistoryBuilder builder) {

@@ -125,7 +125,7 @@ final class JsonHistoryReader {
                 in.skipChildren();
             }
         }
-        return sink.take(draft.build());
+        return sink.take(draft.build(sink.takesTransactions()));
     }
 
     private Value value() throws MalformedHistoryException {

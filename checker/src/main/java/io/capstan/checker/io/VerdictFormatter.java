@@ -42,13 +42,17 @@ public final class VerdictFormatter {
                 example.sentences().forEach(sentence -> lines.add("  " + sentence));
             }
         }
+        addFigures(lines, report.figures());
+        return lines;
+    }
+
+    static void addFigures(List<String> lines, List<ReportFigure> all) {
         String figures =
-                report.figures().stream()
+                all.stream()
                         .filter(figure -> !figure.isEmpty())
                         .map(ReportFigure::toString)
                         .collect(Collectors.joining(", "));
         if (!figures.isEmpty()) lines.add("  " + figures);
-        return lines;
     }
 
     private static String subject(History history, Counterexample example) {
@@ -57,16 +61,14 @@ public final class VerdictFormatter {
 
     private static String extent(History history) {
         String keys = history.isKeyed() ? " over " + counted(history.keyCount(), "key") : "";
-        String skipped =
-                history.skippedEvents() == 0
-                        ? ""
-                        : ", "
-                                + counted(history.skippedEvents(), "event")
-                                + " of other processes ignored";
-        return counted(history.size(), "operation") + keys + skipped;
+        return counted(history.size(), "operation") + keys + ignored(history.skippedEvents());
     }
 
-    private static String counted(int number, String what) {
+    static String ignored(int events) {
+        return events == 0 ? "" : ", " + counted(events, "event") + " of other processes ignored";
+    }
+
+    static String counted(int number, String what) {
         return number + " " + what + (number == 1 ? "" : "s");
     }
 
@@ -93,7 +95,7 @@ public final class VerdictFormatter {
         return out.toString();
     }
 
-    private static void write(JsonGenerator json, List<ReportFigure> figures) {
+    static void write(JsonGenerator json, List<ReportFigure> figures) {
         if (figures.isEmpty()) return;
         json.writeObjectPropertyStart("figures");
         figures.forEach(figure -> {
@@ -123,7 +125,7 @@ public final class VerdictFormatter {
         }
     }
 
-    private static String name(Verdict verdict) {
+    static String name(Verdict verdict) {
         return switch (verdict) {
             case Verdict.Valid _ -> "valid";
             case Verdict.Unknown _ -> "unknown";
@@ -150,6 +152,7 @@ public final class VerdictFormatter {
         if (operation.completed() != History.NEVER) {
             writeEvent(json, history, "completed", operation.completed());
         }
+        if (history.isKeyed()) json.writeStringProperty("key", operation.key().toString());
         json.writeEndObject();
     }
 

@@ -4,17 +4,21 @@ import static java.util.Objects.requireNonNull;
 
 import io.capstan.checker.CheckOptions;
 import io.capstan.checker.HistoryChecker;
+import io.capstan.checker.OperationChecker;
 import io.capstan.checker.history.History;
 import io.capstan.checker.history.HistoryWorkload;
+import io.capstan.checker.history.OperationWorkload;
 import io.capstan.checker.history.Value;
+import io.capstan.checker.io.AnomalyFormatter;
 import io.capstan.checker.io.HistoryFormat;
 import io.capstan.checker.io.HistoryReadResult;
 import io.capstan.checker.io.HistoryReader;
+import io.capstan.checker.io.OperationFileCheck;
 import io.capstan.checker.io.VerdictFormatter;
-import io.capstan.checker.linearizability.Cancellation;
 import io.capstan.checker.linearizability.CheckLimits;
 import io.capstan.checker.linearizability.Verdict;
 import io.capstan.checker.report.CheckReport;
+import io.capstan.checker.report.VerdictPage;
 import io.capstan.cli.common.ExitCode;
 import io.capstan.cli.common.IoErrorText;
 import io.capstan.core.consistency.ParseResult;
@@ -24,11 +28,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Locale;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -62,17 +65,20 @@ import picocli.CommandLine.Spec;
             "  convergence             final reads agree on a written value",
             "  siblings                no acknowledged sibling is lost at the end",
             "  set, set-full           no element is lost",
+            "  list-append             isolation of transactions on lists",
+            "  rw-register, long-fork  isolation of transactions on registers",
+            "  bank                    transfers keep the total",
+            "  counter                 reads agree with the additions",
+            "  queue                   no element is lost or invented",
+            "  mutex                   a lock has one holder at a time",
+            "",
+            "Isolation levels: read-uncommitted, read-committed, repeatable-read,",
+            "snapshot-isolation, serializable; each also after strong-session- or strict-.",
             "",
             "docs/histories.md describes the formats, with examples.",
             "Exit codes: 0 valid, 1 violated, 2 unknown, 64 invalid history or wrong usage."
         })
 public final class CheckCommand implements Callable<Integer> {
-    /// The share of the heap for histories and searches unless `--memory` is given. The rest is for
-    /// buffers and what the estimates miss.
-    private static final double DEFAULT_SHARE = 0.6;
-
-    private static final Pattern SIZE = Pattern.compile("([0-9]{1,12})([kKmMgG]?)[bB]?");
-
     @Spec private @Nullable CommandSpec spec;
 
     @Parameters(paramLabel = "FILE", description = "The history; - for standard input.")
@@ -103,81 +109,125 @@ public final class CheckCommand implements Callable<Integer> {
     private @Nullable String format;
 
     @Option(
-            names = "--memory",
-            paramLabel = "SIZE",
-            description = "Heap to use, such as 512m or 2g (default: three fifths of the heap).")
-    private @Nullable String memory;
+            names = "--report",
+            paramLabel = "PAGE",
+            description = "Also write the verdict to this HTML file, with a picture of each cycle.")
+    private @Nullable Path page;
 
-    @Option(
-            names = "--time-limit",
-            paramLabel = "SECONDS",
-            description = "Stop with the verdict unknown after this time (default: never).")
-    private @Nullable Double timeLimit;
+    @Mixin private OperationOptions operationOptions = new OperationOptions();
+
+    @Mixin private LimitOptions limitOptions = new LimitOptions();
 
     @Override
     public Integer call() {
         try {
             return judge();
         } catch (OutOfMemoryError e) {
-            print("unknown: out of heap memory; lower --memory or give the JVM a larger heap");
-            return ExitCode.UNKNOWN;
-        }
-    }
-
-    private int judge() {
-        HistoryWorkload named =
-                HistoryWorkload.named(workload)
-                        .orElseThrow(
-                                () -> usageError("--workload", workload, HistoryWorkload.labels()));
-        CheckOptions chosenTerms = checkOptions(named);
-        Optional<HistoryFormat> chosen = formatOption();
-        Value first = initialValue(chosen);
-        long bytes = memoryBytes();
-        Cancellation patience = cancellation();
-        HistoryReader source = new HistoryReader(named, first, bytes);
-        HistoryReadResult reading;
-        try (InputStream in = open()) {
-            reading = source.read(in, chosen);
+            return unknown("out of heap memory; lower --memory or give the JVM a larger heap");
         } catch (IOException e) {
             return refuse("cannot read " + file + ": " + IoErrorText.of(e));
         }
-        return switch (reading) {
-            case HistoryReadResult.Malformed(String diagnosis) ->
-                    refuse(file + ": not a valid history: " + diagnosis);
-            case HistoryReadResult.TooLarge(String reason) -> {
-                print("unknown: " + reason);
-                yield ExitCode.UNKNOWN;
-            }
-            case HistoryReadResult.Success(History history, long held) ->
-                    judge(
-                            history,
-                            chosenTerms,
-                            new CheckLimits(CheckLimits.STEPS_PER_KEY, bytes - held, patience));
-        };
     }
 
-    private CheckOptions checkOptions(HistoryWorkload named) {
-        return switch (terms.of(named)) {
-            case ParseResult.Value<CheckOptions>(CheckOptions chosen) -> chosen;
-            case ParseResult.Invalid<CheckOptions>(String message) ->
-                    throw new CommandLine.ParameterException(commandLine(), message);
-        };
+    private int judge() throws IOException {
+        Optional<String> misplaced = operationOptions.misplaced(workload);
+        if (misplaced.isPresent())
+            throw new CommandLine.ParameterException(commandLine(), misplaced.get());
+        if (page != null
+                && Files.exists(page)
+                && Files.exists(Path.of(file))
+                && Files.isSameFile(page, Path.of(file))) {
+            throw usageError("--report", page.toString(), "another file than the history");
+        }
+        CheckLimits limits = limitOptions.limits(this::usageError);
+        Optional<OperationWorkload> general = OperationWorkload.named(workload);
+        if (general.isPresent()) return judge(general.get(), limits);
+        String labels = OperationWorkload.labels() + ", " + HistoryWorkload.labels();
+        return judge(
+                HistoryWorkload.named(workload)
+                        .orElseThrow(() -> usageError("--workload", workload, labels)),
+                limits);
+    }
+
+    private int judge(OperationWorkload named, CheckLimits limits) throws IOException {
+        OperationChecker checker =
+                valid(operationOptions.of(named, terms, initialValue(formatOption())));
+        try (InputStream in = open()) {
+            return switch (OperationFileCheck.of(in, formatOption(), checker, limits)) {
+                case OperationFileCheck.Malformed(String diagnosis) -> malformed(diagnosis);
+                case OperationFileCheck.TooLarge(String reason) -> unknown(reason);
+                case OperationFileCheck.Checked(var history, var report) -> {
+                    AnomalyFormatter formatter = new AnomalyFormatter(named, history, report);
+                    (json ? List.of(formatter.json()) : formatter.text()).forEach(this::print);
+                    yield finish(
+                            report.verdict(),
+                            () ->
+                                    VerdictPage.html(
+                                            formatter.summary(),
+                                            report.violations(),
+                                            report.allowed()));
+                }
+            };
+        }
+    }
+
+    private int judge(HistoryWorkload named, CheckLimits limits) throws IOException {
+        CheckOptions chosen = valid(terms.of(named));
+        HistoryReader source =
+                new HistoryReader(named, initialValue(formatOption()), limits.memoryBytes());
+        try (InputStream in = open()) {
+            return switch (source.read(in, formatOption())) {
+                case HistoryReadResult.Malformed(String diagnosis) -> malformed(diagnosis);
+                case HistoryReadResult.TooLarge(String reason) -> unknown(reason);
+                case HistoryReadResult.Success(History history, long held) ->
+                        judge(
+                                history,
+                                chosen,
+                                new CheckLimits(
+                                        limits.stepsPerKey(),
+                                        limits.memoryBytes() - held,
+                                        limits.cancellation()));
+            };
+        }
     }
 
     private int judge(History history, CheckOptions chosen, CheckLimits limits) {
         Optional<String> refusal = HistoryChecker.unsupportedReason(history);
-        return refusal.isPresent()
-                ? refuse(file + ": cannot be checked: " + refusal.get())
-                : report(history, HistoryChecker.check(history, chosen, limits));
+        if (refusal.isPresent()) return refuse(file + ": cannot be checked: " + refusal.get());
+        CheckReport report = HistoryChecker.check(history, chosen, limits);
+        List<String> text = VerdictFormatter.text(history, report);
+        (json ? List.of(VerdictFormatter.json(history, report)) : text).forEach(this::print);
+        return finish(report.verdict(), () -> VerdictPage.html(text, List.of(), List.of()));
     }
 
-    private int report(History history, CheckReport report) {
-        if (json) {
-            print(VerdictFormatter.json(history, report));
-        } else {
-            VerdictFormatter.text(history, report).forEach(this::print);
+    private <T> T valid(ParseResult<T> options) {
+        return switch (options) {
+            case ParseResult.Value<T>(T chosen) -> chosen;
+            case ParseResult.Invalid<T>(String message) ->
+                    throw new CommandLine.ParameterException(commandLine(), message);
+        };
+    }
+
+    private int malformed(String diagnosis) {
+        return refuse(file + ": not a valid history: " + diagnosis);
+    }
+
+    private int unknown(String reason) {
+        String line = "unknown: " + reason;
+        print(line);
+        return finish(
+                new Verdict.Unknown(reason),
+                () -> VerdictPage.html(List.of(line), List.of(), List.of()));
+    }
+
+    /// Writes the page if one was asked for, and returns the exit code.
+    private int finish(Verdict verdict, Supplier<String> html) {
+        try {
+            if (page != null) Files.writeString(page, html.get());
+        } catch (IOException e) {
+            return refuse("cannot write " + page + ": " + IoErrorText.of(e));
         }
-        return switch (report.verdict()) {
+        return switch (verdict) {
             case Verdict.Valid _ -> ExitCode.OK;
             case Verdict.Violated _ -> ExitCode.FAILED;
             case Verdict.Unknown _ -> ExitCode.UNKNOWN;
@@ -219,37 +269,6 @@ public final class CheckCommand implements Callable<Integer> {
         return HistoryReader.value(text, chosen.orElse(HistoryFormat.EDN))
                 .orElseThrow(() ->
                         usageError("--initial", text, "one value, such as 0, nil or '\"a\"'"));
-    }
-
-    private long memoryBytes() {
-        if (memory == null) {
-            return (long) (Runtime.getRuntime().maxMemory() * DEFAULT_SHARE);
-        }
-        Matcher size = SIZE.matcher(memory);
-        if (!size.matches()) {
-            throw usageError("--memory", memory, "a size such as 512m or 2g");
-        }
-        int shift =
-                switch (size.group(2).toLowerCase(Locale.ROOT)) {
-                    case "k" -> 10;
-                    case "m" -> 20;
-                    case "g" -> 30;
-                    default -> 0;
-                };
-        long most = Runtime.getRuntime().maxMemory() / 10 * 9;
-        return Math.min(most, Long.parseLong(size.group(1)) << shift);
-    }
-
-    private Cancellation cancellation() {
-        if (timeLimit == null) {
-            return Cancellation.never();
-        }
-        if (!(timeLimit >= 0)) {
-            throw usageError("--time-limit", timeLimit.toString(), "seconds");
-        }
-        long start = System.nanoTime();
-        double nanos = timeLimit * 1e9;
-        return () -> System.nanoTime() - start >= nanos;
     }
 
     private CommandLine.ParameterException usageError(

@@ -20,13 +20,17 @@ final class GuaranteeOptions {
     private static final String LINEARIZABLE = "linearizable";
 
     @Option(
-            names = "--guarantee",
+            names = {"--guarantee", "--isolation"},
             paramLabel = "NAME",
             split = ",",
             description = {
                 "sessions: only these guarantees (default: all four);",
                 "causal: cc, ccv or cm (default: cc);",
-                "set-full: linearizable (default: reads may be stale)."
+                "set-full: linearizable (default: reads may be stale);",
+                "list-append, rw-register: an isolation level (default: strict-serializable);",
+                "long-fork, bank: an isolation level (default: snapshot-isolation);",
+                "counter: bounds (default), eventual or linearizable;",
+                "queue: at-least-once (default), exactly-once or linearizable."
             })
     private List<String> guarantees = List.of();
 
@@ -49,7 +53,7 @@ final class GuaranteeOptions {
     ParseResult<CheckOptions> of(HistoryWorkload workload) {
         CheckOptions standard = CheckOptions.standard();
         return wrongGuarantee(workload)
-                .or(() -> misplaced(workload))
+                .or(() -> misplaced(workload.label()))
                 .<ParseResult<CheckOptions>>map(ParseResult.Invalid::new)
                 .orElseGet(() -> times(guaranteed(workload, standard)));
     }
@@ -87,15 +91,20 @@ final class GuaranteeOptions {
         };
     }
 
-    private Optional<String> misplaced(HistoryWorkload workload) {
-        boolean bounded = workload == HistoryWorkload.BOUNDED;
+    List<String> guarantees() {
+        return guarantees;
+    }
+
+    /// The error in the options that take a time, if any.
+    Optional<String> misplaced(String workload) {
+        boolean bounded = workload.equals(HistoryWorkload.BOUNDED.label());
         if (bounded && staleness == null) {
             return Optional.of("the workload bounded needs --staleness, such as --staleness 5s");
         }
         if (!bounded && staleness != null) {
             return Optional.of("--staleness applies only to the workload bounded");
         }
-        return clockError == null || bounded || workload == HistoryWorkload.CONVERGENCE
+        return clockError == null || bounded || workload.equals(HistoryWorkload.CONVERGENCE.label())
                 ? Optional.empty()
                 : Optional.of(
                         "--clock-error applies only to the workloads bounded and convergence");

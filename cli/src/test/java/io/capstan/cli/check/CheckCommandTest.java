@@ -10,6 +10,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -18,6 +19,12 @@ class CheckCommandTest {
             """
             {:process 0, :type :invoke, :f :write, :value 1}
             {:process 0, :type :ok, :f :write, :value 1}
+            """;
+
+    private static final String WRITE_SKEW =
+            """
+            {:process 0 :type :ok :value [[:r "<script>" nil] [:w 2 1]]}
+            {:process 1 :type :ok :value [[:r 2 nil] [:w "<script>" 1]]}
             """;
 
     @TempDir Path folder;
@@ -43,9 +50,53 @@ class CheckCommandTest {
     }
 
     @Test
-    void anEmptyHistoryIsValidAndSaysThatItIsEmpty() throws IOException {
-        assertThat(check("", "--workload", "kv")).isEqualTo(ExitCode.OK);
-        assertThat(out.toString()).startsWith("valid: 0 operations");
+    void anEmptyHistoryIsUnknownAndSaysThatItIsEmpty() throws IOException {
+        assertThat(check("", "--workload", "kv")).isEqualTo(ExitCode.UNKNOWN);
+        assertThat(out.toString()).startsWith("unknown: the history has no operations");
+    }
+
+    @Test
+    void theReportDrawsTheCycleAndKeepsKeysAsText() throws IOException {
+        Path page = folder.resolve("page.html");
+        assertThat(
+                        check(
+                                WRITE_SKEW,
+                                "--workload",
+                                "rw-register",
+                                "--report",
+                                page.toString(),
+                                "--json"))
+                .isEqualTo(ExitCode.FAILED);
+        assertThat(out.toString()).contains("\"anomalyTypes\":[\"G2-item\"]");
+        assertThat(page).content().contains("<svg", "&#60;script&#62;").doesNotContain("<script");
+    }
+
+    @Test
+    void aReportThatCannotBeWrittenIsAnError() throws IOException {
+        assertThat(check(WRITE_ONE, "--workload", "register", "--report", folder.toString()))
+                .isEqualTo(ExitCode.USAGE);
+        assertThat(err.toString()).contains("cannot write");
+    }
+
+    @Test
+    void anOptionThatTransactionsDoNotHaveIsRefused() throws IOException {
+        for (String option : List.of("--total=1", "--staleness=1s", "--isolation=cc")) {
+            assertThat(check(WRITE_SKEW, "--workload", "rw-register", option))
+                    .isEqualTo(ExitCode.USAGE);
+        }
+    }
+
+    @Test
+    void withAppendsAnAbsentKeyIsEmpty() throws IOException {
+        String history =
+                """
+                {:process 0 :type :invoke :f :append :value [1 7]}
+                {:process 1 :type :invoke :f :get :value [2 nil]}
+                {:process 1 :type :ok :f :get :value [2 []]}
+                {:process 1 :type :invoke :f :get :value [1 nil]}
+                {:process 1 :type :ok :f :get :value [1 [7]]}
+                """;
+        assertThat(check(history, "--workload", "kv")).isEqualTo(ExitCode.OK);
     }
 
     @Test
@@ -80,7 +131,7 @@ class CheckCommandTest {
 
     @Test
     void wrongUsageIsRefused() throws IOException {
-        assertThat(check(WRITE_ONE, "--workload", "bank")).isEqualTo(ExitCode.USAGE);
+        assertThat(check(WRITE_ONE, "--workload", "stack")).isEqualTo(ExitCode.USAGE);
         assertThat(check(WRITE_ONE)).isEqualTo(ExitCode.USAGE);
         assertThat(check(WRITE_ONE, "--workload", "kv", "--colour")).isEqualTo(ExitCode.USAGE);
         assertThat(run("check", folder.resolve("none").toString(), "--workload", "kv"))
