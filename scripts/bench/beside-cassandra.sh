@@ -29,14 +29,14 @@ while [ $# -gt 0 ]; do
         "--in-flight "[1-9]*) in_flight=$2 ;;
         "--count "[1-9]*) count=$2 ;;
         *)
-            echo "'$1 ${2:-}' is no option; they stand at the top of $0" >&2
+            echo "'$1 ${2:-}' is no option; they are listed at the top of $0" >&2
             exit 64
             ;;
     esac
     shift 2
 done
 for needed in "$runner/cassandra3.sh" "$runner/CqlLoad.java" "$java17"; do
-    [ -r "$needed" ] || { echo "there is no $needed; the options stand at the top of $0" >&2 && exit 64; }
+    [ -r "$needed" ] || { echo "there is no $needed; the options are listed at the top of $0" >&2 && exit 64; }
 done
 . "$here/cluster.sh"
 . "$here/../jdk25.sh"

@@ -18,7 +18,7 @@
 # them, and without --jraft, that system is left out, and the table says so.
 #
 # All systems run all the time, and one is asked at a time, by turns. So their JVMs stay warm and their
-# leaders where they are, and each meets the machine in the same mood; what the idle ones cost is measured
+# leaders where they are, and each meets the machine under the same conditions; what the idle ones cost is measured
 # at the end and printed. Each system is asked through the lightest client that it has: Capstan through
 # `capstan bench kv` (the native client), SOFAJRaft through its own closed loop, which draws keys from as
 # many, etcd through h2load with unary gRPC calls on one key: less work for etcd than keys of chance. All
@@ -30,7 +30,7 @@ nodes=3 rounds=3 ops=put,get in_flight=256,64,1 warm=5 count=10 shards=1 connect
 value_bytes=256 keys=100000
 
 usage() {
-    echo "$1; the options stand at the top of $0" >&2
+    echo "$1; the options are listed at the top of $0" >&2
     exit 64
 }
 

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # How long replicas need to be equal again after a cut under load: one node of three is cut off from the others
-# while clients write on both sides; then the ways are mended, the clients end, and all replicas are compared until
+# while clients write on both sides; then the partition ends, the clients end, and all replicas are compared until
 # they hold the same rows. Prints a table.
 #   scripts/bench/cut.sh [OPTION...]
 #     --cut S              seconds for which the node is cut off (60)
@@ -19,7 +19,7 @@ while [ $# -gt 0 ]; do
         "--in-flight "[1-9]*) in_flight=$2 ;;
         "--keys "[1-9]*) keys=$2 ;;
         *)
-            echo "'$1 ${2:-}' is no option; they stand at the top of $0" >&2
+            echo "'$1 ${2:-}' is no option; they are listed at the top of $0" >&2
             exit 64
             ;;
     esac
@@ -48,7 +48,7 @@ done
 echo "127.0.0.1:${native[3]} cut" >"$links"
 wait "$one"
 wait "$other"
-# It begins to ask a little before the links are mended, since a process takes time to start.
+# It begins to ask a little before the partition ends, since a process takes time to start.
 timeout 300 "$capstan" shard verify carts --wait 240s --server "127.0.0.1:${native[1]}" >"$work/verdict" &
 asking=$!
 sleep 3

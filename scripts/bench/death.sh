@@ -21,7 +21,7 @@ while [ $# -gt 0 ]; do
         "--after "[1-9]*) after=$2 ;;
         "--keys "[1-9]*) keys=$2 ;;
         *)
-            echo "'$1 ${2:-}' is no option; they stand at the top of $0" >&2
+            echo "'$1 ${2:-}' is no option; they are listed at the top of $0" >&2
             exit 64
             ;;
     esac

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # What a node takes of the machine: memory of three processes at rest and under load, and how long one takes
 # to come back from a log of some size. Prints a table.
-#   scripts/bench/footprint.sh [LOG_MIB]      1024 unless told: the log that is recovered, about
+#   scripts/bench/footprint.sh [LOG_MIB]      1024 by default: the log that is recovered, about
 #
 # Live heap is what is left after a full collection; resident is the whole process as the system counts it.
 # The load is 64 puts, then 64 linearizable gets in flight, 256-byte values, 100,000 keys, heap -Xmx1g. The

@@ -2,10 +2,10 @@
 # Everything that no honest client sends is thrown at every port of three nodes for a while: random bytes,
 # frames that are truncated, too long, of another version or full of nonsense, requests over the limits,
 # askers that never read, crowds that say nothing, headers that come by drops. Meanwhile rows are written.
-# All nodes must go on, none anew; their memory stays within a bound; every acknowledged row is there; all
+# All nodes must keep running; their memory stays within a bound; every acknowledged row is there; all
 # replicas are equal.
 #   scripts/live/bad-frames.sh [SECONDS] [SEED]
-# 600 unless told, and a seed that is drawn. The last line is `N passed, N failed`.
+# 600 by default, and a seed that is drawn. The last line is `N passed, N failed`.
 set -eu
 export CAPSTAN_JAVA_OPTS="${CAPSTAN_JAVA_OPTS:-} -Xmx768m -XX:MaxDirectMemorySize=256m"
 . "$(dirname "${BASH_SOURCE[0]}")/cluster.sh"

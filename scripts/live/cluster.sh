@@ -1,4 +1,4 @@
-# Sourced by the live stories: three real processes on ports that are free, killed for real.
+# Sourced by the live tests: three real processes on ports that are free, killed for real.
 # Gives: work (a folder that goes at the end), servers (addresses), capstan (the command), and
 #   begin_cluster [OPTION...]    starts n1, n2, n3 with these options and waits until they serve
 #                                (founders=1: n1 alone)
@@ -7,8 +7,8 @@
 #   end_nodes                    ends all that was started; done at the end anyway
 #   leader_of TABLE              the number of the node that leads the table's first shard
 #   make_rows COUNT FILE         see rows.sh
-#   said TEXT...                 one line of the story, with the seconds since it began
-#   fail TEXT...                 the last line of a story that went wrong
+#   said TEXT...                 one line of the log, with the seconds since it began
+#   fail TEXT...                 the last line of a failed test
 #   on N COMMAND...              a command put to node N
 
 root=$(cd -P "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)

@@ -3,7 +3,7 @@
 # it must say which replicas have lost records, and stop those alone; the cluster goes on, the node has others
 # put in their place, and with another node gone every acknowledged row is there: in a table whose replicas agree
 # by a log, and in one whose replicas have no leader.
-#   scripts/live/flipped-byte.sh [ROWS]     20000 unless told
+#   scripts/live/flipped-byte.sh [ROWS]     20000 by default
 # The last line is `N passed, N failed`.
 set -eu
 . "$(dirname "${BASH_SOURCE[0]}")/cluster.sh"

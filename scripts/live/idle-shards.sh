@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # A table of many shards is made and left alone. Once they rest, each node must use less than a twentieth
 # of a core, with a heap of 512 MiB; then rows are written and read.
-#   scripts/live/idle-shards.sh [SHARDS] [SECONDS]     1000 and 30 unless told
+#   scripts/live/idle-shards.sh [SHARDS] [SECONDS]     1000 and 30 by default
 # The last line is `N passed, N failed`.
 set -eu
 . "$(dirname "${BASH_SOURCE[0]}")/cluster.sh"

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Whoever leads is stopped (SIGSTOP) for a while, again and again, while clients read and write. It wakes with
+# The leader is stopped (SIGSTOP) for a while, again and again, while clients read and write. It wakes with
 # old beliefs about who leads and what time it is, and must serve none of them: the clients' history is judged.
 #   scripts/live/leader-paused.sh [SECONDS] [OF]     each pause lasts SECONDS (15) in a run OF seconds (45)
 # The last line is `N passed, N failed`.

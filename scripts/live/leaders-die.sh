@@ -2,7 +2,7 @@
 # A real file is imported at a steady rate while the leader is killed again and again; then all nodes are
 # killed at once. Every acknowledged row must be there, and all replicas must be equal.
 #   scripts/live/leaders-die.sh [ROWS] [ROWS_A_SECOND] [KILLS] [DISK]
-# 100000, 5000, 5 and `file` unless told; DISK `held` keeps unsynced bytes in process memory.
+# 100000, 5000, 5 and `file` by default; DISK `held` keeps unsynced bytes in process memory.
 # The last line is `N passed, N failed`.
 set -eu
 . "$(dirname "${BASH_SOURCE[0]}")/cluster.sh"

@@ -3,7 +3,7 @@
 # forth again, while a client of the first release writes. Then the cluster's version is raised: from then
 # on the old program is refused, on an old folder and on an empty one. Every acknowledged row is there, all
 # replicas are equal, and the old client goes on.
-#   scripts/live/mixed-versions.sh [ROWS_A_SECOND]     500 unless told
+#   scripts/live/mixed-versions.sh [ROWS_A_SECOND]     500 by default
 # Builds the first release on first use, which takes some minutes.
 # The last line is `N passed, N failed[, N skipped]`.
 set -eu
@@ -21,7 +21,7 @@ if ! old=$(released_capstan $first_release); then
 fi
 "$new" --version >/dev/null
 
-# Chunk after chunk until the file `enough` is there. A row that nobody vouches for is not counted as stored.
+# Chunk after chunk until the file `enough` is there. A row without an acknowledgement is not counted as stored.
 write_on() { # TABLE
     local part
     for part in "$work/$1".part.*; do

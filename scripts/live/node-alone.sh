@@ -38,7 +38,7 @@ on 2 kv put pear yes --table votes || fail "two of three are a majority"
 : >"$links"
 healed=$SECONDS
 on 1 shard verify carts --wait 60s || fail "the replicas do not become equal"
-said "equal $((SECONDS - healed)) s after the cut was mended"
+said "equal $((SECONDS - healed)) s after the partition ended"
 for pair in apple=one plum=two; do
     for node in 1 2 3; do
         found=$(on "$node" kv get "${pair%=*}" --table carts)

@@ -2,7 +2,7 @@
 # One of three nodes is lost, and one that has just joined takes its place while rows are written: in a table whose
 # replicas agree by a log, and in one whose replicas have no leader. Then another node dies, so that the new one
 # counts, and every acknowledged row is there.
-#   scripts/live/node-replaced.sh [ROWS]     20000 unless told
+#   scripts/live/node-replaced.sh [ROWS]     20000 by default
 # The last line is `N passed, N failed`.
 set -eu
 . "$(dirname "${BASH_SOURCE[0]}")/cluster.sh"

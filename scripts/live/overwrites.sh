@@ -2,7 +2,7 @@
 # Few keys are written over and over in a table that keeps old versions for ten seconds. Half-way a node
 # stops; it comes back long behind, and is killed twice while it catches up. A minute after the last write
 # every data folder must be small, a restart quick, and all replicas equal.
-#   scripts/live/overwrites.sh [WRITES] [KEYS]     2000000 and 10000 unless told
+#   scripts/live/overwrites.sh [WRITES] [KEYS]     2000000 and 10000 by default
 # The last line is `N passed, N failed`.
 set -eu
 . "$(dirname "${BASH_SOURCE[0]}")/cluster.sh"

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # A file with every key twice is imported into each kind of table while one node after the other is killed and started
 # again. Every key must end with its later value.
-#   scripts/live/write-order.sh [KEYS]     6000 unless told
+#   scripts/live/write-order.sh [KEYS]     6000 by default
 # The last line is `N passed, N failed`.
 set -eu
 . "$(dirname "${BASH_SOURCE[0]}")/cluster.sh"

@@ -96,24 +96,24 @@ public final class SimulatorBench {
         SimulationPlan drawn =
                 SimulationPlan.generate(
                         seed, "raft", operations, List.of(FaultKind.values()), true);
-        SimulationConfig swarm = drawn.config();
+        SimulationConfig config = drawn.config();
         SimulationConfig five =
                 new SimulationConfig(
-                        swarm.seed(),
-                        swarm.protocol(),
+                        config.seed(),
+                        config.protocol(),
                         NODES,
                         List.of(new TableSpec("t1", 1, NODES)),
-                        swarm.workload(),
-                        swarm.linkProfile(),
-                        swarm.replication(),
-                        swarm.flushAfterBytes(),
-                        swarm.log(),
-                        swarm.faultKinds(),
-                        swarm.faultGapMillis(),
-                        swarm.roleFaultGapMillis(),
-                        swarm.faultPeriodMillis(),
-                        swarm.maxDriftPpm(),
-                        swarm.clockErrorMillis());
+                        config.workload(),
+                        config.linkProfile(),
+                        config.replication(),
+                        config.flushAfterBytes(),
+                        config.log(),
+                        config.faultKinds(),
+                        config.faultGapMillis(),
+                        config.roleFaultGapMillis(),
+                        config.faultPeriodMillis(),
+                        config.maxDriftPpm(),
+                        config.clockErrorMillis());
         return SimulationPlan.of(five, drawn.invariants());
     }
 }

@@ -63,7 +63,7 @@ final class ProcessArguments {
         }
     }
 
-    /// Empty where the system does not have them.
+    /// Empty if the system does not have them.
     private static List<byte[]> arguments(Path file) {
         try {
             byte[] all = Files.readAllBytes(file);

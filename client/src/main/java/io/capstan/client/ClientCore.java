@@ -86,7 +86,7 @@ public final class ClientCore {
         return session.merge(carried, frames.cluster(), clock.newest());
     }
 
-    /// The cluster's time, as far as its nodes have told; before that, what the wall clock says.
+    /// The cluster's time, as its nodes report it; before their first frame, the wall clock's.
     public HybridTime clusterTime(long monotonicNanos, long wallMillis) {
         return clock.at(monotonicNanos, wallMillis);
     }
@@ -114,9 +114,9 @@ public final class ClientCore {
             long wallMillis,
             TableId table,
             Consistency level,
-            Operation ask,
+            Operation operation,
             Duration deadline) {
-        return submit(monotonicNanos, wallMillis, table, ShardId.NONE, level, ask, deadline);
+        return submit(monotonicNanos, wallMillis, table, ShardId.NONE, level, operation, deadline);
     }
 
     /// Sends a request to this shard: for scans, which go shard by shard.
@@ -126,10 +126,11 @@ public final class ClientCore {
             TableId table,
             ShardId shard,
             Consistency level,
-            Operation ask,
+            Operation operation,
             Duration deadline) {
         ClientRequest request =
-                new ClientRequest(table, shard, List.of(level), ask, TraceContext.NONE, deadline);
+                new ClientRequest(
+                        table, shard, List.of(level), operation, TraceContext.NONE, deadline);
         return submit(monotonicNanos, wallMillis, request);
     }
 

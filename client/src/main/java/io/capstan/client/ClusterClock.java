@@ -2,18 +2,18 @@ package io.capstan.client;
 
 import io.capstan.core.time.HybridTime;
 
-/// The time that the cluster has, as far as its nodes have told. A request's start and expiry are
-/// by this clock, so that it does not matter whether the client's own wall clock is right.
+/// Estimates the cluster's time from the frames of its nodes. Requests take their start and expiry
+/// from it, so the client's own wall clock may be wrong.
 ///
-/// The wall clock counts while it is as close to the nodes' as clocks are that are set; else the
-/// last time told does, with what has passed since.
+/// It uses the wall clock while that is close to the estimate; otherwise the last reported time
+/// plus the time since.
 final class ClusterClock {
     /// As far off, in milliseconds, as the wall clock of a healthy machine may be (the default of a
     /// node's `clock.max_error`).
     static final long MAX_ERROR_MILLIS = 250;
 
-    /// For how long a time told is believed more than a wall clock that says otherwise: while a
-    /// machine sleeps, its monotonic clock may stand still.
+    /// How long a reported time overrules a wall clock that disagrees: while a machine sleeps, its
+    /// monotonic clock may stand still.
     private static final long FRESH_NANOS = 10_000_000_000L;
 
     /// About the year 4199. A wall clock beyond it counts as this, so that a deadline later is
@@ -21,18 +21,18 @@ final class ClusterClock {
     private static final long MAX_MILLIS = 1L << 46;
 
     private HybridTime newest = HybridTime.ZERO;
-    private long toldMillis;
-    private long toldNanos;
+    private long reportedMillis;
+    private long reportedNanos;
 
-    /// A node's frame came in at `now`, sent at the hybrid time `told`.
-    void observe(HybridTime told, long now) {
-        if (told.equals(HybridTime.ZERO)) return;
-        newest = HybridTime.max(newest, told);
-        toldMillis = told.millis();
-        toldNanos = now;
+    /// A node's frame came in at `now`, sent at the hybrid time `reported`.
+    void observe(HybridTime reported, long now) {
+        if (reported.equals(HybridTime.ZERO)) return;
+        newest = HybridTime.max(newest, reported);
+        reportedMillis = reported.millis();
+        reportedNanos = now;
     }
 
-    /// The newest time that any node has told; zero: none has yet.
+    /// The newest time that any node has reported; zero before the first frame.
     HybridTime newest() {
         return newest;
     }
@@ -40,7 +40,7 @@ final class ClusterClock {
     /// Whether [#at] is the cluster's time, and no guess.
     boolean isKnown(long now, long wallMillis) {
         if (newest.equals(HybridTime.ZERO)) return false;
-        return now - toldNanos <= FRESH_NANOS || isNear(wallMillis, estimate(now));
+        return now - reportedNanos <= FRESH_NANOS || isNear(wallMillis, estimate(now));
     }
 
     /// The cluster's time at `now`, when the client's wall clock says `wallMillis`.
@@ -58,7 +58,7 @@ final class ClusterClock {
     }
 
     private long estimate(long now) {
-        return toldMillis + (now - toldNanos) / 1_000_000;
+        return reportedMillis + (now - reportedNanos) / 1_000_000;
     }
 
     /// Two clocks that are both set may differ by twice what one may be off.

@@ -45,8 +45,8 @@ final class InFlightWindow {
         this.options = options;
     }
 
-    /// Why no further request can wait; empty where one can. `blocked`: how many wait for an
-    /// earlier command on their row, and not here.
+    /// Why no further request can wait; empty if one can. `blocked`: how many wait for an earlier
+    /// command on their row, and not here.
     Optional<Outcome.Refused> overload(int blocked) {
         int queued = waiting.size() + blocked;
         boolean room = hasRoom() && blocked < ClientOptions.WINDOW;
@@ -97,7 +97,7 @@ final class InFlightWindow {
         return pending.asksTime() ? encodedTimeQuery(pending) : encodedRequest(pending, seen);
     }
 
-    /// A read that is over before it begins: every node refuses it at once, and its frame tells the
+    /// A read that has already expired: every node refuses it at once, and its frame tells the
     /// time.
     private Bytes encodedTimeQuery(PendingRequest pending) {
         RequestTag tag =

@@ -68,7 +68,7 @@ public final class Requests {
                     new Command.EvaluatedWrite(tag, effects.mutations());
             case Command.Merge merge -> new Command.Merge(tag, merge.mutations(), merge.rows());
             case Query query -> query;
-            case AdminOperation deed -> deed;
+            case AdminOperation action -> action;
         };
     }
 

@@ -61,19 +61,19 @@ final class RetrySchedule {
     /// at most half of the remaining time, so that another contact can still be asked if this one
     /// is silent.
     void scheduleTimeout(PendingRequest pending, long now) {
-        long patience =
+        long timeoutNanos =
                 backOff(
                         options.attemptTimeout(),
                         pending.levelAttempts,
                         options.attemptTimeoutLimit());
         if (pending.fellBack())
-            patience =
+            timeoutNanos =
                     Math.min(
-                            patience,
+                            timeoutNanos,
                             Math.max(
                                     options.backOff().toNanos(),
                                     (pending.deadlineNanos - now) / 2));
-        schedule(pending, now + jittered(patience));
+        schedule(pending, now + jittered(timeoutNanos));
     }
 
     /// The attempt failed; the request is sent again after a pause.

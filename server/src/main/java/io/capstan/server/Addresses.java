@@ -10,7 +10,7 @@ import java.net.UnknownHostException;
 public final class Addresses {
     private Addresses() {}
 
-    /// Looks a name up; a [PortFailure] says where it means nothing.
+    /// Looks a name up; a [PortFailure] reports an unknown one.
     public static InetSocketAddress parse(String address) {
         HostPort at = split(address);
         try {

@@ -76,12 +76,12 @@ public final class HostLoop implements CompletionListener, Inbox {
     private boolean idleCheckScheduled;
 
     /// `reader` is called when there is room again after reading was paused. After turns, the
-    /// host's status is published to `bulletin`.
-    public HostLoop(EventLoop loop, Clock clock, Reader reader, LatestStatus bulletin) {
+    /// host's status is published to `latestStatus`.
+    public HostLoop(EventLoop loop, Clock clock, Reader reader, LatestStatus latestStatus) {
         this.loop = loop;
         this.clock = clock;
         this.reader = reader;
-        this.latestStatus = bulletin;
+        this.latestStatus = latestStatus;
     }
 
     /// Hands `host` to the loop. `atRest` is called on the loop once no turn was needed for
@@ -179,21 +179,21 @@ public final class HostLoop implements CompletionListener, Inbox {
     }
 
     private void turn() {
-        Host turning = host;
-        if (turning == null || ended.isDone()) return;
+        Host running = host;
+        if (running == null || ended.isDone()) return;
         try {
-            deliverPending(turning);
+            deliverPending(running);
             long now = clock.monotonicNanos();
-            if (turning.hasWork() || turning.nextTimerNanos() <= now) {
-                turning.turn();
-                turning.exclusion().ifPresent(excluded::complete);
+            if (running.hasWork() || running.nextTimerNanos() <= now) {
+                running.turn();
+                running.exclusion().ifPresent(excluded::complete);
                 lastTurnNanos = now;
-                latestStatus.publishAfterTurn(turning, now);
+                latestStatus.publishAfterTurn(running, now);
                 scheduleIdleCheck(IDLE_AFTER_NANOS);
             }
             // Even if a timer is already due, the loop serves its connections first.
-            boolean more = turning.hasWork() || !receivedFrames.isEmpty();
-            setTimer(more ? now : turning.nextTimerNanos());
+            boolean more = running.hasWork() || !receivedFrames.isEmpty();
+            setTimer(more ? now : running.nextTimerNanos());
         } catch (Throwable failure) {
             end(failure);
         }

@@ -110,7 +110,7 @@ public final class NodeRunner implements AutoCloseable {
             sockets.listen(settings.listen(), inbox);
             FileDisk files = register(new FileDisk(folder.log(), inbox, telemetry::synced));
             Disk disk = settings.loseUnsyncedWrites() ? new UnsyncedLossDisk(files) : files;
-            Optional<InitialCluster> founding = bootstrap(disk, bootstrapRunner);
+            Optional<InitialCluster> initialCluster = bootstrap(disk, bootstrapRunner);
             Optional<JoinVerifier> joinVerifier = joinVerifier(disk);
             inbox.switchTo(loop);
             // RocksDB and the node's identity need some space to start, even on a full disk.
@@ -130,7 +130,7 @@ public final class NodeRunner implements AutoCloseable {
             host =
                     new Host(
                             settings.host(),
-                            founding,
+                            initialCluster,
                             ports,
                             observer,
                             program,
@@ -202,7 +202,8 @@ public final class NodeRunner implements AutoCloseable {
                 });
         if (Identity.readFrom(disk).isPresent()) return Optional.empty();
         return switch (settings.bootstrapSource()) {
-            case BootstrapSource.KnownCluster(InitialCluster founding) -> Optional.of(founding);
+            case BootstrapSource.KnownCluster(InitialCluster initialCluster) ->
+                    Optional.of(initialCluster);
             case BootstrapSource.JoinList(List<String> listed) -> {
                 if (listed.isEmpty())
                     throw new PortFailure(
@@ -263,7 +264,7 @@ public final class NodeRunner implements AutoCloseable {
         return host.id();
     }
 
-    /// What whoever writes a new format asks first; from any thread.
+    /// Says which formats may be written; from any thread.
     public ClusterVersion clusterVersion() {
         return host.clusterVersion();
     }

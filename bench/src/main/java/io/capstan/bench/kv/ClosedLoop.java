@@ -39,7 +39,7 @@ final class ClosedLoop {
     private final TableId table;
     private final KvLoad load;
     private final BenchRows rows;
-    private final LatencyRecorder tally = new LatencyRecorder();
+    private final LatencyRecorder counts = new LatencyRecorder();
     private final List<LatencyRecorder> seconds = new ArrayList<>();
     private final long countFromNanos;
     private final long countUntilNanos;
@@ -66,7 +66,7 @@ final class ClosedLoop {
     }
 
     LatencyRecorder latencies() {
-        return tally;
+        return counts;
     }
 
     /// The results of each whole second that is measured; empty unless the load asks for them.
@@ -78,7 +78,7 @@ final class ClosedLoop {
     private List<LatencyRecorder> recordersAt(long nanos) {
         if (nanos < countFromNanos || nanos >= countUntilNanos) return List.of();
         int second = (int) TimeUnit.NANOSECONDS.toSeconds(nanos - countFromNanos);
-        return second < seconds.size() ? List.of(tally, seconds.get(second)) : List.of(tally);
+        return second < seconds.size() ? List.of(counts, seconds.get(second)) : List.of(counts);
     }
 
     void awaitWarmupEnd() throws InterruptedException {
@@ -100,7 +100,7 @@ final class ClosedLoop {
     /// deadline counts as an error.
     void awaitEnd(Duration deadline) throws InterruptedException {
         if (!runningSlots.await(deadline.toMillis() + PAUSE.toMillis(), TimeUnit.MILLISECONDS))
-            tally.recordErrors(NO_ANSWER, runningSlots.getCount());
+            counts.recordErrors(NO_ANSWER, runningSlots.getCount());
     }
 
     private final class RequestSlot {

@@ -87,20 +87,20 @@ public final class KvBench {
         OptionalDouble clientAfter = client.seconds();
         OptionalDouble serversAfter = servers.seconds();
         loop.awaitEnd(deadline);
-        LatencyRecorder tally = loop.latencies();
+        LatencyRecorder counts = loop.latencies();
         return new BenchResult(
                 load,
                 inFlight,
                 sessions.size(),
                 load.measured().toNanos() / CpuMeter.NANOS,
-                tally.operations(),
-                tally.millis(50),
-                tally.millis(99),
-                tally.millis(99.9),
-                tally.millis(100),
-                tally.errors(),
-                perThousand(clientBefore, clientAfter, tally.operations()),
-                perThousand(serversBefore, serversAfter, tally.operations()),
+                counts.operations(),
+                counts.millis(50),
+                counts.millis(99),
+                counts.millis(99.9),
+                counts.millis(100),
+                counts.errors(),
+                perThousand(clientBefore, clientAfter, counts.operations()),
+                perThousand(serversBefore, serversAfter, counts.operations()),
                 loop.seconds().stream()
                         .map(each ->
                                 new BenchResult.SecondResult(

@@ -74,15 +74,15 @@ public final class BankChecker {
     private Optional<Anomaly> wrongBalance(String name, Predicate<Value> isWrong) {
         return firstOf(name, read -> read.accountWith(isWrong).isPresent())
                 .map(read -> {
-                    Value account = read.accountWith(isWrong).orElseThrow();
+                    Value runRecord = read.accountWith(isWrong).orElseThrow();
                     return new Anomaly(
                             name,
                             List.of(
                                     read.describe()
                                             + " found the balance "
-                                            + read.balances().get(account)
+                                            + read.balances().get(runRecord)
                                             + " in account "
-                                            + account
+                                            + runRecord
                                             + "."),
                             List.of(),
                             List.of(read.operation()));

@@ -30,9 +30,12 @@ final class CausalExplanation {
     }
 
     static Counterexample ofThinAir(History history, int row) {
-        OperationFormatter telling = new OperationFormatter(history);
+        OperationFormatter operationFormatter = new OperationFormatter(history);
         String story =
-                telling.describeWithEvents(row) + ", but " + telling.explainUnwritten(row) + ".";
+                operationFormatter.describeWithEvents(row)
+                        + ", but "
+                        + operationFormatter.explainUnwritten(row)
+                        + ".";
         return CounterexampleBuilder.of(history, List.of(story), List.of(row));
     }
 

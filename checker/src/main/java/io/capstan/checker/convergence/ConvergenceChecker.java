@@ -77,11 +77,11 @@ public final class ConvergenceChecker {
         return report(unknown == null ? new Verdict.Valid() : new Verdict.Unknown(unknown), "");
     }
 
-    private CheckReport report(Verdict verdict, String deed) {
+    private CheckReport report(Verdict verdict, String action) {
         return new CheckReport(
                 verdict,
                 "converged",
-                deed,
+                action,
                 List.of(
                         ReportFigure.of("keys-with-final-reads", judged),
                         ReportFigure.of("keys-without-final-reads", unread)));

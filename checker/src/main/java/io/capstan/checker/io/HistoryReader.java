@@ -71,9 +71,9 @@ public final class HistoryReader {
         try {
             BufferedInputStream in = new BufferedInputStream(bytes, FormatSniffer.LENGTH);
             FormatSniffer beginning = sniff(in);
-            Optional<String> complaint = beginning.unsupportedFormat();
-            if (complaint.isPresent()) {
-                return complaint;
+            Optional<String> problem = beginning.unsupportedFormat();
+            if (problem.isPresent()) {
+                return problem;
             }
             HistoryFormat format = named.orElseGet(beginning::format);
             Reader text =

@@ -13,7 +13,7 @@ import java.util.List;
 final class ChainSearch {
     private final OpenOperations slots;
     private final OpenOperationsByValue index;
-    private final Lookahead foresight;
+    private final Lookahead lookahead;
     private final SearchBudget budget;
     private final int target;
     private final UndominatedConfigurations reached;
@@ -25,13 +25,13 @@ final class ChainSearch {
     /// @param reached receives every configuration that a chain leads to
     ChainSearch(
             OpenOperations slots,
-            Lookahead foresight,
+            Lookahead lookahead,
             SearchBudget budget,
             int target,
             UndominatedConfigurations reached) {
         this.slots = slots;
         this.index = new OpenOperationsByValue(slots);
-        this.foresight = foresight;
+        this.lookahead = lookahead;
         this.budget = budget;
         this.target = target;
         this.reached = reached;
@@ -100,7 +100,7 @@ final class ChainSearch {
     private SearchConfiguration step(SearchConfiguration c, int x) {
         int value = slots.second[x];
         SearchConfiguration d =
-                c.copy(foresight.mayObserve(value) ? value : LinearizationFrontier.UNSEEN);
+                c.copy(lookahead.mayObserve(value) ? value : LinearizationFrontier.UNSEEN);
         BitSets.add(d.used, x);
         BitSets.remove(d.free, x);
         if (slots.kind[x] == RegisterOperationKind.WRITE) {

@@ -90,28 +90,29 @@ public final class LinearizabilityChecker {
             return new SearchResult.NotLinearizable(obvious);
         }
         long eager = EAGER_STEPS * (operations.size() + 1);
-        SearchResult judgement = WingGongSearch.check(operations, new SearchBudget(limits, eager));
-        if (judgement instanceof SearchResult.Undecided) {
-            judgement = breadthFirst(operations, limits);
+        SearchResult searchResult =
+                WingGongSearch.check(operations, new SearchBudget(limits, eager));
+        if (searchResult instanceof SearchResult.Undecided) {
+            searchResult = breadthFirst(operations, limits);
         }
-        if (judgement instanceof SearchResult.Undecided) {
-            judgement =
+        if (searchResult instanceof SearchResult.Undecided) {
+            searchResult =
                     WingGongSearch.check(
                             operations, new SearchBudget(limits, limits.stepsPerKey()));
         }
-        return judgement;
+        return searchResult;
     }
 
     static SearchResult breadthFirst(KeyHistory operations, CheckLimits limits) {
-        SearchResult judgement = new SearchResult.Undecided("not tried");
+        SearchResult searchResult = new SearchResult.Undecided("not tried");
         for (SearchWidth breadth : ROUNDS) {
             SearchBudget budget = new SearchBudget(limits, limits.stepsPerKey() / BREADTH_COST);
-            judgement = LinearizationFrontier.check(operations, budget, breadth);
-            if (!(judgement instanceof SearchResult.Undecided)
+            searchResult = LinearizationFrontier.check(operations, budget, breadth);
+            if (!(searchResult instanceof SearchResult.Undecided)
                     || limits.cancellation().isRequested()) {
-                return judgement;
+                return searchResult;
             }
         }
-        return judgement;
+        return searchResult;
     }
 }

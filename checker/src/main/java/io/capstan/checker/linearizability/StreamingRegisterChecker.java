@@ -93,10 +93,10 @@ public final class StreamingRegisterChecker {
     ///
     /// @param result the value that a read returned; ignored for other operations
     public RegisterState ok(int operation, int result) {
-        PendingRead glance = reads.remove(operation);
-        if (glance != null) {
+        PendingRead firstRead = reads.remove(operation);
+        if (firstRead != null) {
             return state == RegisterState.LINEARIZABLE
-                    ? replayWithRead(glance, operation, result)
+                    ? replayWithRead(firstRead, operation, result)
                     : state;
         }
         return slots.containsKey(operation)
@@ -173,9 +173,9 @@ public final class StreamingRegisterChecker {
 
     /// Replays the events since a read's invocation, now that its result is known. If the register
     /// holds that value in every configuration, the read excludes none and no replay is needed.
-    private RegisterState replayWithRead(PendingRead glance, int operation, int result) {
+    private RegisterState replayWithRead(PendingRead firstRead, int operation, int result) {
         window.set(
-                (int) (glance.at - windowStart),
+                (int) (firstRead.at - windowStart),
                 new RegisterEvent(
                         EventKind.INVOKE, operation, RegisterOperationKind.READ, result, result));
         window.add(RegisterEvent.end(EventKind.OK, operation));
@@ -183,10 +183,10 @@ public final class StreamingRegisterChecker {
             return state;
         }
         LinearizationFrontier before = frontier;
-        frontier = glance.frontier.copy();
-        slots = new LinkedHashMap<>(glance.slots);
+        frontier = firstRead.frontier.copy();
+        slots = new LinkedHashMap<>(firstRead.slots);
         boolean explained = true;
-        for (long at = glance.at; explained && at < windowStart + window.size(); at++) {
+        for (long at = firstRead.at; explained && at < windowStart + window.size(); at++) {
             refreshPendingRead(at);
             explained = apply(window.get((int) (at - windowStart)));
         }

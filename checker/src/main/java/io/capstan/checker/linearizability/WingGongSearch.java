@@ -113,10 +113,10 @@ final class WingGongSearch {
             earlierTwin[i] = NONE;
             if (history.crashed(i)) {
                 rank[i] = crashed++;
-                OperationSignature deed =
+                OperationSignature action =
                         new OperationSignature(
                                 history.kind[i], history.first[i], history.second[i]);
-                Integer twin = latestTwin.put(deed, i);
+                Integer twin = latestTwin.put(action, i);
                 earlierTwin[i] = twin == null ? NONE : twin;
             } else {
                 rank[i] = completed++;

@@ -105,7 +105,7 @@ public final class QueueChecker {
         int uncertain = history.uncertain.size();
         if (missing.size() <= uncertain
                 || history.uncertain.stream().anyMatch(QueueHistory::isDrain)) return;
-        String excuse =
+        String reason =
                 uncertain == 0
                         ? ""
                         : " Of "
@@ -121,7 +121,7 @@ public final class QueueChecker {
                                 + " was acknowledged and never delivered, although "
                                 + drain.describeWithEvents()
                                 + " left the queue empty."
-                                + excuse,
+                                + reason,
                 List.of(missing.getFirst(), drain));
         counts.put("lost", missing.size() - uncertain);
     }
@@ -166,6 +166,7 @@ public final class QueueChecker {
                         + " was never delivered, but "
                         + (history.uncertain.isEmpty()
                                 ? "it may still be in the queue; end the history with a :drain"
-                                : "it may still be in the queue, or a dequeue of unknown outcome took it"));
+                                : "it may still be in the queue, or a dequeue of unknown outcome"
+                                        + " took it"));
     }
 }

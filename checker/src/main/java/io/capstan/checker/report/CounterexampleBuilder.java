@@ -32,10 +32,10 @@ public final class CounterexampleBuilder {
         if (skipped > 0) {
             sentences.add("  ... " + skipped + " earlier operations ...");
         }
-        OperationFormatter telling = new OperationFormatter(history);
+        OperationFormatter formatter = new OperationFormatter(history);
         Arrays.stream(sorted)
                 .skip(skipped)
-                .forEach(row -> sentences.add("  " + telling.lineWithKey(row)));
+                .forEach(row -> sentences.add("  " + formatter.lineWithKey(row)));
         return new Counterexample(
                 history.key(history.keyOf(sorted[sorted.length - 1])),
                 Arrays.stream(sorted).mapToObj(history::operation).toList(),

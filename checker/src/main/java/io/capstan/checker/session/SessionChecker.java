@@ -62,8 +62,8 @@ public final class SessionChecker {
         return new CheckReport(verdict(), claim, first == null ? "" : first.summary(), figures());
     }
 
-    private void keepFirst(SessionViolation breach) {
-        if (first == null || breach.at() < first.at()) first = breach;
+    private void keepFirst(SessionViolation violation) {
+        if (first == null || violation.at() < first.at()) first = violation;
     }
 
     private Optional<SessionViolation> check(int[] rows) {
@@ -102,11 +102,11 @@ public final class SessionChecker {
     private Optional<SessionViolation> findUnwrittenRead(int[] rows) {
         for (int row : rows) {
             if (origins.of(row) == ReadsFrom.UNWRITTEN) {
-                OperationFormatter telling = new OperationFormatter(history);
+                OperationFormatter formatter = new OperationFormatter(history);
                 String story =
-                        telling.describeWithEvents(row)
+                        formatter.describeWithEvents(row)
                                 + ", but "
-                                + telling.explainUnwritten(row)
+                                + formatter.explainUnwritten(row)
                                 + ".";
                 return Optional.of(
                         new SessionViolation(

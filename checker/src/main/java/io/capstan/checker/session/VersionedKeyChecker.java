@@ -43,9 +43,9 @@ final class VersionedKeyChecker {
         VersionedKeyChecker key = new VersionedKeyChecker(history, origins, guarantees);
         for (int row : rows) {
             if (history.outcome(row) != OperationOutcome.OK) continue;
-            Optional<SessionViolation> breach = key.take(row);
-            if (breach.isPresent()) {
-                return breach;
+            Optional<SessionViolation> violation = key.take(row);
+            if (violation.isPresent()) {
+                return violation;
             }
         }
         return Optional.empty();
@@ -65,23 +65,23 @@ final class VersionedKeyChecker {
         if (!told) {
             return Optional.empty();
         }
-        Optional<SessionViolation> breach =
+        Optional<SessionViolation> violation =
                 findOlderVersion(SessionGuarantee.READ_YOUR_WRITES, session.wrote, row)
                         .or(() ->
                                 findOlderVersion(
                                         SessionGuarantee.MONOTONIC_READS, session.read, row));
         session.read = newer(session.read, row);
-        return breach;
+        return violation;
     }
 
     private Optional<SessionViolation> write(NewestVersions session, int row) {
-        Optional<SessionViolation> breach =
+        Optional<SessionViolation> violation =
                 findOlderVersion(SessionGuarantee.MONOTONIC_WRITES, session.wrote, row)
                         .or(() ->
                                 findOlderVersion(
                                         SessionGuarantee.WRITES_FOLLOW_READS, session.read, row));
         session.wrote = newer(session.wrote, row);
-        return breach;
+        return violation;
     }
 
     private int newer(int known, int row) {

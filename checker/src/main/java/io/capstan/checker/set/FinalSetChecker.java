@@ -143,26 +143,26 @@ public final class FinalSetChecker {
     }
 
     private Counterexample lost(int add, int last, int count) {
-        OperationFormatter telling = new OperationFormatter(history);
+        OperationFormatter formatter = new OperationFormatter(history);
         String others = count == 1 ? "" : " " + (count - 1) + " more are lost.";
         String story =
-                telling.describeWithEvents(add)
+                formatter.describeWithEvents(add)
                         + ", which was acknowledged, but the last read, by "
-                        + telling.process(last)
+                        + formatter.process(last)
                         + " ("
-                        + telling.events(last)
+                        + formatter.events(last)
                         + "), does not contain it: the element is lost."
                         + others;
         return CounterexampleBuilder.of(history, List.of(story), List.of(add, last));
     }
 
     private Counterexample unexpected(int element, int last) {
-        OperationFormatter telling = new OperationFormatter(history);
+        OperationFormatter formatter = new OperationFormatter(history);
         String story =
                 "The last read, by "
-                        + telling.process(last)
+                        + formatter.process(last)
                         + " ("
-                        + telling.events(last)
+                        + formatter.events(last)
                         + "), contains "
                         + history.value(element)
                         + ", which no process had tried to add.";

@@ -76,13 +76,13 @@ public final class FullSetChecker {
     }
 
     private @Nullable Counterexample counterexample() {
-        SetExplanation story = new SetExplanation(history);
+        SetExplanation explanation = new SetExplanation(history);
         SetReadAnalysis.@Nullable ReadAnomaly duplicate = reads.firstDuplicate();
         SetReadAnalysis.@Nullable ReadAnomaly strange = reads.firstUnexpected();
-        if (!lost.isEmpty()) return story.lost(lost.getFirst(), lost.size());
-        if (duplicate != null) return story.duplicated(duplicate);
-        if (strange != null) return story.unexpected(strange);
-        return linearizable && !stale.isEmpty() ? story.stale(stale.getFirst()) : null;
+        if (!lost.isEmpty()) return explanation.lost(lost.getFirst(), lost.size());
+        if (duplicate != null) return explanation.duplicated(duplicate);
+        if (strange != null) return explanation.unexpected(strange);
+        return linearizable && !stale.isEmpty() ? explanation.stale(stale.getFirst()) : null;
     }
 
     private String violation() {

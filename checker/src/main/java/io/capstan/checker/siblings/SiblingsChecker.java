@@ -68,11 +68,11 @@ public final class SiblingsChecker {
                 CounterexampleBuilder.of(history, List.of(fault.explanation()), fault.rows()));
     }
 
-    private CheckReport report(Verdict verdict, String deed) {
+    private CheckReport report(Verdict verdict, String action) {
         return new CheckReport(
                 verdict,
                 "no acknowledged sibling lost",
-                deed,
+                action,
                 List.of(
                         ReportFigure.of("keys-with-final-reads", judged),
                         ReportFigure.of("siblings-left", kept)));

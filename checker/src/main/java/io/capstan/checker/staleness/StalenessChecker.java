@@ -141,23 +141,23 @@ public final class StalenessChecker {
     }
 
     private String explainUnwritten() {
-        OperationFormatter telling = new OperationFormatter(history);
-        return telling.describeWithEvents(unwrittenRead)
+        OperationFormatter formatter = new OperationFormatter(history);
+        return formatter.describeWithEvents(unwrittenRead)
                 + ", but "
-                + telling.explainUnwritten(unwrittenRead)
+                + formatter.explainUnwritten(unwrittenRead)
                 + ".";
     }
 
     private String explainStaleRead() {
-        OperationFormatter telling = new OperationFormatter(history);
+        OperationFormatter formatter = new OperationFormatter(history);
         String known =
                 switch (bound.since()) {
                     case ACKNOWLEDGED -> ", which is newer and had been acknowledged ";
                     case READ -> ", which is newer, and that read had ended ";
                 };
-        return telling.describeWithEvents(worstRead)
+        return formatter.describeWithEvents(worstRead)
                 + ", although "
-                + telling.describeWithEvents(worstMissed)
+                + formatter.describeWithEvents(worstMissed)
                 + known
                 + StalenessBound.formatSeconds(sinceKnown(worstRead, worstMissed))
                 + " before this read began"

@@ -48,8 +48,8 @@ final class StreamingKeyChecker {
         @Override
         public String toString() {
             boolean asks = what.equals("invokes") && call.kind == RegisterOperationKind.READ;
-            String deed = asks ? "read" : call.describe(result);
-            return "event " + event + ": process " + call.process + " " + what + " " + deed;
+            String action = asks ? "read" : call.describe(result);
+            return "event " + event + ": process " + call.process + " " + what + " " + action;
         }
     }
 

@@ -83,9 +83,9 @@ public final class StreamingSessionChecker {
             KnownVersions before,
             EnumSet<SessionGuarantee> held) {
         remember(session, key, knownVersions(session, key).wrote(version));
-        CheckedOperation deed = new CheckedOperation(session, key, "wrote", version);
-        return deed.check(SessionGuarantee.MONOTONIC_WRITES, held, before.wrote)
-                .or(() -> deed.check(SessionGuarantee.WRITES_FOLLOW_READS, held, before.read));
+        CheckedOperation action = new CheckedOperation(session, key, "wrote", version);
+        return action.check(SessionGuarantee.MONOTONIC_WRITES, held, before.wrote)
+                .or(() -> action.check(SessionGuarantee.WRITES_FOLLOW_READS, held, before.read));
     }
 
     /// A session's read found this version, of a value or of a deletion.
@@ -101,9 +101,9 @@ public final class StreamingSessionChecker {
             KnownVersions before,
             EnumSet<SessionGuarantee> held) {
         remember(session, key, knownVersions(session, key).read(version));
-        CheckedOperation deed = new CheckedOperation(session, key, "read", version);
-        return deed.check(SessionGuarantee.READ_YOUR_WRITES, held, before.wrote)
-                .or(() -> deed.check(SessionGuarantee.MONOTONIC_READS, held, before.read));
+        CheckedOperation action = new CheckedOperation(session, key, "read", version);
+        return action.check(SessionGuarantee.READ_YOUR_WRITES, held, before.wrote)
+                .or(() -> action.check(SessionGuarantee.MONOTONIC_READS, held, before.read));
     }
 
     /// A session's read found no value and no version.

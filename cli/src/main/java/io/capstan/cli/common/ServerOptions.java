@@ -159,14 +159,14 @@ public final class ServerOptions {
         return (bounded ? builder.totalDeadline(remainingTime()) : builder).build();
     }
 
-    /// Runs `deed` with a client, and closes it. A refusal returns exit code 1, an unknown outcome
-    /// 2, each with one line that says what happened.
-    public int withClient(Terminal terminal, ToIntFunction<CapstanClient> deed) {
-        return withClient(terminal, "", deed);
+    /// Runs `action` with a client, and closes it. A refusal returns exit code 1, an unknown
+    /// outcome 2, each with one line that says what happened.
+    public int withClient(Terminal terminal, ToIntFunction<CapstanClient> action) {
+        return withClient(terminal, "", action);
     }
 
     /// Like [#withClient]. `findOut`: how people can find out the result if the outcome is unknown.
-    public int withClient(Terminal terminal, String findOut, ToIntFunction<CapstanClient> deed) {
+    public int withClient(Terminal terminal, String findOut, ToIntFunction<CapstanClient> action) {
         if (server.isEmpty() && !hasExplicitDeadline() && noneListening(addresses())) {
             terminal.err()
                     .println(
@@ -177,7 +177,7 @@ public final class ServerOptions {
             return ExitCode.FAILED;
         }
         try (CapstanClient client = clientForCommand()) {
-            return deed.applyAsInt(client);
+            return action.applyAsInt(client);
         } catch (CapstanException failed) {
             terminal.err()
                     .println(
@@ -191,21 +191,22 @@ public final class ServerOptions {
 
     /// Like [#withClient], also with the latest catalog. Without a majority, the catalog is what
     /// one node knows, and that is reported: people often inspect a cluster when nodes are down.
-    public int withCatalog(Terminal terminal, ToIntBiFunction<CapstanClient, ClusterCatalog> deed) {
+    public int withCatalog(
+            Terminal terminal, ToIntBiFunction<CapstanClient, ClusterCatalog> action) {
         Duration time =
                 requestTimeout().compareTo(CATALOG_TIMEOUT) < 0
                         ? requestTimeout()
                         : CATALOG_TIMEOUT;
-        ReadOptions wish =
+        ReadOptions readOptions =
                 ReadOptions.at(Consistency.LINEARIZABLE)
                         .orElse(Consistency.EVENTUAL)
                         .withDeadline(time);
         return withClient(
                 terminal,
                 client -> {
-                    ClusterCatalog map = client.catalog(wish);
-                    int code = deed.applyAsInt(client, map);
-                    if (map.isFallback())
+                    ClusterCatalog catalog = client.catalog(readOptions);
+                    int code = action.applyAsInt(client, catalog);
+                    if (catalog.isFallback())
                         terminal.err()
                                 .println(
                                         mixee.qualifiedName()

@@ -134,11 +134,11 @@ public final class ConfigCommand implements Runnable {
         return ExitCode.OK;
     }
 
-    /// Runs `deed` with a valid configuration; prints the errors of an invalid one.
-    private int ifAccepted(ConfigResult verdict, ToIntFunction<Configuration> deed) {
+    /// Runs `action` with a valid configuration; prints the errors of an invalid one.
+    private int ifAccepted(ConfigResult verdict, ToIntFunction<Configuration> action) {
         return switch (verdict) {
             case ConfigResult.Accepted(Configuration configuration) ->
-                    deed.applyAsInt(configuration);
+                    action.applyAsInt(configuration);
             case ConfigResult.Refused(List<ConfigError> mistakes) -> {
                 mistakes.forEach(terminal.err()::println);
                 yield exitCode(mistakes);

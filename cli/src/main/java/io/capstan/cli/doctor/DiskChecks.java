@@ -30,14 +30,14 @@ final class DiskChecks {
 
     private static final List<String> VOLATILE = List.of("tmpfs", "ramfs");
 
-    private final MachineRequirements site;
+    private final MachineRequirements requirements;
 
-    DiskChecks(MachineRequirements site) {
-        this.site = site;
+    DiskChecks(MachineRequirements requirements) {
+        this.requirements = requirements;
     }
 
     List<CheckResult> run() {
-        Path folder = nearestExisting(site.data().toAbsolutePath());
+        Path folder = nearestExisting(requirements.data().toAbsolutePath());
         List<CheckResult> findings = new ArrayList<>();
         try {
             FileStore disk = Files.getFileStore(folder);
@@ -76,17 +76,17 @@ final class DiskChecks {
 
     CheckResult space(Path folder, long free) {
         String what = ByteSizeText.of(free) + " free below " + folder;
-        if (free < site.segmentBytes())
+        if (free < requirements.segmentBytes())
             return CheckResult.fail(
                     "space",
                     what,
                     "a node cannot start its log; it needs up to "
-                            + ByteSizeText.of(site.spaceBytes()));
-        return free < site.spaceBytes()
+                            + ByteSizeText.of(requirements.spaceBytes()));
+        return free < requirements.spaceBytes()
                 ? CheckResult.warn(
                         "space",
                         what,
-                        "log and store can use up to " + ByteSizeText.of(site.spaceBytes()))
+                        "log and store can use up to " + ByteSizeText.of(requirements.spaceBytes()))
                 : CheckResult.pass("space", what);
     }
 
@@ -116,11 +116,11 @@ final class DiskChecks {
                         latencies.plain(),
                         aSecond);
         Duration slow = Duration.ofNanos(latencies.quantile(0.99));
-        if (slow.compareTo(site.diskStall()) >= 0)
+        if (slow.compareTo(requirements.diskStall()) >= 0)
             return CheckResult.fail(
                     "sync",
                     what,
-                    "leaders on this node would hand over constantly; use a faster" + " disk");
+                    "leaders on this node would hand over constantly; use a faster disk");
         return slow.compareTo(GOOD_SYNC) > 0
                 ? CheckResult.warn(
                         "sync",

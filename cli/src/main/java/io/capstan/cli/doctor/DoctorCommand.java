@@ -76,15 +76,18 @@ public final class DoctorCommand implements Callable<Integer> {
         };
     }
 
-    private int runChecks(MachineRequirements site) throws InterruptedException {
-        boolean named = server.isSpecified() || !site.contacts().isEmpty();
+    private int runChecks(MachineRequirements requirements) throws InterruptedException {
+        boolean named = server.isSpecified() || !requirements.contacts().isEmpty();
         List<Address> nodes =
-                server.isSpecified() || site.contacts().isEmpty()
+                server.isSpecified() || requirements.contacts().isEmpty()
                         ? server.addresses()
-                        : site.contacts().stream().map(Address::parse).toList();
+                        : requirements.contacts().stream().map(Address::parse).toList();
         List<Address> others =
-                nodes.stream().filter(node -> !node.toString().equals(site.listen())).toList();
-        new MachineChecks(site).run(server.isSpecified() ? nodes : others, named, this::print);
+                nodes.stream()
+                        .filter(node -> !node.toString().equals(requirements.listen()))
+                        .toList();
+        new MachineChecks(requirements)
+                .run(server.isSpecified() ? nodes : others, named, this::print);
         return failed ? ExitCode.FAILED : ExitCode.OK;
     }
 

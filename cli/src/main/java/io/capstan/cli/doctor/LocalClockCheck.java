@@ -14,13 +14,13 @@ final class LocalClockCheck {
     private final Instant wall = Instant.now();
     private final long monotonicNanos = System.nanoTime();
 
-    CheckResult check(MachineRequirements site) {
+    CheckResult check(MachineRequirements requirements) {
         Duration elapsed = Duration.ofNanos(System.nanoTime() - monotonicNanos);
-        return judge(site, elapsed, Duration.between(wall, Instant.now()).minus(elapsed));
+        return judge(requirements, elapsed, Duration.between(wall, Instant.now()).minus(elapsed));
     }
 
     /// `ahead`: how far the wall clock advanced beyond the monotonic one.
-    static CheckResult judge(MachineRequirements site, Duration elapsed, Duration ahead) {
+    static CheckResult judge(MachineRequirements requirements, Duration elapsed, Duration ahead) {
         String what =
                 String.format(
                         Locale.ROOT,
@@ -28,10 +28,10 @@ final class LocalClockCheck {
                         ahead.toNanos() / 1e6,
                         elapsed.toNanos() / 1e9);
         String advice =
-                "something steps this machine's clock; let chrony or ntpd adjust it" + " gradually";
-        if (ahead.abs().compareTo(site.clockError()) > 0)
+                "something steps this machine's clock; let chrony or ntpd adjust it gradually";
+        if (ahead.abs().compareTo(requirements.clockError()) > 0)
             return CheckResult.fail("clock", what, advice);
-        Duration drift = Duration.ofNanos((long) (elapsed.toNanos() * site.clockDrift()));
+        Duration drift = Duration.ofNanos((long) (elapsed.toNanos() * requirements.clockDrift()));
         Duration allowed = drift.compareTo(MIN_TOLERANCE) > 0 ? drift : MIN_TOLERANCE;
         return ahead.abs().compareTo(allowed) > 0
                 ? CheckResult.warn("clock", what, advice)

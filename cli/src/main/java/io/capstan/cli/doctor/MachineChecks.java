@@ -7,10 +7,10 @@ import java.util.function.Consumer;
 
 /// Runs all checks of this machine in order. Takes a few seconds.
 public final class MachineChecks {
-    private final MachineRequirements site;
+    private final MachineRequirements requirements;
 
-    public MachineChecks(MachineRequirements site) {
-        this.site = site;
+    public MachineChecks(MachineRequirements requirements) {
+        this.requirements = requirements;
     }
 
     /// Reports each result at once. `nodes`: the known nodes of the cluster; `needed`: they were
@@ -19,9 +19,9 @@ public final class MachineChecks {
             throws InterruptedException {
         LocalClockCheck clock = new LocalClockCheck();
         ResourceChecks.run().forEach(told);
-        new DiskChecks(site).run().forEach(told);
-        PortChecks.run(site).forEach(told);
-        new PeerChecks(site).run(nodes, needed).forEach(told);
-        told.accept(clock.check(site));
+        new DiskChecks(requirements).run().forEach(told);
+        PortChecks.run(requirements).forEach(told);
+        new PeerChecks(requirements).run(nodes, needed).forEach(told);
+        told.accept(clock.check(requirements));
     }
 }

@@ -19,11 +19,11 @@ import java.util.Optional;
 final class PeerChecks {
     private static final int CONNECT_MILLIS = 2_000;
 
-    private final MachineRequirements site;
+    private final MachineRequirements requirements;
     private final PeerClockReader clock = new PeerClockReader();
 
-    PeerChecks(MachineRequirements site) {
-        this.site = site;
+    PeerChecks(MachineRequirements requirements) {
+        this.requirements = requirements;
     }
 
     /// `needed`: whether an unreachable node is a failure, or may simply not have started yet.
@@ -93,14 +93,12 @@ final class PeerChecks {
     CheckResult checkRoundTrip(Address node, PeerClockReader.Reading reading) {
         Duration trip = reading.roundTrip();
         String what = node + String.format(Locale.ROOT, ": round trip %.1f ms", millis(trip));
-        if (trip.multipliedBy(2).compareTo(site.electionTimeout()) >= 0)
+        if (trip.multipliedBy(2).compareTo(requirements.electionTimeout()) >= 0)
             return CheckResult.fail(
                     "node", what, "elections would time out; raise raft.election_timeout");
-        return trip.compareTo(site.heartbeat()) >= 0
+        return trip.compareTo(requirements.heartbeat()) >= 0
                 ? CheckResult.warn(
-                        "node",
-                        what,
-                        "longer than raft.heartbeat_interval; raise that" + " setting")
+                        "node", what, "longer than raft.heartbeat_interval; raise that setting")
                 : CheckResult.pass("node", what);
     }
 
@@ -115,15 +113,15 @@ final class PeerChecks {
                                 millis(apart),
                                 reading.ahead().isNegative() ? "behind" : "ahead",
                                 millis(reading.error()));
-        String limit = String.format(Locale.ROOT, "%.0f ms", millis(site.clockError()));
-        if (apart.minus(reading.error()).compareTo(site.clockError().multipliedBy(2)) > 0)
+        String limit = String.format(Locale.ROOT, "%.0f ms", millis(requirements.clockError()));
+        if (apart.minus(reading.error()).compareTo(requirements.clockError().multipliedBy(2)) > 0)
             return CheckResult.fail(
                     "clock",
                     what,
                     "one of the two clocks is wrong by more than clock.max_error ("
                             + limit
                             + "); correct it");
-        return apart.plus(reading.error()).compareTo(site.clockError()) > 0
+        return apart.plus(reading.error()).compareTo(requirements.clockError()) > 0
                 ? CheckResult.warn(
                         "clock",
                         what,

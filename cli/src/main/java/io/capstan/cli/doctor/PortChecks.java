@@ -19,11 +19,11 @@ import java.util.List;
 final class PortChecks {
     private PortChecks() {}
 
-    static List<CheckResult> run(MachineRequirements site) {
-        boolean running = isNodeRunning(site.listen());
+    static List<CheckResult> run(MachineRequirements requirements) {
+        boolean running = isNodeRunning(requirements.listen());
         List<CheckResult> findings = new ArrayList<>();
-        findings.add(check(site.listen(), "--listen", running));
-        site.admin().ifPresent(admin -> findings.add(check(admin, "--admin", running)));
+        findings.add(check(requirements.listen(), "--listen", running));
+        requirements.admin().ifPresent(admin -> findings.add(check(admin, "--admin", running)));
         return findings;
     }
 
@@ -62,14 +62,12 @@ final class PortChecks {
                     : CheckResult.fail(
                             "port",
                             address + " cannot be bound",
-                            "choose another address" + " in " + flag);
+                            "choose another address in " + flag);
         } catch (BindException e) {
             String what = address + " is in use" + ownerText(at.getPort());
             return running
                     ? CheckResult.warn(
-                            "port",
-                            what,
-                            "a Capstan node is running there; fine if it is" + " this one")
+                            "port", what, "a Capstan node is running there; fine if it is this one")
                     : CheckResult.fail(
                             "port", what, "stop that process, or choose another port in " + flag);
         }

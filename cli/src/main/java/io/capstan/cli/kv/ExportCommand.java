@@ -129,13 +129,13 @@ final class ExportCommand implements Callable<Integer> {
     }
 
     private void writeAll(Table table, RowWriter rows, AtomicLong written) throws IOException {
-        ReadOptions wish = read.readOptions(table);
+        ReadOptions readOptions = read.readOptions(table);
         var weakened = new ResponseOptions.FallbackNotice();
         Bytes after = Bytes.EMPTY;
         do {
             Response<CapstanClient.Page> answer =
                     table.withReceipts()
-                            .page(Bytes.EMPTY, Bytes.EMPTY, Query.MAX_ROWS, after, wish);
+                            .page(Bytes.EMPTY, Bytes.EMPTY, Query.MAX_ROWS, after, readOptions);
             weakened.print(terminal, spec.qualifiedName(), answer.receipt());
             CapstanClient.Page page = answer.value();
             for (Row row : page.rows()) {

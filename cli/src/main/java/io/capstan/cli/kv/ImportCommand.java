@@ -183,11 +183,11 @@ final class ImportCommand implements Callable<Integer> {
 
     /// Prints the counts and chooses the exit code: an unknown outcome is worse than a refusal,
     /// after which a row is certainly not stored.
-    private int report(ImportCounts tally, String moreJson, boolean whole) {
-        for (String problem : tally.problems()) failed(problem);
-        terminal.out().println(common.json() ? tally.json(moreJson) : tally.plain());
-        if (tally.unknown() > 0) return ExitCode.UNKNOWN;
-        return whole && tally.refused() == 0 ? ExitCode.OK : ExitCode.FAILED;
+    private int report(ImportCounts counts, String moreJson, boolean whole) {
+        for (String problem : counts.problems()) failed(problem);
+        terminal.out().println(common.json() ? counts.json(moreJson) : counts.plain());
+        if (counts.unknown() > 0) return ExitCode.UNKNOWN;
+        return whole && counts.refused() == 0 ? ExitCode.OK : ExitCode.FAILED;
     }
 
     private int failed(String why) {

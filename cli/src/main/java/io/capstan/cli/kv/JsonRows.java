@@ -19,8 +19,8 @@ import tools.jackson.core.json.JsonFactory;
 /// Rows from JSON objects, one after another or in one array: `{"key":…,"value":…}` as [RowJson]
 /// writes them, or any objects of which one field is named as the key.
 ///
-/// JSON says what is text. So nothing is mended here: a field that is there twice, `null`, and half
-/// of a surrogate pair are refused.
+/// JSON says what is text. So nothing is repaired here: a field that is there twice, `null`, and
+/// half of a surrogate pair are refused.
 final class JsonRows implements RowReader.Rows {
     private static final JsonFactory FACTORY =
             JsonFactory.builder()

@@ -47,10 +47,10 @@ final class ResponseOptions {
 
     private final FallbackNotice weakened = new FallbackNotice();
 
-    /// Runs `deed` like [ServerOptions#withClient], inside the session if one is named.
-    int withSession(ServerOptions server, Terminal terminal, ToIntFunction<CapstanClient> deed) {
+    /// Runs `action` like [ServerOptions#withClient], inside the session if one is named.
+    int withSession(ServerOptions server, Terminal terminal, ToIntFunction<CapstanClient> action) {
         Path file = session;
-        if (file == null) return server.withClient(terminal, deed);
+        if (file == null) return server.withClient(terminal, action);
         // Checked first: a successful write must not end as a failed command because the session
         // cannot be saved.
         Path folder = file.toAbsolutePath().getParent();
@@ -59,25 +59,25 @@ final class ResponseOptions {
         try {
             String known = Files.exists(file) ? Files.readString(file) : "";
             return server.withClient(
-                    terminal, client -> runInSession(terminal, file, known, client, deed));
+                    terminal, client -> runInSession(terminal, file, known, client, action));
         } catch (IOException e) {
             return failed(terminal, "cannot read " + file + ": " + IoErrorText.of(e));
         }
     }
 
-    /// Saves the session however `deed` ends.
+    /// Saves the session however `action` ends.
     private int runInSession(
             Terminal terminal,
             Path file,
             String known,
             CapstanClient client,
-            ToIntFunction<CapstanClient> deed) {
+            ToIntFunction<CapstanClient> action) {
         if (!known.isEmpty() && !importSession(terminal, file, known, client))
             return ExitCode.FAILED;
         boolean kept = false;
         int code;
         try {
-            code = deed.applyAsInt(client);
+            code = action.applyAsInt(client);
         } finally {
             kept = saveSession(terminal, file, client.exportSession());
         }

@@ -31,7 +31,8 @@ public final class RowImporter {
     private final AckedKeys acked;
     private final int inFlight;
     private final Semaphore room;
-    private final AtomicReference<ImportCounts> tally = new AtomicReference<>(ImportCounts.NOTHING);
+    private final AtomicReference<ImportCounts> counts =
+            new AtomicReference<>(ImportCounts.NOTHING);
     private final LatencyHistogram latencies = new LatencyHistogram();
     private final Optional<OpenLoopSchedule> pace;
     private volatile long lastAckNanos = System.nanoTime();
@@ -54,7 +55,7 @@ public final class RowImporter {
     }
 
     public ImportCounts tally() {
-        return tally.get();
+        return counts.get();
     }
 
     /// How long acknowledged rows took, from when they were due. Read it after [#run].
@@ -81,18 +82,18 @@ public final class RowImporter {
         } finally {
             room.acquire(inFlight);
         }
-        return tally.get();
+        return counts.get();
     }
 
     private boolean goOn() {
-        ImportCounts now = tally.get();
+        ImportCounts now = counts.get();
         boolean silent = System.nanoTime() - lastAckNanos > PATIENCE.toNanos();
         return now.refused() == 0 && acked.problem().isEmpty() && !(silent && now.unknown() > 0);
     }
 
     /// Runs on the client's thread alone.
     private void settled(Bytes key, long dueNanos, RequestResult finished) {
-        tally.set(tally.get().with(finished));
+        counts.set(counts.get().with(finished));
         if (finished.outcome() instanceof Outcome.Done) {
             lastAckNanos = System.nanoTime();
             latencies.add(lastAckNanos - dueNanos);

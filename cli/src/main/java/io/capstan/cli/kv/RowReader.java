@@ -20,7 +20,7 @@ public final class RowReader {
         /// `{"key":…,"value":…}`.
         JSON;
 
-        /// The form that a file's name tells; empty where it tells none.
+        /// The form that a file's name tells; empty if it tells none.
         public static Optional<Format> ofName(String name) {
             String lower = name.toLowerCase(Locale.ROOT);
             if (lower.endsWith(".csv")) return Optional.of(CSV);

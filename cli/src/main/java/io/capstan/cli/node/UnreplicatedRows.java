@@ -18,9 +18,9 @@ final class UnreplicatedRows {
     private UnreplicatedRows() {}
 
     /// The names of these tables, by the current catalog.
-    static List<String> tablesAtRisk(NodeId node, ClusterCatalog map) {
-        List<ShardDescriptor> shards = map.shards();
-        return map.tables().stream()
+    static List<String> tablesAtRisk(NodeId node, ClusterCatalog catalog) {
+        List<ShardDescriptor> shards = catalog.shards();
+        return catalog.tables().stream()
                 .filter(table -> table.policy().quorum().isPresent())
                 .filter(table ->
                         shards.stream()

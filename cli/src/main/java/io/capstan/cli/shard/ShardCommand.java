@@ -66,26 +66,29 @@ public final class ShardCommand implements Runnable {
                     boolean json) {
         return withShards(
                 server,
-                (client, map, lines) -> {
+                (client, catalog, lines) -> {
                     Optional<ClusterReport> report = StatusQuery.of(server);
-                    List<ShardDescriptor> shards = shards(map, table);
+                    List<ShardDescriptor> shards = shards(catalog, table);
                     lines.of(shards, shard -> leader(report, shard), json)
                             .forEach(terminal.out()::println);
                     return ExitCode.OK;
                 });
     }
 
-    /// Runs `deed` with a client, the catalog, and a formatter that knows the names of tables and
+    /// Runs `action` with a client, the catalog, and a formatter that knows the names of tables and
     /// nodes.
-    private int withShards(ServerOptions server, ShardAction deed) {
+    private int withShards(ServerOptions server, ShardAction action) {
         return server.withCatalog(
                 terminal,
-                (client, map) ->
-                        deed.with(client, map, new ShardFormatter(map.tables(), map.nodes())));
+                (client, catalog) ->
+                        action.with(
+                                client,
+                                catalog,
+                                new ShardFormatter(catalog.tables(), catalog.nodes())));
     }
 
     private interface ShardAction {
-        int with(CapstanClient client, ClusterCatalog map, ShardFormatter lines);
+        int with(CapstanClient client, ClusterCatalog catalog, ShardFormatter lines);
     }
 
     private static String leader(Optional<ClusterReport> report, ShardDescriptor shard) {
@@ -120,10 +123,10 @@ public final class ShardCommand implements Runnable {
         long until = System.nanoTime() + time(server, wait).toNanos();
         return withShards(
                 server,
-                (client, map, lines) -> {
+                (client, catalog, lines) -> {
                     ShardVerifier verification = new ShardVerifier(client, lines);
                     int code = ExitCode.OK;
-                    for (ShardDescriptor shard : shards(map, table)) {
+                    for (ShardDescriptor shard : shards(catalog, table)) {
                         ShardVerifier.Finding finding = verification.verify(shard);
                         while (!finding.isEqual() && System.nanoTime() < until) {
                             LockSupport.parkNanos(this, PAUSE_NANOS);
@@ -154,10 +157,10 @@ public final class ShardCommand implements Runnable {
         };
     }
 
-    private static List<ShardDescriptor> shards(ClusterCatalog map, @Nullable String table) {
-        List<ShardDescriptor> all = map.shards();
+    private static List<ShardDescriptor> shards(ClusterCatalog catalog, @Nullable String table) {
+        List<ShardDescriptor> all = catalog.shards();
         if (table == null) return all;
-        TableId id = map.table(table).id();
+        TableId id = catalog.table(table).id();
         return all.stream().filter(shard -> shard.table().equals(id)).toList();
     }
 }

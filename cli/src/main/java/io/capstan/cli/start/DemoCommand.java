@@ -96,18 +96,18 @@ public final class DemoCommand implements Callable<Integer> {
         Path folder = keep != null ? keep : TemporaryFolders.create("demo");
         OptionalInt base = port == null ? OptionalInt.empty() : OptionalInt.of(port);
         LocalCluster.Plan plan = new LocalCluster.Plan(folder, nodes, base, disk == DiskKind.HELD);
-        Shutdown ending = new Shutdown();
+        Shutdown shutdown = new Shutdown();
         try {
             AsyncLogHandler.installQuiet(LogFormat.AUTO, "demo");
             LocalCluster cluster = LocalCluster.start(plan);
             Runtime.getRuntime().addShutdownHook(new Thread(() -> end(cluster, folder)));
-            ending.setAction(() -> {
+            shutdown.setAction(() -> {
                 end(cluster, folder);
                 // The main thread may still be waiting for the cluster to become ready.
                 Runtime.getRuntime().halt(ExitCode.OK);
             });
-            TerminationSignals.onSignal(ending::signalReceived);
-            return run(cluster, folder, ending);
+            TerminationSignals.onSignal(shutdown::signalReceived);
+            return run(cluster, folder, shutdown);
         } catch (PortFailure failure) {
             removeFolder(folder);
             String hint =
@@ -120,7 +120,7 @@ public final class DemoCommand implements Callable<Integer> {
         }
     }
 
-    private int run(LocalCluster cluster, Path folder, Shutdown ending) {
+    private int run(LocalCluster cluster, Path folder, Shutdown shutdown) {
         printNodes(cluster, folder);
         awaitReady(cluster.entries());
         terminal.out()
@@ -133,7 +133,7 @@ public final class DemoCommand implements Callable<Integer> {
         ProgramClasses.loadInBackground();
         try {
             cluster.ended().join();
-            ending.await();
+            shutdown.await();
             return ExitCode.OK;
         } catch (CompletionException e) {
             Throwable cause = e.getCause() == null ? e : e.getCause();

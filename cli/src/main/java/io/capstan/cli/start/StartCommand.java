@@ -120,19 +120,19 @@ public final class StartCommand implements Callable<Integer> {
     }
 
     private int start(Configuration configuration) {
-        Shutdown ending = new Shutdown();
-        TerminationSignals.onSignal(ending::signalReceived);
+        Shutdown shutdown = new Shutdown();
+        TerminationSignals.onSignal(shutdown::signalReceived);
         try {
             NodeSettings settings =
                     NodeSettingsFactory.create(configuration, disk == DiskKind.HELD, dialOverrides);
             AsyncLogHandler.install(settings.logFormat(), settings.host().name());
             Transport transport = new Transport();
-            NodeRunner node = start(settings, transport, ending);
+            NodeRunner node = start(settings, transport, shutdown);
             printReady(settings);
             ProgramClasses.loadInBackground();
-            while (mustRestart(node, ending)) {
+            while (mustRestart(node, shutdown)) {
                 node.close();
-                node = start(settings, transport, ending);
+                node = start(settings, transport, shutdown);
             }
             return ExitCode.OK;
         } catch (CompletionException failure) {
@@ -143,10 +143,10 @@ public final class StartCommand implements Callable<Integer> {
         }
     }
 
-    private NodeRunner start(NodeSettings settings, Transport transport, Shutdown ending) {
+    private NodeRunner start(NodeSettings settings, Transport transport, Shutdown shutdown) {
         NodeRunner node = NodeRunner.launch(settings, transport, trustData);
         node.awaitReady();
-        ending.setAction(() -> {
+        shutdown.setAction(() -> {
             node.drain();
             node.close();
         });
@@ -154,14 +154,14 @@ public final class StartCommand implements Callable<Integer> {
     }
 
     /// Waits until the node ends. Returns whether it must be started again in this process.
-    private static boolean mustRestart(NodeRunner node, Shutdown ending) {
+    private static boolean mustRestart(NodeRunner node, Shutdown shutdown) {
         try {
             CompletableFuture.anyOf(node.ended(), node.excluded()).join();
             if (node.excluded().isDone()) {
                 LockSupport.parkNanos(EXCLUDED_LINGER.toNanos());
                 throw node.excluded().join();
             }
-            ending.await();
+            shutdown.await();
             return false;
         } catch (CompletionException failure) {
             if (!(failure.getCause() instanceof StoreReopenRequired)) throw failure;

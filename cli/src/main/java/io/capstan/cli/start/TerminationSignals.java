@@ -14,8 +14,8 @@ final class TerminationSignals {
 
     private TerminationSignals() {}
 
-    /// Runs `deed` on a separate thread at each of these signals.
-    static void onSignal(Runnable deed) {
+    /// Runs `action` on a separate thread at each of these signals.
+    static void onSignal(Runnable action) {
         try {
             Class<?> signal = Class.forName("sun.misc.Signal");
             Class<?> handler = Class.forName("sun.misc.SignalHandler");
@@ -26,7 +26,7 @@ final class TerminationSignals {
                             (proxy, method, args) ->
                                     switch (method.getName()) {
                                         case "handle" -> {
-                                            deed.run();
+                                            action.run();
                                             yield null;
                                         }
                                         case "equals" -> isSame(proxy, args[0]);

@@ -26,13 +26,13 @@ public final class JobFormatter {
     }
 
     /// Requests from the cluster only what the jobs need.
-    public static JobFormatter of(ClusterCatalog map) {
-        List<JobEntry> jobs = map.jobs();
+    public static JobFormatter of(ClusterCatalog catalog) {
+        List<JobEntry> jobs = catalog.jobs();
         if (jobs.isEmpty()) return new JobFormatter(jobs, List.of(), List.of());
         boolean runs = jobs.stream().anyMatch(JobEntry::isRunning);
         JobFormatter lines =
-                new JobFormatter(jobs, runs ? map.shards() : List.of(), map.removedNodes());
-        map.nodes().forEach(node -> lines.names.put(node.id(), node.name()));
+                new JobFormatter(jobs, runs ? catalog.shards() : List.of(), catalog.removedNodes());
+        catalog.nodes().forEach(node -> lines.names.put(node.id(), node.name()));
         return lines;
     }
 

@@ -95,11 +95,11 @@ public final class StatusQuery {
         Optional<AdminClient.AdminResponse> answer = pages.get(admin, PAGE);
         Optional<NodeReport> says =
                 answer.filter(AdminClient.AdminResponse::isOk).flatMap(good -> report(good.body()));
-        String excuse =
+        String reason =
                 answer.filter(bad -> !bad.isOk())
                         .map(AdminClient.AdminResponse::errorText)
                         .orElse("");
-        return new ClusterReport.Node(name, address, admin, says, excuse, liveness);
+        return new ClusterReport.Node(name, address, admin, says, reason, liveness);
     }
 
     private static Optional<NodeReport> report(String body) {

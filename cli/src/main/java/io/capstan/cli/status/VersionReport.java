@@ -9,8 +9,8 @@ import java.util.stream.Collectors;
 
 /// Which version a cluster is at, and what it could be raised to, as its nodes say.
 ///
-/// - `active`: the lowest that any node goes by.
-/// - `wanted`: to which it is being raised; equal to `active` where it is not.
+/// - `active`: the lowest that any node uses.
+/// - `wanted`: to which it is being raised; equal to `active` if it is not.
 /// - `newest`: the newest that any node's program supports.
 /// - `tooOld`: nodes whose programs do not support `newest`, each with what it supports.
 /// - `silent`: nodes that do not answer.

@@ -164,13 +164,14 @@ public final class TableCommand implements Runnable {
                 });
     }
 
-    /// Runs `deed`, and prints its result.
-    private int withTable(ServerOptions server, String name, Function<CapstanClient, String> deed) {
+    /// Runs `action`, and prints its result.
+    private int withTable(
+            ServerOptions server, String name, Function<CapstanClient, String> action) {
         return server.withClient(
                 terminal,
                 "`capstan table show " + name + "` shows whether the table exists",
                 client -> {
-                    terminal.out().println(deed.apply(client));
+                    terminal.out().println(action.apply(client));
                     return ExitCode.OK;
                 });
     }

@@ -23,18 +23,18 @@ public final class TraceOption {
                             + " error; 'capstan trace ID' then shows its path.")
     private boolean trace;
 
-    /// Runs `deed` with the table. If tracing is on, its requests belong to one trace, and the
-    /// trace's id and the latency measured here are printed however `deed` ends. The latency is
+    /// Runs `action` with the table. If tracing is on, its requests belong to one trace, and the
+    /// trace's id and the latency measured here are printed however `action` ends. The latency is
     /// also reported to the cluster.
     public <T> T runTraced(
-            Terminal terminal, ServerOptions server, Table table, Function<Table, T> deed) {
-        if (!trace) return deed.apply(table);
+            Terminal terminal, ServerOptions server, Table table, Function<Table, T> action) {
+        if (!trace) return action.apply(table);
         TraceContext drawn = newTrace();
         Table traced = table.withTrace(drawn);
         long start = ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now());
         long begun = System.nanoTime();
         try {
-            return deed.apply(traced);
+            return action.apply(traced);
         } finally {
             long took = (System.nanoTime() - begun) / NANOS_A_MICRO;
             terminal.err()

@@ -48,24 +48,24 @@ public final class FuzzCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        PortFuzzer abuse = new PortFuzzer(addresses(natives), addresses(admins));
+        PortFuzzer fuzzer = new PortFuzzer(addresses(natives), addresses(admins));
         terminal.out().println("seed " + seed);
         terminal.out().flush();
-        abuse.run(seed, time());
+        fuzzer.run(seed, time());
         PrintWriter out = terminal.out();
         out.println("trick              done   answered     failed");
-        abuse.counts()
-                .forEach((trick, count) ->
+        fuzzer.counts()
+                .forEach((fuzzCase, count) ->
                         out.println(
                                 String.format(
                                         Locale.ROOT,
                                         "%-14s %8d   %8d   %8d",
-                                        trick.label(),
+                                        fuzzCase.label(),
                                         count.done(),
                                         count.answered(),
                                         count.failed())));
-        abuse.failures().forEach(out::println);
-        return abuse.failures().isEmpty() ? ExitCode.OK : ExitCode.FAILED;
+        fuzzer.failures().forEach(out::println);
+        return fuzzer.failures().isEmpty() ? ExitCode.OK : ExitCode.FAILED;
     }
 
     private List<Address> addresses(String text) {

@@ -136,8 +136,9 @@ public final class VerifyCommand implements Callable<Integer> {
         RunSettings settings = flags.settings(this::tell);
         ExpectedGuarantees judged = flags.claim(settings.policy());
         return withFolder((launch, folder) -> {
-            RunRecord account = VerifyRun.of(settings, chosen, judged, launch, folder, this::tell);
-            return writeResults(account, judged, facts(settings, chosen, judged));
+            RunRecord runRecord =
+                    VerifyRun.of(settings, chosen, judged, launch, folder, this::tell);
+            return writeResults(runRecord, judged, facts(settings, chosen, judged));
         });
     }
 
@@ -173,7 +174,7 @@ public final class VerifyCommand implements Callable<Integer> {
 
     /// Runs the action with a folder for the nodes. Deletes the folder afterwards, unless it was
     /// named or shows a failure.
-    private int withFolder(FolderAction deed) throws IOException, InterruptedException {
+    private int withFolder(FolderAction action) throws IOException, InterruptedException {
         Path folder = work != null ? work : TemporaryFolders.create("verify");
         Files.createDirectories(folder);
         int code = ExitCode.UNKNOWN;
@@ -182,7 +183,7 @@ public final class VerifyCommand implements Callable<Integer> {
             List<Path> inFront = new ArrayList<>();
             if (mutant != null) inFront.add(NodeLaunch.compileMutant(root, mutant, folder));
             inFront.addAll(nodeClasspath);
-            code = deed.in(NodeLaunch.of(inFront), folder);
+            code = action.in(NodeLaunch.of(inFront), folder);
         } catch (LiveRunException failure) {
             terminal.err().println("capstan verify: " + failure.getMessage());
         } catch (InvalidMutant failure) {
@@ -224,15 +225,15 @@ public final class VerifyCommand implements Callable<Integer> {
                 mutant == null ? "" : "The nodes ran the mutant " + mutant + ".");
     }
 
-    private int writeResults(RunRecord account, ExpectedGuarantees judged, RunMetadata facts)
+    private int writeResults(RunRecord runRecord, ExpectedGuarantees judged, RunMetadata facts)
             throws IOException {
-        if (history != null) write(account.history(), judged, history);
+        if (history != null) write(runRecord.history(), judged, history);
         if (report != null) {
-            Files.writeString(report, ReportPage.of(account, facts));
+            Files.writeString(report, ReportPage.of(runRecord, facts));
             terminal.err().println("report: " + report.toAbsolutePath());
         }
-        RunSummary.of(account).forEach(terminal.out()::println);
-        return switch (account.verdict()) {
+        RunSummary.of(runRecord).forEach(terminal.out()::println);
+        return switch (runRecord.verdict()) {
             case RunVerdict.Valid _ -> ExitCode.OK;
             case RunVerdict.Violated _ -> ExitCode.FAILED;
             case RunVerdict.Unknown _ -> ExitCode.UNKNOWN;
@@ -241,14 +242,14 @@ public final class VerifyCommand implements Callable<Integer> {
 
     /// For a table with a single order, writes only the operations that belong to that order, so
     /// that the history can be checked as a whole.
-    private static void write(RunHistory chronicle, ExpectedGuarantees judged, Path file)
+    private static void write(RunHistory runHistory, ExpectedGuarantees judged, Path file)
             throws IOException {
         boolean ordered = judged.table().policy().quorum().isEmpty();
         Predicate<ClientOperation> part = operation -> !ordered || operation.isLinearizable();
         try (Writer out = Files.newBufferedWriter(file)) {
             EdnHistoryWriter edn = new EdnHistoryWriter(out);
             HistorySlice.events(
-                    chronicle,
+                    runHistory,
                     part,
                     judged.keepsSiblings(),
                     event -> {

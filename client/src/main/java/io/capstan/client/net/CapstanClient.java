@@ -256,8 +256,8 @@ public final class CapstanClient implements AutoCloseable {
                                 new AdminOperation.RaiseVersion(version)));
     }
 
-    private JobEntry job(AdminOperation.ClusterAdminOperation wish) {
-        Outcome.Done done = await(run(NO_TABLE, Consistency.LINEARIZABLE, wish));
+    private JobEntry job(AdminOperation.ClusterAdminOperation readOptions) {
+        Outcome.Done done = await(run(NO_TABLE, Consistency.LINEARIZABLE, readOptions));
         return first(done)
                 .map(row -> JobEntryCodec.INSTANCE.decode(row.value()))
                 .orElseThrow(() -> CapstanException.of(done));
@@ -384,26 +384,26 @@ public final class CapstanClient implements AutoCloseable {
 
     /// @deprecated use [ReadOptions]
     @Deprecated
-    public Table table(String name, Wish wish) {
-        return table(name, wish.toReadOptions());
+    public Table table(String name, Wish readOptions) {
+        return table(name, readOptions.toReadOptions());
     }
 
     /// @deprecated use [ReadOptions]
     @Deprecated
-    public CompletionStage<Table> tableAsync(String name, Wish wish) {
-        return tableAsync(name, wish.toReadOptions());
+    public CompletionStage<Table> tableAsync(String name, Wish readOptions) {
+        return tableAsync(name, readOptions.toReadOptions());
     }
 
     /// @deprecated use [AdminOperation.CreateTable]
     @Deprecated
-    public void createTable(Administer.CreateTable wish) {
-        createTable(wish.toAdminOperation());
+    public void createTable(Administer.CreateTable readOptions) {
+        createTable(readOptions.toAdminOperation());
     }
 
     /// @deprecated use [#catalog]
     @Deprecated
-    public ClusterMap map(Wish wish) {
-        return new ClusterMap(catalog(wish.toReadOptions()));
+    public ClusterMap map(Wish readOptions) {
+        return new ClusterMap(catalog(readOptions.toReadOptions()));
     }
 
     /// @deprecated use [Operation]

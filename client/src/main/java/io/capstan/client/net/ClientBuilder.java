@@ -81,8 +81,8 @@ public final class ClientBuilder {
     }
 
     /// All limits and timeouts of the session at once, including `maxInFlight`.
-    public ClientBuilder options(ClientOptions pacing) {
-        options = pacing;
+    public ClientBuilder options(ClientOptions clientOptions) {
+        options = clientOptions;
         return this;
     }
 
@@ -90,7 +90,7 @@ public final class ClientBuilder {
     public CapstanClient build() {
         if (contacts.isEmpty())
             throw new IllegalArgumentException(
-                    "no contacts; name at least one node, as in" + " contact(\"127.0.0.1:7400\")");
+                    "no contacts; name at least one node, as in contact(\"127.0.0.1:7400\")");
         return new CapstanClient(contacts, options, deadline, level, total);
     }
 }

@@ -19,30 +19,30 @@ public final class Receipted {
         this.table = table;
     }
 
-    public Answer<Optional<Row>> get(Bytes key, Wish wish) {
-        return Answer.of(table.get(key, wish.toReadOptions()));
+    public Answer<Optional<Row>> get(Bytes key, Wish readOptions) {
+        return Answer.of(table.get(key, readOptions.toReadOptions()));
     }
 
-    public CompletionStage<Answer<Optional<Row>>> getAsync(Bytes key, Wish wish) {
-        return table.getAsync(key, wish.toReadOptions()).thenApply(Answer::of);
+    public CompletionStage<Answer<Optional<Row>>> getAsync(Bytes key, Wish readOptions) {
+        return table.getAsync(key, readOptions.toReadOptions()).thenApply(Answer::of);
     }
 
-    public Answer<Siblings> siblings(Bytes key, Wish wish) {
-        return Answer.of(table.siblings(key, wish.toReadOptions()));
+    public Answer<Siblings> siblings(Bytes key, Wish readOptions) {
+        return Answer.of(table.siblings(key, readOptions.toReadOptions()));
     }
 
-    public CompletionStage<Answer<Siblings>> siblingsAsync(Bytes key, Wish wish) {
-        return table.siblingsAsync(key, wish.toReadOptions()).thenApply(Answer::of);
+    public CompletionStage<Answer<Siblings>> siblingsAsync(Bytes key, Wish readOptions) {
+        return table.siblingsAsync(key, readOptions.toReadOptions()).thenApply(Answer::of);
     }
 
     public Answer<CapstanClient.Page> page(
-            Bytes from, Bytes until, int limit, Bytes after, Wish wish) {
-        return Answer.of(table.page(from, until, limit, after, wish.toReadOptions()));
+            Bytes from, Bytes until, int limit, Bytes after, Wish readOptions) {
+        return Answer.of(table.page(from, until, limit, after, readOptions.toReadOptions()));
     }
 
     public CompletionStage<Answer<CapstanClient.Page>> pageAsync(
-            Bytes from, Bytes until, int limit, Bytes after, Wish wish) {
-        return table.pageAsync(from, until, limit, after, wish.toReadOptions())
+            Bytes from, Bytes until, int limit, Bytes after, Wish readOptions) {
+        return table.pageAsync(from, until, limit, after, readOptions.toReadOptions())
                 .thenApply(Answer::of);
     }
 

@@ -279,44 +279,45 @@ public final class Table {
 
     /// @deprecated use [ReadOptions]
     @Deprecated
-    public Siblings siblings(Bytes key, Wish wish) {
-        return siblings(key, wish.toReadOptions());
+    public Siblings siblings(Bytes key, Wish readOptions) {
+        return siblings(key, readOptions.toReadOptions());
     }
 
     /// @deprecated use [ReadOptions]
     @Deprecated
-    public CompletionStage<Siblings> siblingsAsync(Bytes key, Wish wish) {
-        return siblingsAsync(key, wish.toReadOptions());
+    public CompletionStage<Siblings> siblingsAsync(Bytes key, Wish readOptions) {
+        return siblingsAsync(key, readOptions.toReadOptions());
     }
 
     /// @deprecated use [ReadOptions]
     @Deprecated
-    public Optional<Row> get(Bytes key, Wish wish) {
-        return get(key, wish.toReadOptions());
+    public Optional<Row> get(Bytes key, Wish readOptions) {
+        return get(key, readOptions.toReadOptions());
     }
 
     /// @deprecated use [ReadOptions]
     @Deprecated
-    public CompletionStage<Optional<Row>> getAsync(Bytes key, Wish wish) {
-        return getAsync(key, wish.toReadOptions());
+    public CompletionStage<Optional<Row>> getAsync(Bytes key, Wish readOptions) {
+        return getAsync(key, readOptions.toReadOptions());
     }
 
     /// @deprecated use [ReadOptions]
     @Deprecated
     public CompletionStage<CapstanClient.Page> pageAsync(
-            Bytes from, Bytes until, int limit, Bytes after, Wish wish) {
-        return pageAsync(from, until, limit, after, wish.toReadOptions());
+            Bytes from, Bytes until, int limit, Bytes after, Wish readOptions) {
+        return pageAsync(from, until, limit, after, readOptions.toReadOptions());
     }
 
     /// @deprecated use [ReadOptions]
     @Deprecated
-    public CapstanClient.Page page(Bytes from, Bytes until, int limit, Bytes after, Wish wish) {
-        return page(from, until, limit, after, wish.toReadOptions());
+    public CapstanClient.Page page(
+            Bytes from, Bytes until, int limit, Bytes after, Wish readOptions) {
+        return page(from, until, limit, after, readOptions.toReadOptions());
     }
 
     /// @deprecated use [ReadOptions]
     @Deprecated
-    public void scan(Bytes from, Bytes until, Wish wish, Consumer<Row> seen) {
-        scan(from, until, wish.toReadOptions(), seen);
+    public void scan(Bytes from, Bytes until, Wish readOptions, Consumer<Row> seen) {
+        scan(from, until, readOptions.toReadOptions(), seen);
     }
 }

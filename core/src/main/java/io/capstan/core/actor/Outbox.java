@@ -78,5 +78,5 @@ public interface Outbox<M extends Message> {
 
     void cancel(Timer timer);
 
-    void publish(ActorEvent fact);
+    void publish(ActorEvent event);
 }

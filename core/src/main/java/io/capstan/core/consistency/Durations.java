@@ -39,7 +39,7 @@ public final class Durations {
             if (unit.name().equals(form.group(2)) && number <= maxCount(unit))
                 return new ParseResult.Value<>(unit.length().multipliedBy(number));
         return new ParseResult.Invalid<>(
-                "'" + text + "' is too long; the longest duration" + " is 100 years");
+                "'" + text + "' is too long; the longest duration is 100 years");
     }
 
     /// Formats the duration in the largest unit that gives a whole number.

@@ -58,8 +58,7 @@ public record LevelChoice(List<Consistency> levels) {
     /// The choice of these levels, in this order.
     public static ParseResult<LevelChoice> of(List<Consistency> levels) {
         if (levels.isEmpty())
-            return new ParseResult.Invalid<>(
-                    "no consistency level given; the levels" + " are " + NAMES);
+            return new ParseResult.Invalid<>("no consistency level given; the levels are " + NAMES);
         if (levels.size() > MAX_LEVELS)
             return new ParseResult.Invalid<>(
                     levels.size()

@@ -93,7 +93,7 @@ public final class GuaranteeCard {
         String reads =
                 switch (guarantees.withoutPartition()) {
                     case CONSISTENCY ->
-                            "a read asks the leader, or waits until the leader" + " confirms it";
+                            "a read asks the leader, or waits until the leader confirms it";
                     case LATENCY, AVAILABILITY ->
                             "the nearest replica that can prove the level answers a read";
                 };

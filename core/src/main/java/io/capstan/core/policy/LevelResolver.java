@@ -22,10 +22,10 @@ public final class LevelResolver {
     /// The policy of a table that is created without a level of its own. It takes the cluster's
     /// default level if such a table supports that level and its floor allows it.
     public static TablePolicy withClusterDefault(
-            TablePolicy unsaid, Optional<Consistency> cluster) {
-        return cluster.filter(level -> allows(unsaid, level))
-                .map(unsaid::withConsistency)
-                .orElse(unsaid);
+            TablePolicy defaults, Optional<Consistency> cluster) {
+        return cluster.filter(level -> allows(defaults, level))
+                .map(defaults::withConsistency)
+                .orElse(defaults);
     }
 
     private static boolean allows(TablePolicy policy, Consistency level) {

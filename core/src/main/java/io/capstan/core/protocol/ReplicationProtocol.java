@@ -15,7 +15,7 @@ public interface ReplicationProtocol<M extends Message> {
 
     Codec<M> codec();
 
-    Replica<M> open(ReplicaContext seat, RecoveredState recovered);
+    Replica<M> open(ReplicaContext context, RecoveredState recovered);
 
     GroupInvariants<M> groupInvariants();
 

@@ -9,7 +9,7 @@ public sealed interface Ask permits Operation, Administer {
     default Operation toOperation() {
         return switch (this) {
             case Operation operation -> operation;
-            case Administer deed -> deed.toAdminOperation();
+            case Administer action -> action.toAdminOperation();
         };
     }
 }

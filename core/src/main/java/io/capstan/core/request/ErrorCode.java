@@ -135,10 +135,7 @@ public enum ErrorCode {
             "The node cannot replace the other: it is not alive, or it holds the same shards.",
             "Choose a node that is alive and has just joined."),
     KEY_TOO_LARGE(
-            1401,
-            Retry.NEVER,
-            "A key exceeds the limit in" + " the message.",
-            "Use a shorter key."),
+            1401, Retry.NEVER, "A key exceeds the limit in the message.", "Use a shorter key."),
     VALUE_TOO_LARGE(
             1402,
             Retry.NEVER,

@@ -33,8 +33,8 @@ public final class RequestLimits {
     private RequestLimits() {}
 
     /// Why the request is refused; empty if it is acceptable.
-    public static Optional<Outcome.Refused> refusal(Operation ask) {
-        return switch (ask) {
+    public static Optional<Outcome.Refused> refusal(Operation operation) {
+        return switch (operation) {
             case Command.ConditionalWrite(
                             var _,
                             List<Condition> conditions,
@@ -45,7 +45,7 @@ public final class RequestLimits {
             case Command.Merge _ ->
                     refused(
                             ErrorCode.MALFORMED,
-                            "only coordinators send merges; send a" + " put instead");
+                            "only coordinators send merges; send a put instead");
             case Query.Get(List<Bytes> keys) -> get(keys);
             case Query.Scan scan -> scan(scan);
             case Query.Digest digest -> digest(digest);
@@ -58,41 +58,40 @@ public final class RequestLimits {
         int parts = conditions.size() + mutations.size();
         if (parts == 0) return refusedAsEmpty("the command names no key; name at least one");
         if (parts > Command.MAX_PARTS) return tooManyParts(parts);
-        SizeCheck tally = new SizeCheck();
+        SizeCheck counts = new SizeCheck();
         for (Condition condition : conditions) {
-            tally.checkKey(condition.key());
-            if (condition instanceof Condition.ValueIs is) tally.checkValue(is.key(), is.value());
+            counts.checkKey(condition.key());
+            if (condition instanceof Condition.ValueIs is) counts.checkValue(is.key(), is.value());
         }
         for (Mutation mutation : mutations) {
-            tally.checkKey(mutation.key());
-            tally.checkContext(mutation.key(), mutation.context());
-            if (mutation instanceof Mutation.Put put) tally.checkValue(put.key(), put.value());
+            counts.checkKey(mutation.key());
+            counts.checkContext(mutation.key(), mutation.context());
+            if (mutation instanceof Mutation.Put put) counts.checkValue(put.key(), put.value());
         }
-        return tally.refusal();
+        return counts.refusal();
     }
 
     private static Optional<Outcome.Refused> get(List<Bytes> keys) {
         if (keys.isEmpty()) return refusedAsEmpty("the get names no key; name at least one");
         if (keys.size() > Command.MAX_PARTS) return tooManyParts(keys.size());
-        SizeCheck tally = new SizeCheck();
-        keys.forEach(tally::checkKey);
-        return tally.refusal();
+        SizeCheck counts = new SizeCheck();
+        keys.forEach(counts::checkKey);
+        return counts.refusal();
     }
 
     private static Optional<Outcome.Refused> scan(Query.Scan scan) {
         if (scan.limit() < 1)
-            return refusedAsEmpty(
-                    "the limit of a scan must be at" + " least 1, not " + scan.limit());
-        SizeCheck tally = new SizeCheck();
-        tally.checkKeyLength(scan.from());
-        tally.checkKeyLength(scan.until());
-        return tally.refusal();
+            return refusedAsEmpty("the limit of a scan must be at least 1, not " + scan.limit());
+        SizeCheck counts = new SizeCheck();
+        counts.checkKeyLength(scan.from());
+        counts.checkKeyLength(scan.until());
+        return counts.refusal();
     }
 
     private static Optional<Outcome.Refused> digest(Query.Digest digest) {
         if (digest.limit() < 1)
             return refusedAsEmpty(
-                    "the limit of a digest must be at" + " least 1, not " + digest.limit());
+                    "the limit of a digest must be at least 1, not " + digest.limit());
         return Optional.empty();
     }
 

@@ -36,11 +36,11 @@ public record RowVersion(
             Dot dot,
             HybridTime stamp,
             RequestId writer,
-            HybridTime minted,
+            HybridTime assigned,
             VectorClock past,
             Optional<Bytes> value,
             HybridTime expiry) {
-        this(dot, stamp, writer, minted, past, value, expiry, Bytes.EMPTY);
+        this(dot, stamp, writer, assigned, past, value, expiry, Bytes.EMPTY);
     }
 
     public RowVersion {

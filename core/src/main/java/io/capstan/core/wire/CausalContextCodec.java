@@ -42,7 +42,7 @@ public final class CausalContextCodec {
         if (end < HEAD_BYTES || context.length() > RequestLimits.MAX_CONTEXT_BYTES)
             return invalid("is not valid");
         if (context.at(0) != VERSION)
-            return invalid("has another version; this release" + " uses version " + VERSION);
+            return invalid("has another version; this release uses version " + VERSION);
         if (context.intAt(end) != checksum(context.slice(0, end))) return invalid("is damaged");
         if (context.intAt(1) != rowChecksum(table, key)) return invalid("belongs to another row");
         try {

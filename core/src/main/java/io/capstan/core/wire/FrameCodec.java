@@ -78,7 +78,7 @@ public final class FrameCodec {
     public static NodeId sender(Bytes frame) {
         if (frame.length() < SENDER_AT + Long.BYTES)
             throw new MalformedDataException(
-                    "a frame of " + frame.length() + " bytes is shorter" + " than its header");
+                    "a frame of " + frame.length() + " bytes is shorter than its header");
         int version = frame.at(0) & 0xff;
         if (version != VERSION)
             throw new MalformedDataException(

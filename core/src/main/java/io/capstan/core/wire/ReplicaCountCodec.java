@@ -43,7 +43,7 @@ public enum ReplicaCountCodec implements Codec<ReplicaCount> {
 
     private static ReplicaCount number(int number) {
         if (number == 0 || number > ReplicaCount.MAX)
-            throw new MalformedDataException("invalid number" + " of replicas: " + number);
+            throw new MalformedDataException("invalid number of replicas: " + number);
         return ReplicaCount.exactly(number);
     }
 }

@@ -44,12 +44,12 @@ public enum RequestCodec implements Codec<Request> {
                 readAsk(in));
     }
 
-    private static void writeAsk(Operation ask, WireWriter out) {
-        switch (ask) {
+    private static void writeAsk(Operation operation, WireWriter out) {
+        switch (operation) {
             case Command command -> CommandCodec.INSTANCE.write(command, out.u8(COMMAND));
             case Query query -> QueryCodec.INSTANCE.write(query, out.u8(QUERY));
-            case AdminOperation deed ->
-                    AdminOperationCodec.INSTANCE.write(deed, out.u8(ADMINISTER));
+            case AdminOperation action ->
+                    AdminOperationCodec.INSTANCE.write(action, out.u8(ADMINISTER));
         }
     }
 

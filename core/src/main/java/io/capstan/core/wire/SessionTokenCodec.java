@@ -22,8 +22,7 @@ public enum SessionTokenCodec implements Codec<SessionToken> {
         HybridTime seen = HybridTimeCodec.INSTANCE.read(in);
         HybridTime dropped = HybridTimeCodec.INSTANCE.read(in);
         if (dropped.isAfter(seen))
-            throw new MalformedDataException(
-                    "the dropped time of a token is after its" + " seen time");
+            throw new MalformedDataException("the dropped time of a token is after its seen time");
         SortedMap<ShardId, ReadPosition> positions = ShardPositionsCodec.INSTANCE.read(in);
         return positions.isEmpty() && seen.equals(HybridTime.ZERO)
                 ? SessionToken.NONE

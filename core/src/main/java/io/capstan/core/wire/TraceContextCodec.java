@@ -19,7 +19,7 @@ public enum TraceContextCodec implements Codec<TraceContext> {
         TraceContext trace = new TraceContext(in.i64(), in.i64(), in.i64());
         if (trace.equals(TraceContext.NONE))
             throw new MalformedDataException(
-                    "a trace context is marked as" + " present but is all zeros");
+                    "a trace context is marked as present but is all zeros");
         return trace;
     }
 }

@@ -60,15 +60,14 @@ public enum VersionedRowCodec implements Codec<VersionedRow> {
         var dot = DotCodec.INSTANCE.read(in);
         var stamp = HybridTimeCodec.INSTANCE.read(in);
         var writer = RequestIdCodec.INSTANCE.read(in);
-        var minted = HybridTimeCodec.INSTANCE.read(in);
+        var assigned = HybridTimeCodec.INSTANCE.read(in);
         var past = VectorClockCodec.INSTANCE.read(in);
         if (past.count(dot.writer()) >= dot.number())
-            throw new MalformedDataException(
-                    "the past of a version" + " contains the version itself");
+            throw new MalformedDataException("the past of a version contains the version itself");
         int stored = in.u8();
         Bytes ledger = stored >= REGISTER ? in.bytes() : Bytes.EMPTY;
         if (stored >= REGISTER && ledger.isEmpty())
-            throw new MalformedDataException("the stored request" + " results are empty");
+            throw new MalformedDataException("the stored request results are empty");
         int kind = stored >= REGISTER ? stored - REGISTER : stored;
         HybridTime expiry = HybridTime.ZERO;
         if (kind == EXPIRING) {
@@ -82,6 +81,6 @@ public enum VersionedRowCodec implements Codec<VersionedRow> {
                     case PRESENT, EXPIRING -> Optional.of(in.bytes());
                     default -> throw new MalformedDataException("unknown kind of version: " + kind);
                 };
-        return new RowVersion(dot, stamp, writer, minted, past, value, expiry, ledger);
+        return new RowVersion(dot, stamp, writer, assigned, past, value, expiry, ledger);
     }
 }

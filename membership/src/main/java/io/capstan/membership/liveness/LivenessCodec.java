@@ -69,7 +69,7 @@ public enum LivenessCodec implements Codec<LivenessMessage> {
             return new LivenessMessage.Heartbeat(
                     in.varint(), in.varint(), in.varint(), in.varint(), in.bool());
         if (kind < PING || kind > NACK)
-            throw new MalformedDataException("unknown kind of" + " liveness message: " + kind);
+            throw new MalformedDataException("unknown kind of liveness message: " + kind);
         long version = in.varint();
         return new LivenessMessage.SwimProbe(version, probing(kind, in.varint(), in));
     }

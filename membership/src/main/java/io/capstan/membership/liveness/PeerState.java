@@ -62,9 +62,7 @@ final class PeerState {
 
     void heartbeatReceived(LivenessMessage.Heartbeat heartbeat, long nowNanos) {
         Invariant.check(
-                isNewer(heartbeat),
-                "%s is older than a heartbeat" + " already received",
-                heartbeat);
+                isNewer(heartbeat), "%s is older than a heartbeat already received", heartbeat);
         incarnation = heartbeat.incarnation();
         sequence = heartbeat.sequence();
         reportedSilenceMillis = Math.min(heartbeat.silenceMillis(), HOUR_MILLIS);

@@ -49,13 +49,13 @@ final class GossipBuffer {
         if (queue.isEmpty()) return;
         int tellings = SENDS_PER_UPDATE * (int) Math.ceil(StrictMath.log10(members + 1.0));
         queue.sort(LEAST_SENT_FIRST);
-        for (QueuedUpdate rumour : queue) {
+        for (QueuedUpdate queuedUpdate : queue) {
             if (news.size() == MAX_PER_MESSAGE) break;
-            if (news.contains(rumour.update)) continue;
-            news.add(rumour.update);
-            rumour.sent++;
+            if (news.contains(queuedUpdate.update)) continue;
+            news.add(queuedUpdate.update);
+            queuedUpdate.sent++;
         }
-        queue.removeIf(rumour -> rumour.sent >= tellings);
+        queue.removeIf(queuedUpdate -> queuedUpdate.sent >= tellings);
     }
 
     int size() {

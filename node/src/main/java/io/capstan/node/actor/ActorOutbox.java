@@ -186,7 +186,7 @@ public final class ActorOutbox<M extends Message> implements Outbox<M> {
     }
 
     @Override
-    public void publish(ActorEvent fact) {
-        facts.add(fact);
+    public void publish(ActorEvent event) {
+        facts.add(event);
     }
 }

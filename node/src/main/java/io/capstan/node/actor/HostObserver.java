@@ -35,7 +35,7 @@ public interface HostObserver {
             Command command,
             Outcome outcome) {}
 
-    default void eventPublished(ActorAddress actor, ActorEvent fact) {}
+    default void eventPublished(ActorAddress actor, ActorEvent event) {}
 
     /// The known nodes, with the addresses to which their frames go. Called at the first turn, and
     /// whenever they may have changed.

@@ -72,7 +72,7 @@ public final class Catalog {
         return version(CatalogKeys.CLUSTER_VERSION);
     }
 
-    /// The version to which the cluster is being raised; the cluster's own where it is not.
+    /// The version to which the cluster is being raised; the cluster's own if it is not.
     public int wantedVersion() {
         return Math.max(clusterVersion(), version(CatalogKeys.WANTED_VERSION));
     }
@@ -134,7 +134,7 @@ public final class Catalog {
         return Collections.unmodifiableCollection(shards.values());
     }
 
-    /// The table's shards by the first routing key of each; empty where the table is not known.
+    /// The table's shards by the first routing key of each; empty if the table is not known.
     public SortedMap<Bytes, ShardDescriptor> shardsOf(TableId table) {
         TreeMap<Bytes, ShardDescriptor> its = ranges.get(table);
         return its == null ? Collections.emptySortedMap() : Collections.unmodifiableSortedMap(its);

@@ -155,7 +155,7 @@ public final class ClusterOperations implements CatalogActor {
         return Optional.of(
                 new Outcome.Refused(
                         ErrorCode.OVERLOADED,
-                        "too many cluster operations are running; try again" + " later"));
+                        "too many cluster operations are running; try again later"));
     }
 
     /// If the same job is running already, it is the answer.

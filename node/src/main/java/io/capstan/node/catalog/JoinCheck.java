@@ -66,9 +66,9 @@ public final class JoinCheck {
     private static SortedSet<String> knownAddresses(Disk disk, InitialCluster initialCluster) {
         SortedSet<String> known = new TreeSet<>(Identity.readJoinList(disk));
         initialCluster.founders().stream().map(NodeEntry::address).forEach(known::add);
-        Catalog map = new Catalog();
-        new CatalogFile(disk).load(map);
-        map.nodes().stream().map(NodeEntry::address).forEach(known::add);
+        Catalog catalog = new Catalog();
+        new CatalogFile(disk).load(catalog);
+        catalog.nodes().stream().map(NodeEntry::address).forEach(known::add);
         return known;
     }
 
@@ -84,7 +84,7 @@ public final class JoinCheck {
         return unlisted;
     }
 
-    /// The question for every node.
+    /// The question forevery node.
     public BootstrapMessage.Question question() {
         return new BootstrapMessage.Question(self);
     }
@@ -107,9 +107,9 @@ public final class JoinCheck {
     /// folder's name in the message.
     public Optional<String> refusal(String folder) {
         boolean met = answers.values().stream().anyMatch(this::isOwn);
-        boolean astray =
+        boolean wrongFolder =
                 hasNamesakeElsewhere() || listed.stream().noneMatch(knownAddresses::contains);
-        if (foreignNodes().isEmpty() || met || !astray) return Optional.empty();
+        if (foreignNodes().isEmpty() || met || !wrongFolder) return Optional.empty();
         return Optional.of(
                 ErrorCode.NOT_OF_THIS_CLUSTER
                         + ": the data folder "

@@ -27,13 +27,12 @@ public final class RequiredVersion {
                 .orElse(ClusterVersion.FIRST);
     }
 
-    /// The file to sync before the requirement counts; empty where the disk did not take it.
+    /// The file to sync before the requirement counts; empty if the disk did not take it.
     public Optional<String> write(int version) {
         return file.write(Bytes.ofLong(version));
     }
 
-    /// Why a program that supports these versions must not start from the folder; empty where it
-    /// may.
+    /// Why a program that supports these versions must not start from the folder; empty if it may.
     public static Optional<String> refusal(Disk disk, SupportedVersions program) {
         Catalog catalog = new Catalog();
         new CatalogFile(disk).load(catalog);

@@ -110,9 +110,18 @@ public final class SystemTableRequests {
                 now.hybrid().plusMillis(patienceMillis));
     }
 
-    private Request request(RequestTag tag, Consistency level, SessionToken token, Operation ask) {
+    private Request request(
+            RequestTag tag, Consistency level, SessionToken token, Operation operation) {
         return new Request(
-                tag, self, TableId.SYSTEM, ShardId.SYSTEM, 0, level, token, TraceContext.NONE, ask);
+                tag,
+                self,
+                TableId.SYSTEM,
+                ShardId.SYSTEM,
+                0,
+                level,
+                token,
+                TraceContext.NONE,
+                operation);
     }
 
     /// The condition that a row still is as this node knows it.

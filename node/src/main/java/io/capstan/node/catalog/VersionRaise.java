@@ -20,7 +20,7 @@ record VersionRaise(int to, List<Condition> conditions) implements ClusterOperat
         conditions = List.copyOf(conditions);
     }
 
-    /// Why the cluster cannot be raised to this version, by what is known here; empty where it can.
+    /// Why the cluster cannot be raised to this version, by what is known here; empty if it can.
     /// Names every node that stands in the way.
     static Optional<Outcome.Refused> refusal(
             Catalog catalog, MemberVersions members, Predicate<NodeId> alive, int to) {

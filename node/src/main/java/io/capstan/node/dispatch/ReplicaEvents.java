@@ -55,12 +55,11 @@ public final class ReplicaEvents implements ReplicaSlot.ApplyListener, SnapshotT
         this.tracer = tracer;
     }
 
-    // ---- published events
-    // ------------------------------------------------------------------------
+    // ---- published events -------------------------------------------------------------------
 
     /// A replica has published an event.
-    public void replicaEvent(ReplicaSlot<?> slot, ActorEvent fact) {
-        switch (fact) {
+    public void replicaEvent(ReplicaSlot<?> slot, ActorEvent event) {
+        switch (event) {
             case ActorEvent.LeaderKnown leadership -> {
                 requests.router().leaderChanged(slot.shard(), leadership.node());
                 publishCatalog(
@@ -82,21 +81,20 @@ public final class ReplicaEvents implements ReplicaSlot.ApplyListener, SnapshotT
     }
 
     /// One of the node's own actors has published an event.
-    public void nodeEvent(ActorEvent fact) {
-        if (fact instanceof ActorEvent.LivenessChanged(NodeId node, Liveness liveness, String why))
+    public void nodeEvent(ActorEvent event) {
+        if (event instanceof ActorEvent.LivenessChanged(NodeId node, Liveness liveness, String why))
             replicas.peerLivenessChanged(node, liveness);
     }
 
-    public void publishCatalog(boolean wanting) {
-        if (wanting) requests.fireNow(actors.catalogPublisherSlot, CatalogPublisher.PUBLISH);
+    public void publishCatalog(boolean isNeeded) {
+        if (isNeeded) requests.fireNow(actors.catalogPublisherSlot, CatalogPublisher.PUBLISH);
     }
 
-    public void runJobs(boolean wanting) {
-        if (wanting) requests.fireNow(actors.jobRunnerSlot, JobRunner.ADVANCE);
+    public void runJobs(boolean isNeeded) {
+        if (isNeeded) requests.fireNow(actors.jobRunnerSlot, JobRunner.ADVANCE);
     }
 
-    // ---- lifecycle
-    // -------------------------------------------------------------------------------
+    // ---- lifecycle --------------------------------------------------------------------------
 
     @Override
     public void stepApplied(ReplicaSlot<?> slot, Step step, @Nullable Outcome outcome) {
@@ -159,7 +157,8 @@ public final class ReplicaEvents implements ReplicaSlot.ApplyListener, SnapshotT
     }
 
     /// The replica of this actor; null for the node's own actors, and for replicas that are closed.
-    @Nullable public ReplicaSlot<?> replicaOf(ActorSlot<?> slot) {
+    @Nullable
+    public ReplicaSlot<?> replicaOf(ActorSlot<?> slot) {
         ReplicaSlot<?> replica = replicas.of(slot.address.shard());
         return replica != null && replica.actor == slot ? replica : null;
     }

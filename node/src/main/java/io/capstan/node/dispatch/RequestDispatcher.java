@@ -246,8 +246,7 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
         for (NodeId origin : entry.origins) deliver(origin, reply.id(), reply.outcome());
     }
 
-    // ---- what the router needs
-    // -------------------------------------------------------------------
+    // ---- what the router needs --------------------------------------------------------------
 
     @Override
     public NodeId self() {

@@ -42,7 +42,7 @@ final class CatalogSync {
     private final NodeActors actors;
     private final RequestDispatcher requests;
     private final ReplicaEvents events;
-    private final ResourceMonitor pressures;
+    private final ResourceMonitor resources;
     private final PeerProcesses peers;
     private final HostObserver observer;
     private long changesSeen = -1;
@@ -60,7 +60,7 @@ final class CatalogSync {
             NodeActors actors,
             RequestDispatcher requests,
             ReplicaEvents events,
-            ResourceMonitor pressures,
+            ResourceMonitor resources,
             PeerProcesses peers,
             HostObserver observer) {
         this.peers = peers;
@@ -71,7 +71,7 @@ final class CatalogSync {
         this.actors = actors;
         this.requests = requests;
         this.events = events;
-        this.pressures = pressures;
+        this.resources = resources;
         this.observer = observer;
         savedChanges = catalog.changes();
     }
@@ -88,7 +88,7 @@ final class CatalogSync {
         for (ReplicaSlot<?> closed : replicas.syncWithCatalog()) events.closed(closed);
         for (ReplicaSlot<?> opened : replicas.openPending()) {
             events.opened(opened);
-            pressures.sendCurrentState(opened);
+            resources.sendCurrentState(opened);
         }
         if (replicas.lost().takeChangedFlag())
             requests.fireNow(actors.replicaReplacerSlot, ReplicaReplacer.REPLACE);

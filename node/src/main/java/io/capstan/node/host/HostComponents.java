@@ -159,7 +159,7 @@ final class HostComponents {
                 new SystemTableRequests(self, new ClientId(ports.entropy().nextLong()));
         SystemTableRequests moves =
                 new SystemTableRequests(self, new ClientId(ports.entropy().nextLong()));
-        SystemTableRequests reseats =
+        SystemTableRequests replacementCalls =
                 new SystemTableRequests(self, new ClientId(ports.entropy().nextLong()));
         LivenessActor liveness =
                 new LivenessActor(
@@ -187,7 +187,7 @@ final class HostComponents {
                                 options.defaultLevel(),
                                 members),
                         new JobRunner(catalog, moves, self, liveness::liveness, members),
-                        new ReplicaReplacer(catalog, reseats, self, replicas),
+                        new ReplicaReplacer(catalog, replacementCalls, self, replicas),
                         tickets,
                         timers,
                         runQueue);

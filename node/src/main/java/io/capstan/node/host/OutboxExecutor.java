@@ -97,18 +97,18 @@ final class OutboxExecutor {
 
     /// Sends the messages whose sync is complete.
     void sendDurable() {
-        for (LogWriter.HeldMessage<?> parked : log.takeReleased()) send(parked);
+        for (LogWriter.HeldMessage<?> held : log.takeReleased()) send(held);
     }
 
-    private <M extends Message> void send(LogWriter.HeldMessage<M> parked) {
-        if (parked.from().failure() == null) queueMessage(parked.from(), parked.send());
+    private <M extends Message> void send(LogWriter.HeldMessage<M> held) {
+        if (held.from().failure() == null) queueMessage(held.from(), held.send());
     }
 
     /// Step 2, and the events, calls and fetches of one actor; `replica` is null for the node's own
     /// actors.
     <M extends Message> void carryOut(ActorSlot<M> slot, @Nullable ReplicaSlot<?> replica) {
         ActorOutbox<M> out = slot.out;
-        for (ActorEvent fact : out.facts) publish(slot, replica, fact);
+        for (ActorEvent event : out.facts) publish(slot, replica, event);
         for (ActorOutbox.SendMessage<M> send : out.sends)
             if (!log.holdUntilDurable(slot, send)) queueMessage(slot, send);
         for (Request request : out.calls) requests.callFromActor(slot, request);
@@ -132,10 +132,10 @@ final class OutboxExecutor {
         out.clear();
     }
 
-    private void publish(ActorSlot<?> slot, @Nullable ReplicaSlot<?> replica, ActorEvent fact) {
-        observer.eventPublished(slot.address, fact);
-        if (replica == null) events.nodeEvent(fact);
-        else events.replicaEvent(replica, fact);
+    private void publish(ActorSlot<?> slot, @Nullable ReplicaSlot<?> replica, ActorEvent event) {
+        observer.eventPublished(slot.address, event);
+        if (replica == null) events.nodeEvent(event);
+        else events.replicaEvent(replica, event);
     }
 
     private <M extends Message> void queueMessage(
@@ -179,8 +179,8 @@ final class OutboxExecutor {
                             answer = new FetchResult.Entries(found.entries());
                     case EntryReadResult.Missing missing ->
                             answer = new FetchResult.Missing(missing.reason());
-                    case EntryReadResult.Corrupt rotten -> {
-                        events.failed(replica, new CorruptRecord(rotten.reason()));
+                    case EntryReadResult.Corrupt corrupt -> {
+                        events.failed(replica, new CorruptRecord(corrupt.reason()));
                         return false;
                     }
                 }

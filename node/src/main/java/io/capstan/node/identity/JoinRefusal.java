@@ -12,18 +12,18 @@ import java.util.Optional;
 public final class JoinRefusal {
     private JoinRefusal() {}
 
-    /// Empty where the asker can join. `newest` and `oldest`: the versions that the asker's program
+    /// Empty if the asker can join. `newest` and `oldest`: the versions that the asker's program
     /// supports; 0 where it states none.
     public static Optional<BootstrapMessage> to(
             BootstrapProposal asker,
             long newest,
             long oldest,
             int version,
-            InitialCluster founding) {
+            InitialCluster initialCluster) {
         if (newest == 0)
             return version == ClusterVersion.FIRST
                     ? Optional.empty()
-                    : Optional.of(toFirstVersion(asker, version, founding));
+                    : Optional.of(toFirstVersion(asker, version, initialCluster));
         boolean sound = oldest > 0 && oldest <= newest && newest <= Integer.MAX_VALUE;
         if (!sound) return Optional.empty();
         SupportedVersions program = new SupportedVersions((int) oldest, (int) newest);
@@ -39,8 +39,8 @@ public final class JoinRefusal {
     /// cluster at ADDRESS was founded with this node as NAME at ADDRESS; start it so, with --join
     /// LIST". The name given here turns that into the reason and what to do.
     private static BootstrapMessage toFirstVersion(
-            BootstrapProposal asker, int version, InitialCluster founding) {
-        List<NodeEntry> named = new ArrayList<>(founding.founders());
+            BootstrapProposal asker, int version, InitialCluster initialCluster) {
+        List<NodeEntry> named = new ArrayList<>(initialCluster.founders());
         named.removeIf(founder -> founder.id().equals(asker.id()));
         if (named.size() == InitialCluster.MAX_FOUNDERS) named.removeLast();
         named.add(
@@ -51,6 +51,6 @@ public final class JoinRefusal {
                                 + " (this one is too old)",
                         asker.address()));
         return new BootstrapMessage.InCluster(
-                new InitialCluster(founding.id(), named), Optional.empty());
+                new InitialCluster(initialCluster.id(), named), Optional.empty());
     }
 }

@@ -154,8 +154,8 @@ public final class IncomingFrames {
             to.refused(from, "the frame claims to be from " + sender);
             return;
         }
-        boolean newcomer = sender.isClient() && header.cluster().equals(ClusterId.UNKNOWN);
-        if (!newcomer && !header.cluster().equals(cluster)) {
+        boolean isNewClient = sender.isClient() && header.cluster().equals(ClusterId.UNKNOWN);
+        if (!isNewClient && !header.cluster().equals(cluster)) {
             to.refused(
                     from, "the frame is of cluster " + header.cluster() + ", this is " + cluster);
             if (sender.isClient()) frame.envelopes().forEach(e -> to.ofOtherCluster(header, e));
@@ -170,7 +170,7 @@ public final class IncomingFrames {
             return;
         }
         List<Envelope> envelopes = frame.envelopes();
-        if (!newcomer && beginsWith(envelopes, Envelope.HANDSHAKE)) {
+        if (!isNewClient && beginsWith(envelopes, Envelope.HANDSHAKE)) {
             senderCheck.handshakeReceived(sender, envelopes.getFirst().body());
             return;
         }

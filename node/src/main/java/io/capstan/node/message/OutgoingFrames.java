@@ -65,13 +65,13 @@ public final class OutgoingFrames {
         }
 
         void add(NodeId to, Envelope envelope) {
-            PeerBatch parcel = batches.computeIfAbsent(to, PeerBatch::new);
-            if (parcel.envelopes.isEmpty()) filled.add(parcel);
-            parcel.envelopes.add(envelope);
+            PeerBatch batch = batches.computeIfAbsent(to, PeerBatch::new);
+            if (batch.envelopes.isEmpty()) filled.add(batch);
+            batch.envelopes.add(envelope);
         }
     }
 
-    private static final Comparator<PeerBatch> BY_PEER = Comparator.comparing(parcel -> parcel.to);
+    private static final Comparator<PeerBatch> BY_PEER = Comparator.comparing(batch -> batch.to);
 
     private final Network network;
     private final ClusterId cluster;
@@ -118,28 +118,28 @@ public final class OutgoingFrames {
 
     private void flush(PriorityClass lane, HybridTime hybrid) {
         if (lane.filled.size() > 1) lane.filled.sort(BY_PEER);
-        for (PeerBatch parcel : lane.filled) send(lane.priority, parcel, hybrid);
+        for (PeerBatch batch : lane.filled) send(lane.priority, batch, hybrid);
         lane.filled.clear();
         if (lane.batches.size() > MAX_IDLE_BATCHES) lane.batches.clear();
     }
 
-    private void send(Priority priority, PeerBatch parcel, HybridTime hybrid) {
-        NodeId to = parcel.to;
+    private void send(Priority priority, PeerBatch batch, HybridTime hybrid) {
+        NodeId to = batch.to;
         int from = 0;
         long bytes = 0;
-        for (int i = 0; i < parcel.envelopes.size(); i++) {
-            Bytes body = parcel.envelopes.get(i).body();
+        for (int i = 0; i < batch.envelopes.size(); i++) {
+            Bytes body = batch.envelopes.get(i).body();
             long grown = bytes + body.length() + FrameCodec.ENVELOPE_BYTES;
             boolean full = i > from && (grown > TARGET_BYTES || i - from >= MAX_MESSAGES);
             if (full) {
-                sendFrame(to, priority, parcel.envelopes.subList(from, i), hybrid);
+                sendFrame(to, priority, batch.envelopes.subList(from, i), hybrid);
                 from = i;
                 grown = (long) body.length() + FrameCodec.ENVELOPE_BYTES;
             }
             bytes = grown;
         }
-        sendFrame(to, priority, parcel.envelopes.subList(from, parcel.envelopes.size()), hybrid);
-        parcel.envelopes.clear();
+        sendFrame(to, priority, batch.envelopes.subList(from, batch.envelopes.size()), hybrid);
+        batch.envelopes.clear();
     }
 
     private void sendFrame(

@@ -39,12 +39,12 @@ public final class LostReplicas {
     }
 
     /// Removes and returns those whose groups continue without them.
-    Map<ShardId, ReplicaId> takeReplaced(Catalog map) {
+    Map<ShardId, ReplicaId> takeReplaced(Catalog catalog) {
         Map<ShardId, ReplicaId> gone = new TreeMap<>();
         lost.forEach((shard, each) -> {
             boolean without =
-                    map.isDropped(shard)
-                            || map.shard(shard)
+                    catalog.isDropped(shard)
+                            || catalog.shard(shard)
                                     .filter(row -> isWithout(row, each.replica()))
                                     .isPresent();
             if (without) gone.put(shard, each.replica());

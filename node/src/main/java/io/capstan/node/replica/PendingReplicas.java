@@ -44,7 +44,7 @@ final class PendingReplicas {
     private final KvStore kv;
     private final RowCache rows;
     private final StoreWriter storeWriter;
-    private final ReplicaFactory openings;
+    private final ReplicaFactory replicaFactory;
     private final SnapshotTransfers snapshots;
     private final SortedMap<ShardId, PendingCreation> creations = new TreeMap<>();
     private final SortedMap<ShardId, PendingRestart> restarts = new TreeMap<>();
@@ -57,14 +57,14 @@ final class PendingReplicas {
             KvStore kv,
             RowCache rows,
             StoreWriter storeWriter,
-            ReplicaFactory openings,
+            ReplicaFactory replicaFactory,
             SnapshotTransfers snapshots) {
         this.catalog = catalog;
         this.log = log;
         this.kv = kv;
         this.rows = rows;
         this.storeWriter = storeWriter;
-        this.openings = openings;
+        this.replicaFactory = replicaFactory;
         this.snapshots = snapshots;
     }
 
@@ -78,8 +78,7 @@ final class PendingReplicas {
                 || withoutTable.containsKey(shard);
     }
 
-    // ---- adding
-    // ----------------------------------------------------------------------------------
+    // ---- adding -----------------------------------------------------------------------------
 
     /// Creates the replica that the catalog's row names.
     void create(ShardDescriptor row, ReplicaId replica) {
@@ -115,8 +114,7 @@ final class PendingReplicas {
                 shard, new PendingRestart(replica, log.lastTicket(), storeWriter.requestFlush()));
     }
 
-    // ---- taking those that can be opened
-    // ----------------------------------------------------------
+    // ---- taking those that can be opened ----------------------------------------------------
 
     /// All replicas without a known table, if the catalog has changed since the last call.
     SortedMap<ShardId, ReplicaId> takeWithoutTable() {
@@ -165,7 +163,7 @@ final class PendingReplicas {
                 Protocols.named(policy.get().replication()).orElseThrow();
         policy.get().quorum().ifPresent(quorum -> store.useConflictRule(quorum.conflict()));
         return Optional.of(
-                openings.open(protocol, policy.get(), store, snapshots.unfinished(store)));
+                replicaFactory.open(protocol, policy.get(), store, snapshots.unfinished(store)));
     }
 
     private Optional<TablePolicy> policyOf(ShardStore store) {

@@ -68,7 +68,7 @@ public final class ReplicaFactory {
         ReplicaId replica = store.replica();
         ActorAddress address = new ActorAddress(self, shard, replica);
         RecoveredState recovered = recover(store, unfinished);
-        ReplicaContext seat =
+        ReplicaContext context =
                 new ReplicaContext(
                         store.descriptor(),
                         replica,
@@ -77,7 +77,7 @@ public final class ReplicaFactory {
                         random.stream(shard + "/" + replica),
                         options,
                         version);
-        Replica<M> actor = protocol.open(seat, recovered);
+        Replica<M> actor = protocol.open(context, recovered);
         ActorSlot<M> slot =
                 new ActorSlot<>(
                         address,
@@ -94,14 +94,14 @@ public final class ReplicaFactory {
     /// A replica named in its shard's first descriptor begins initialized, as long as the log has
     /// no record of it.
     private RecoveredState recover(ShardStore store, Optional<SnapshotChunk> unfinished) {
-        boolean founding = store.descriptor().epoch() == 1 && store.appliedIndex() == 0;
-        ReplicaRecovery reopening = ReplicaRecovery.recover(log, store, unfinished, founding);
-        if (reopening instanceof ReplicaRecovery.Recovered ready) return ready.recovered();
+        boolean initialCluster = store.descriptor().epoch() == 1 && store.appliedIndex() == 0;
+        ReplicaRecovery recovery = ReplicaRecovery.recover(log, store, unfinished, initialCluster);
+        if (recovery instanceof ReplicaRecovery.Recovered ready) return ready.recovered();
         throw new CorruptRecord(
                 store.shard()
                         + "/"
                         + store.replica()
                         + " cannot be opened: "
-                        + ((ReplicaRecovery.DataLost) reopening).why());
+                        + ((ReplicaRecovery.DataLost) recovery).why());
     }
 }

@@ -66,7 +66,7 @@ public final class Replicas implements ReplicaReplacer.LocalReplicas {
             KvStore kv,
             RowCache rows,
             StoreWriter storeWriter,
-            ReplicaFactory openings,
+            ReplicaFactory replicaFactory,
             SnapshotTransfers snapshots,
             OutdatedReplicas outdated,
             HostObserver observer) {
@@ -80,7 +80,8 @@ public final class Replicas implements ReplicaReplacer.LocalReplicas {
         this.storeWriter = storeWriter;
         this.snapshots = snapshots;
         this.observer = observer;
-        pending = new PendingReplicas(catalog, log, kv, rows, storeWriter, openings, snapshots);
+        pending =
+                new PendingReplicas(catalog, log, kv, rows, storeWriter, replicaFactory, snapshots);
         closedReplicas = new ClosedReplicas(log, kv, storeWriter);
     }
 
@@ -306,8 +307,8 @@ public final class Replicas implements ReplicaReplacer.LocalReplicas {
                 });
         pending.takeRestartable()
                 .forEach((shard, replica) -> recover(shard, replica).ifPresent(opened::add));
-        for (ShardStore born : pending.takeCreated())
-            open(Optional.of(born), born.shard(), born.replica()).ifPresent(opened::add);
+        for (ShardStore created : pending.takeCreated())
+            open(Optional.of(created), created.shard(), created.replica()).ifPresent(opened::add);
         // The catalog may have changed while they were waiting.
         if (!opened.isEmpty()) catalogChangesSeen = -1;
         return opened;

@@ -60,7 +60,7 @@ public final class RequestTracer {
 
     private final ActorAddress self;
     private final HostObserver observer;
-    private final MessageSender mail;
+    private final MessageSender messageSender;
     private final Map<RequestId, TracedRequest> requests = new LinkedHashMap<>();
     private List<PendingEntry> entryAppended = List.of();
     private long nowNanos;
@@ -68,7 +68,7 @@ public final class RequestTracer {
     public RequestTracer(NodeId self, HostObserver observer, MessageSender sender) {
         this.self = ActorAddress.ofNode(self);
         this.observer = observer;
-        this.mail = sender;
+        this.messageSender = sender;
     }
 
     /// Whether no request is traced now.
@@ -158,7 +158,8 @@ public final class RequestTracer {
     private void announce(RequestId id, TraceContext trace, ReplicaSlot<?> leader) {
         for (Member member : leader.activeDescriptor.members())
             if (!member.node().equals(self.node()))
-                mail.announceTrace(member.node(), leader.shard(), member.replica(), trace, id);
+                messageSender.announceTrace(
+                        member.node(), leader.shard(), member.replica(), trace, id);
     }
 
     /// Returns and clears the traced entries appended since the last call.

@@ -53,9 +53,9 @@ final class PendingRequest {
         origins.add(request.origin());
     }
 
-    private static long bytes(Operation ask) {
+    private static long bytes(Operation operation) {
         long bytes = 0;
-        if (ask instanceof Command.ConditionalWrite(var _, var conditions, var mutations)) {
+        if (operation instanceof Command.ConditionalWrite(var _, var conditions, var mutations)) {
             for (Condition each : conditions)
                 if (each instanceof Condition.ValueIs is) bytes += is.value().length();
             for (Mutation each : mutations)

@@ -139,8 +139,8 @@ public final class RequestValidator {
                 .flatMap(its -> refusal(its.checkLevel(table.name(), request.level())));
     }
 
-    private static Optional<Outcome.Refused> refusal(LevelCheck admission) {
-        return switch (admission) {
+    private static Optional<Outcome.Refused> refusal(LevelCheck levelCheck) {
+        return switch (levelCheck) {
             case LevelCheck.Allowed _ -> Optional.empty();
             case LevelCheck.BelowFloor(String message) ->
                     Optional.of(new Outcome.Refused(ErrorCode.BELOW_FLOOR, message));

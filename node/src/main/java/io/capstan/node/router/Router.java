@@ -254,12 +254,12 @@ public final class Router {
     /// live ones have said so. Asking the others would bring no answer, and would make uncertain
     /// what is certain now: that nothing was written. Member changes requested by nodes may wait.
     private boolean isQuorumLost(PendingRequest asked, Outcome.Refused refused) {
-        boolean wanting =
+        boolean isNeeded =
                 refused.code() == ErrorCode.NO_QUORUM
                         || (refused.code() == ErrorCode.NO_LEADER
                                 && asked.shard != null
                                 && !selector.canElectLeader(asked.shard));
-        return wanting
+        return isNeeded
                 && asked.changesState()
                 && (asked.request.origin().isClient()
                         || asked.request.operation() instanceof Command)

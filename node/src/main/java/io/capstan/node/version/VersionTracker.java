@@ -114,7 +114,7 @@ public final class VersionTracker implements ClusterVersion {
         members.heard(self, program.newest(), required);
     }
 
-    /// Why this node cannot go on in the cluster; empty where it can.
+    /// Why this node cannot go on in the cluster; empty if it can.
     public Optional<String> refusal() {
         return agreed <= program.newest()
                 ? Optional.empty()
@@ -127,7 +127,7 @@ public final class VersionTracker implements ClusterVersion {
     }
 
     /// Why nothing but heartbeats is taken from this node: its program does not know the formats
-    /// that the others write. Empty where all is taken.
+    /// that the others write. Empty if all is taken.
     public Optional<String> refusal(NodeId from) {
         if (active == FIRST || !members.isOlder(from, active)) return Optional.empty();
         return Optional.of(

@@ -32,15 +32,15 @@ final class QuorumGroupInvariants implements GroupInvariants<QuorumMessage> {
     @Override
     public void checkAfterStep(ReplicaId id, Replica<QuorumMessage> replica) {
         if (!(replica instanceof QuorumReplica holder)) return;
-        MutationLog journal = holder.log();
-        WriterIncarnation origin = journal.writer();
+        MutationLog mutationLog = holder.log();
+        WriterIncarnation origin = mutationLog.writer();
         long epoch = epochs.getOrDefault(id, 0L);
         Invariant.check(
                 origin.epoch() >= epoch, "%s is in epoch %s after %s", id, origin.epoch(), epoch);
         epochs.put(id, origin.epoch());
-        numbered.merge(origin, journal.lastNumber(), Math::max);
+        numbered.merge(origin, mutationLog.lastNumber(), Math::max);
         for (Map.Entry<WriterIncarnation, Long> held :
-                journal.heldMutations().contiguous().counts().entrySet())
+                mutationLog.heldMutations().contiguous().counts().entrySet())
             Invariant.check(
                     held.getKey().equals(DepartedReplicas.SHARD_EVENTS)
                             || held.getValue() <= numbered.getOrDefault(held.getKey(), 0L),
@@ -50,7 +50,9 @@ final class QuorumGroupInvariants implements GroupInvariants<QuorumMessage> {
                     held.getKey(),
                     numbered.getOrDefault(held.getKey(), 0L));
         checkProgress(
-                id, new LastSeen(replica, journal.heldMutations().count(), journal.lastNumber()));
+                id,
+                new LastSeen(
+                        replica, mutationLog.heldMutations().count(), mutationLog.lastNumber()));
         long mended = holder.merkleSync().repairedRows();
         Invariant.check(mended == 0, "%s lacked %s values whose mutations it held", id, mended);
     }

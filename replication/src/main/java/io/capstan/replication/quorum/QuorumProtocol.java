@@ -27,9 +27,9 @@ public final class QuorumProtocol implements ReplicationProtocol<QuorumMessage> 
 
     /// A replica never changes between being a spare and holding rows.
     @Override
-    public Replica<QuorumMessage> open(ReplicaContext seat, RecoveredState recovered) {
-        boolean spare = recovered.descriptor().configuration().isSpare(seat.self());
-        return spare ? new SpareReplica(seat, recovered) : new QuorumReplica(seat, recovered);
+    public Replica<QuorumMessage> open(ReplicaContext context, RecoveredState recovered) {
+        boolean spare = recovered.descriptor().configuration().isSpare(context.self());
+        return spare ? new SpareReplica(context, recovered) : new QuorumReplica(context, recovered);
     }
 
     @Override

@@ -74,8 +74,8 @@ final class QuorumReplica implements Replica<QuorumMessage> {
     private final Reconfiguration reconfiguration;
     private boolean opened;
 
-    QuorumReplica(ReplicaContext seat, RecoveredState recovered) {
-        state = new QuorumState(seat, recovered);
+    QuorumReplica(ReplicaContext context, RecoveredState recovered) {
+        state = new QuorumState(context, recovered);
         log = new MutationLog(state, recovered);
         closedTimestamps = new ClosedTimestamps(state, log);
         hints = new CoordinatorHints(state, log, closedTimestamps);

@@ -23,9 +23,9 @@
 ///
 /// # Invariants
 ///
-/// 1. *A mutation keeps its name for ever.* Its coordinator numbers it without gaps within an
-///    epoch; a new epoch begins at every start and is durable before any message with a number from
-///    it is sent.
+/// 1. *A mutation keeps its name forever.* Its coordinator numbers it without gaps within an epoch;
+///    a new epoch begins at every start and is durable before any message with a number from it is
+///    sent.
 /// 2. *Nothing is acknowledged before it is durable*: not by a member, nor by a spare, nor by a
 ///    coordinator, whose own copy is always one of the W.
 /// 3. *A read sees what its replica has acknowledged*: it waits until the store has applied that.

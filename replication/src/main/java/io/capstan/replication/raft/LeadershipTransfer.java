@@ -46,21 +46,22 @@ final class LeadershipTransfer {
                         + " is handing its leadership over; retry");
     }
 
-    void request(Request request, AdminOperation.TransferLeadership wish) {
+    void request(Request request, AdminOperation.TransferLeadership readOptions) {
         if (!(state.role instanceof Leader leader)) {
             state.redirect(request.id());
             return;
         }
-        Progress target = leader.peer(wish.to());
+        Progress target = leader.peer(readOptions.to());
         String shard = "shard " + state.configurations.descriptor().shard();
-        if (wish.to().equals(state.self)) {
-            refuse(request.id(), wish.to() + " leads " + shard + " already");
+        if (readOptions.to().equals(state.self)) {
+            refuse(request.id(), readOptions.to() + " leads " + shard + " already");
         } else if (pendingTransfer != null) {
             refuse(
                     request.id(),
                     shard + " is being handed to " + pendingTransfer.target() + " already");
-        } else if (target == null || !state.configurations.configuration().isVoter(wish.to())) {
-            refuse(request.id(), wish.to() + " is not a voter of " + shard);
+        } else if (target == null
+                || !state.configurations.configuration().isVoter(readOptions.to())) {
+            refuse(request.id(), readOptions.to() + " is not a voter of " + shard);
         } else {
             begin(leader, target, request.id());
         }

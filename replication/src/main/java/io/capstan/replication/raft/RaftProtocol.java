@@ -22,8 +22,8 @@ public final class RaftProtocol implements ReplicationProtocol<RaftMessage> {
     }
 
     @Override
-    public Replica<RaftMessage> open(ReplicaContext seat, RecoveredState recovered) {
-        return new RaftReplica(seat, recovered);
+    public Replica<RaftMessage> open(ReplicaContext context, RecoveredState recovered) {
+        return new RaftReplica(context, recovered);
     }
 
     @Override

@@ -50,8 +50,8 @@ final class RaftReplica implements Replica<RaftMessage> {
     private boolean started;
     private long stampFetch;
 
-    RaftReplica(ReplicaContext seat, RecoveredState recovered) {
-        state = new RaftState(seat, recovered);
+    RaftReplica(ReplicaContext context, RecoveredState recovered) {
+        state = new RaftState(context, recovered);
         election = new Election(this, state);
         leadership = new Leadership(this, state);
         heartbeats = new Heartbeats(this, state);
@@ -171,7 +171,8 @@ final class RaftReplica implements Replica<RaftMessage> {
             case Command command -> replication.propose(command);
             case Query query -> reads.query(request);
             case AdminOperation.ChangeMembers change -> reconfiguration.request(request, change);
-            case AdminOperation.TransferLeadership wish -> transfer.request(request, wish);
+            case AdminOperation.TransferLeadership readOptions ->
+                    transfer.request(request, readOptions);
             case AdminOperation.ClusterAdminOperation _ ->
                     state.refuse(
                             request.id(),

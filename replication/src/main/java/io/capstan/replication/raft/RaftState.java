@@ -79,11 +79,11 @@ final class RaftState {
     private long publishedTerm = -1;
 
     @SuppressWarnings("NullAway.Init") // now and out are set before every step
-    RaftState(ReplicaContext seat, RecoveredState recovered) {
-        self = seat.self();
-        node = seat.node();
-        options = seat.options();
-        random = seat.random();
+    RaftState(ReplicaContext context, RecoveredState recovered) {
+        self = context.self();
+        node = context.node();
+        options = context.options();
+        random = context.random();
         electionTimeoutNanos = options.electionTimeout().toNanos();
         createdWithGroup = recovered.createdWithGroup();
         HardState read = recovered.hardState().map(HardState::decoded).orElse(HardState.NONE);

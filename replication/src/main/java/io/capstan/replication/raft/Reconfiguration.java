@@ -57,12 +57,12 @@ final class Reconfiguration {
 
     // ------------------------------------------------------------------ requests
 
-    void request(Request request, AdminOperation.ChangeMembers wish) {
+    void request(Request request, AdminOperation.ChangeMembers readOptions) {
         if (!(state.role instanceof Leader leader)) {
             state.redirect(request.id());
             return;
         }
-        String obstacle = findObstacle(leader, wish);
+        String obstacle = findObstacle(leader, readOptions);
         if (obstacle != null) {
             state.mark(RaftMark.CHANGE_REFUSED);
             state.refuse(
@@ -72,24 +72,25 @@ final class Reconfiguration {
             return;
         }
         pendingChange =
-                new PendingChange(request.id(), request.tag().expiry(), wish.changes(), false);
+                new PendingChange(
+                        request.id(), request.tag().expiry(), readOptions.changes(), false);
         advance(leader);
     }
 
     /// Why the change cannot be made now, or null.
-    private @Nullable String findObstacle(Leader leader, AdminOperation.ChangeMembers wish) {
+    private @Nullable String findObstacle(Leader leader, AdminOperation.ChangeMembers readOptions) {
         ShardDescriptor now = state.configurations.descriptor();
-        if (wish.expectedEpoch() != now.epoch())
+        if (readOptions.expectedEpoch() != now.epoch())
             return "is at epoch "
                     + now.epoch()
                     + ", not "
-                    + wish.expectedEpoch()
+                    + readOptions.expectedEpoch()
                     + "; look up the shard and retry";
         if (isPending()) return "is changing its members already (epoch " + now.epoch() + ")";
         if (!replica.reads.readIndex().hasCommittedInTerm(leader))
             return "has a new leader that has committed nothing yet; retry";
         if (replica.transfer.isPending()) return "is handing its leadership over; retry";
-        return MembershipRequest.findProblem(now, wish.changes());
+        return MembershipRequest.findProblem(now, readOptions.changes());
     }
 
     // ------------------------------------------------------------------ steps
@@ -130,18 +131,18 @@ final class Reconfiguration {
         }
     }
 
-    private void step(Leader leader, Configuration now, PendingChange wish) {
+    private void step(Leader leader, Configuration now, PendingChange readOptions) {
         List<ConfigurationChange.Step> newcomers =
-                MembershipRequest.newVotersAsLearners(now, wish.changes());
+                MembershipRequest.newVotersAsLearners(now, readOptions.changes());
         if (!newcomers.isEmpty()) {
             append(leader, ConfigurationChange.simple(now, newcomers));
             return;
         }
-        List<ConfigurationChange.Step> steps = MembershipRequest.steps(wish.changes());
+        List<ConfigurationChange.Step> steps = MembershipRequest.steps(readOptions.changes());
         ConfigurationChange.Transition verdict = ConfigurationChange.simpleOrJoint(now, steps);
         if (verdict instanceof ConfigurationChange.Transition.Next(Configuration next)) {
             if (next.equals(now)) {
-                finish(wish);
+                finish(readOptions);
                 return;
             }
             if (!haveCaughtUp(leader, now, next)) return;
@@ -198,10 +199,10 @@ final class Reconfiguration {
         state.out.publish(new ActorEvent.DescriptorInForce(next, false));
     }
 
-    private void finish(PendingChange wish) {
+    private void finish(PendingChange readOptions) {
         pendingChange = null;
         state.out.reply(
-                wish.id(),
+                readOptions.id(),
                 new Outcome.Done(
                         new Result.AdminCompleted(state.configurations.descriptor().epoch()),
                         state.configurations.descriptor().shard(),

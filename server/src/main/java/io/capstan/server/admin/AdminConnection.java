@@ -103,35 +103,35 @@ final class AdminConnection extends SimpleChannelInboundHandler<FullHttpRequest>
     /// Refuses or closes the connection if a timeout has passed.
     void checkTimeout(long now) {
         long waited = now - stateSinceNanos;
-        long patience =
+        long timeoutNanos =
                 (hasSentRequest ? bounds.idleTimeout() : bounds.firstRequestTimeout()).toNanos();
         switch (state) {
             case IDLE -> {
-                if (waited <= patience) return;
+                if (waited <= timeoutNanos) return;
                 if (hasSentRequest) closeNow();
-                else refuseSlow(RefusalReason.SILENT, patience);
+                else refuseSlow(RefusalReason.SILENT, timeoutNanos);
             }
             case RECEIVING -> {
-                if (waited > patience) refuseSlow(RefusalReason.SLOW, patience);
+                if (waited > timeoutNanos) refuseSlow(RefusalReason.SLOW, timeoutNanos);
             }
             case RESPONDING -> {
                 if (waited <= bounds.responseTimeout().toNanos()) return;
                 port.reportRefusal(
                         channel.remoteAddress(),
                         RefusalReason.DEAF,
-                        "the client does not read its" + " response");
+                        "the client does not read its response");
                 closeNow();
             }
             case CLOSING -> {}
         }
     }
 
-    private void refuseSlow(RefusalReason why, long patience) {
+    private void refuseSlow(RefusalReason why, long timeoutNanos) {
         refuse(
                 AdminResponse.TOO_SLOW,
                 why,
                 "no complete request within "
-                        + TimeUnit.NANOSECONDS.toMillis(patience)
+                        + TimeUnit.NANOSECONDS.toMillis(timeoutNanos)
                         + " ms; send it in one piece");
     }
 

@@ -98,33 +98,33 @@ public final class AdminHttp implements AutoCloseable {
     }
 
     private void accept(SocketChannel made) {
-        AdminConnection conversation = new AdminConnection(this, bounds, handlers, made);
+        AdminConnection connection = new AdminConnection(this, bounds, handlers, made);
         made.pipeline()
                 .addLast(
-                        conversation.receiveDetector(),
+                        connection.receiveDetector(),
                         new HttpServerCodec(
                                 AdminLimits.MAX_LINE_BYTES,
                                 AdminLimits.MAX_HEADER_BYTES,
                                 AdminLimits.MAX_HEADER_BYTES),
-                        conversation.requestAggregator(),
+                        connection.requestAggregator(),
                         new FlowControlHandler(),
-                        conversation);
+                        connection);
     }
 
     /// A connection was opened. If there are too many now, refuses this one or an idle one.
-    void opened(AdminConnection newcomer, SocketChannel channel) {
+    void opened(AdminConnection added, SocketChannel channel) {
         openChannels.add(channel);
-        activeConnections.add(newcomer);
-        if (activeConnections.size() > bounds.connections()) enforceConnectionLimit(newcomer);
+        activeConnections.add(added);
+        if (activeConnections.size() > bounds.connections()) enforceConnectionLimit(added);
         if (!checkScheduled) scheduleTimeoutCheck(channel.eventLoop());
     }
 
-    private void enforceConnectionLimit(AdminConnection newcomer) {
+    private void enforceConnectionLimit(AdminConnection added) {
         long now = System.nanoTime();
         activeConnections.reversed().stream()
                 .filter(one -> one.idleNanos(now) > AdminLimits.MIN_IDLE.toNanos())
                 .findFirst()
-                .orElse(newcomer)
+                .orElse(added)
                 .refuse(
                         AdminResponse.UNAVAILABLE,
                         RefusalReason.CROWDED,

@@ -89,7 +89,7 @@ public record NodeReport(
             List<String> accusers,
             String refused) {}
 
-    /// The cluster version that the node goes by, the one to which the cluster is being raised, and
+    /// The cluster version that the node uses, the one to which the cluster is being raised, and
     /// the newest that the node's program supports. A program that states none knows version 1.
     public record VersionsReport(long active, long wanted, long newest) {
         public static final VersionsReport FIRST = new VersionsReport(1, 1, 1);

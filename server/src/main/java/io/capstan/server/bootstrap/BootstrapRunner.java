@@ -55,11 +55,12 @@ public final class BootstrapRunner implements Inbox, CompletionListener {
                         resolver,
                         (address, answer) ->
                                 answer.ifPresent(said ->
-                                        enqueue(birth -> birth.answerReceived(address, said))));
-        ClusterBootstrap birth =
+                                        enqueue(bootstrap ->
+                                                bootstrap.answerReceived(address, said))));
+        ClusterBootstrap bootstrap =
                 new ClusterBootstrap(
                         disk, entropy, wanted, new SocketMessenger(caller, network, wanted));
-        return run(birth);
+        return run(bootstrap);
     }
 
     /// What the bootstrap waits for, in words; empty before the first check.
@@ -67,14 +68,14 @@ public final class BootstrapRunner implements Inbox, CompletionListener {
         return waitsFor;
     }
 
-    private InitialCluster run(ClusterBootstrap birth) {
+    private InitialCluster run(ClusterBootstrap bootstrap) {
         long told = System.nanoTime();
         long asked = told;
-        birth.elapsed();
+        bootstrap.elapsed();
         while (true) {
-            switch (birth.stage()) {
-                case ClusterBootstrap.Stage.Done(InitialCluster founding) -> {
-                    return founding;
+            switch (bootstrap.stage()) {
+                case ClusterBootstrap.Stage.Done(InitialCluster initialCluster) -> {
+                    return initialCluster;
                 }
                 case ClusterBootstrap.Stage.Refused(String why) -> throw new PortFailure(why);
                 case ClusterBootstrap.Stage.Waiting(String why) -> waitsFor = why;
@@ -87,17 +88,17 @@ public final class BootstrapRunner implements Inbox, CompletionListener {
             if (now - asked
                     >= TimeUnit.MILLISECONDS.toNanos(ClusterBootstrap.ASK_INTERVAL_MILLIS)) {
                 asked = now;
-                birth.elapsed();
+                bootstrap.elapsed();
             }
-            handleNextEvent(birth);
+            handleNextEvent(bootstrap);
         }
     }
 
-    private void handleNextEvent(ClusterBootstrap birth) {
+    private void handleNextEvent(ClusterBootstrap bootstrap) {
         try {
             Consumer<ClusterBootstrap> event =
                     events.poll(ClusterBootstrap.ASK_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
-            if (event != null) event.accept(birth);
+            if (event != null) event.accept(bootstrap);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new PortFailure("the start was interrupted while it waited for " + waitsFor);
@@ -117,7 +118,7 @@ public final class BootstrapRunner implements Inbox, CompletionListener {
             BootstrapFrames.message(FrameCodec.decode(frame))
                     .ifPresent(message -> {
                         if (message instanceof BootstrapMessage.Question question)
-                            enqueue(birth -> birth.questionReceived(from, question));
+                            enqueue(bootstrap -> bootstrap.questionReceived(from, question));
                     });
         } catch (MalformedDataException e) {
             LOG.log(System.Logger.Level.WARNING, "refused a frame from {0}: {1}", from, e);
@@ -132,12 +133,12 @@ public final class BootstrapRunner implements Inbox, CompletionListener {
 
     @Override
     public void synced(long ticket) {
-        var _ = events.offer(birth -> birth.synced(ticket));
+        var _ = events.offer(bootstrap -> bootstrap.synced(ticket));
     }
 
     @Override
     public void syncFailed(long ticket) {
-        var _ = events.offer(birth -> birth.syncFailed(ticket));
+        var _ = events.offer(bootstrap -> bootstrap.syncFailed(ticket));
     }
 
     @Override

@@ -49,7 +49,7 @@ public final class LocalCluster implements AutoCloseable {
 
     private final Transport transport = new Transport();
     private final Map<NodeId, NodeRunner> nodes = new LinkedHashMap<>();
-    private final InitialCluster founding;
+    private final InitialCluster initialCluster;
 
     /// Starts all nodes; they have recovered and listen when this returns. Throws a [PortFailure]
     /// whose message tells people what failed.
@@ -59,10 +59,10 @@ public final class LocalCluster implements AutoCloseable {
 
     private LocalCluster(Plan plan) {
         try {
-            founding = clusterFile(plan).founding();
-            for (NodeEntry entry : founding.founders())
+            initialCluster = clusterFile(plan).founding();
+            for (NodeEntry entry : initialCluster.founders())
                 unlessRemoved(entry, () -> nodes.put(entry.id(), launch(plan, entry)));
-            for (NodeEntry entry : founding.founders()) {
+            for (NodeEntry entry : initialCluster.founders()) {
                 NodeRunner node = nodes.get(entry.id());
                 if (node != null) unlessRemoved(entry, node::awaitReady);
             }
@@ -129,7 +129,7 @@ public final class LocalCluster implements AutoCloseable {
                 new NodeSettings(
                         HostOptions.named(entry.name(), entry.address())
                                 .withAdminAddress("127.0.0.1:" + admin.getPort()),
-                        new BootstrapSource.KnownCluster(founding),
+                        new BootstrapSource.KnownCluster(initialCluster),
                         listen,
                         admin,
                         plan.folder().resolve(entry.name()),
@@ -144,7 +144,7 @@ public final class LocalCluster implements AutoCloseable {
 
     /// The nodes, ordered by name.
     public List<NodeEntry> entries() {
-        return founding.founders();
+        return initialCluster.founders();
     }
 
     /// Stops this node cleanly while the others keep running. Does nothing if it is already

@@ -55,9 +55,9 @@ final class InboundConnection extends ByteToMessageDecoder
     private volatile long partialSinceNanos;
     private volatile long lastProgressNanos = connectedNanos;
 
-    InboundConnection(NettyNetwork network, InboundConnections visitors, SocketChannel channel) {
+    InboundConnection(NettyNetwork network, InboundConnections connections, SocketChannel channel) {
         this.network = network;
-        this.connections = visitors;
+        this.connections = connections;
         this.channel = channel;
     }
 
@@ -192,13 +192,13 @@ final class InboundConnection extends ByteToMessageDecoder
     void closeUnread() {
         reportRefusal(
                 RefusalReason.DEAF,
-                unsentAnswers.get() + " answers wait, and the client does not read" + " them");
+                unsentAnswers.get() + " answers wait, and the client does not read them");
         closeNow();
     }
 
-    private void onLoop(Runnable deed) {
-        if (channel.eventLoop().inEventLoop()) deed.run();
-        else channel.eventLoop().execute(deed);
+    private void onLoop(Runnable action) {
+        if (channel.eventLoop().inEventLoop()) action.run();
+        else channel.eventLoop().execute(action);
     }
 
     /// Sends an answer; false if it was dropped. From any thread.

@@ -59,13 +59,13 @@ final class InboundConnections {
     }
 
     /// A connection was opened. If there are too many silent ones now, refuses one of them.
-    synchronized void opened(InboundConnection newcomer, EventLoop loop) {
-        all.add(newcomer);
+    synchronized void opened(InboundConnection added, EventLoop loop) {
+        all.add(added);
         openCount = all.size();
         if (count(InboundConnections::isUnidentified) > bounds.unidentified())
             newestIdle(InboundConnections::isUnidentified, ConnectionLimits.MIN_IDLE)
                     .or(() -> all.stream().filter(InboundConnections::isUnidentified).findFirst())
-                    .orElse(newcomer)
+                    .orElse(added)
                     .refuse(
                             RefusalReason.CROWDED,
                             bounds.unidentified()

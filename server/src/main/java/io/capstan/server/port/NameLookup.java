@@ -14,8 +14,8 @@ import java.util.function.Consumer;
 /// Looks host names up on threads of its own: a name server that does not answer holds its caller
 /// for many seconds, and must never hold an event loop.
 ///
-/// Of more than [#MAX_WAITING] names that wait the newest count as unknown; whoever connects asks
-/// again.
+/// If [#MAX_WAITING] lookups wait, further names count as unknown until the next connection
+/// attempt.
 public final class NameLookup implements AutoCloseable {
     /// Names looked up at a time: one that is slow must not hold the others.
     private static final int THREADS = 8;
@@ -47,8 +47,8 @@ public final class NameLookup implements AutoCloseable {
         threads.allowCoreThreadTimeOut(true);
     }
 
-    /// Tells all places that the address stands for, on any thread; none where the name is unknown.
-    /// An address that holds no name is told at once.
+    /// Passes all IP addresses of the name to `found`, on any thread; none if the name is unknown.
+    /// An IP address is passed on at once.
     void resolve(InetSocketAddress address, Consumer<List<InetSocketAddress>> found) {
         if (!address.isUnresolved()) {
             found.accept(List.of(address));

@@ -73,18 +73,21 @@ public final class NettyNetwork implements Inbox.Reader, AutoCloseable {
     private @Nullable Inbox inbox;
     private @Nullable Channel listener;
 
-    /// `watch` is notified of refused connections.
-    public NettyNetwork(EventLoops loops, ConnectionLimits bounds, RefusalListener watch) {
-        this(loops, bounds, watch, OutboundConnection.MAX_SILENCE);
+    /// `refusals` is notified of refused connections.
+    public NettyNetwork(EventLoops loops, ConnectionLimits bounds, RefusalListener refusals) {
+        this(loops, bounds, refusals, OutboundConnection.MAX_SILENCE);
     }
 
-    /// `maxSilence`: how long a peer may say nothing before its connections are made anew.
+    /// `maxSilence`: how long a peer may say nothing before its connections are replaced.
     NettyNetwork(
-            EventLoops loops, ConnectionLimits bounds, RefusalListener watch, Duration maxSilence) {
+            EventLoops loops,
+            ConnectionLimits bounds,
+            RefusalListener refusals,
+            Duration maxSilence) {
         this.maxSilence = maxSilence;
         this.loops = loops;
         this.inboundConnections = new InboundConnections(bounds);
-        this.refusals = watch;
+        this.refusals = refusals;
         probes = new AddressProbes(loops.transport(), this::probeAnswered);
     }
 
@@ -129,9 +132,9 @@ public final class NettyNetwork implements Inbox.Reader, AutoCloseable {
     }
 
     private void accept(SocketChannel made) {
-        InboundConnection visitor = new InboundConnection(this, inboundConnections, made);
-        accepted.add(visitor);
-        made.pipeline().addLast(visitor);
+        InboundConnection inbound = new InboundConnection(this, inboundConnections, made);
+        accepted.add(inbound);
+        made.pipeline().addLast(inbound);
     }
 
     /// The number of open accepted connections.

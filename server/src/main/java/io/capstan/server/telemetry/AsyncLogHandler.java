@@ -73,7 +73,7 @@ public final class AsyncLogHandler extends Handler {
         LogRecord line =
                 new LogRecord(
                         Level.WARNING,
-                        lines + " log lines were dropped because standard error" + " was not read");
+                        lines + " log lines were dropped because standard error was not read");
         line.setLoggerName("capstan.log");
         return line;
     }

@@ -12,21 +12,17 @@ enum LogEventKind {
             "node.stops", Level.INFO, "the node is shutting down and hands over its leaderships"),
     NODE_FAILED("node.failed", Level.ERROR, "the node's data path has stopped permanently"),
     LEADER_ELECTED(
-            "leader.elected", Level.INFO, "a replica on this node became leader of its" + " shard"),
+            "leader.elected", Level.INFO, "a replica on this node became leader of its shard"),
     LEADER_LOST(
-            "leader.lost",
-            Level.INFO,
-            "a replica on this node lost the leadership of its" + " shard"),
+            "leader.lost", Level.INFO, "a replica on this node lost the leadership of its shard"),
     MEMBER_SUSPECTED("member.suspected", Level.WARNING, "another node is suspected to be down"),
     MEMBER_DEAD(
-            "member.dead",
-            Level.WARNING,
-            "another node is considered dead, and its shards" + " react"),
+            "member.dead", Level.WARNING, "another node is considered dead, and its shards react"),
     MEMBER_ALIVE("member.alive", Level.INFO, "another node is alive again"),
     REPLICA_STOPPED(
-            "replica.stopped", Level.ERROR, "a replica on this node has stopped" + " permanently"),
+            "replica.stopped", Level.ERROR, "a replica on this node has stopped permanently"),
     SNAPSHOT_INSTALLED(
-            "snapshot.installed", Level.INFO, "a replica on this node installed a" + " snapshot"),
+            "snapshot.installed", Level.INFO, "a replica on this node installed a snapshot"),
     ROWS_MENDED(
             "rows.mended",
             Level.WARNING,

@@ -27,12 +27,12 @@ public final class LogEvents {
         log = System.getLogger("capstan." + node);
     }
 
-    void log(LogEvent happening) {
-        log(happening, null);
+    void log(LogEvent event) {
+        log(event, null);
     }
 
-    void log(LogEvent happening, @Nullable Throwable why) {
-        LogEvent told = admit(happening, System.nanoTime());
+    void log(LogEvent event, @Nullable Throwable why) {
+        LogEvent told = admit(event, System.nanoTime());
         if (told == null) return;
         // The event is a parameter in both cases: a logger takes parameters or an exception, not
         // both.
@@ -40,8 +40,8 @@ public final class LogEvents {
         else log.log(told.kind().level(), "{0}", told, why);
     }
 
-    private synchronized @Nullable LogEvent admit(LogEvent happening, long nowNanos) {
-        RateLimit of = limits.computeIfAbsent(happening.kind(), _ -> new RateLimit());
+    private synchronized @Nullable LogEvent admit(LogEvent event, long nowNanos) {
+        RateLimit of = limits.computeIfAbsent(event.kind(), _ -> new RateLimit());
         if (of.windowEndNanos <= nowNanos) {
             of.windowEndNanos = nowNanos + WINDOW_NANOS;
             of.written = 0;
@@ -52,9 +52,7 @@ public final class LogEvents {
             return null;
         }
         LogEvent told =
-                of.suppressedLines == 0
-                        ? happening
-                        : happening.with("suppressed", of.suppressedLines);
+                of.suppressedLines == 0 ? event : event.with("suppressed", of.suppressedLines);
         of.suppressedLines = 0;
         return told;
     }

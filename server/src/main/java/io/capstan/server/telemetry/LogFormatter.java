@@ -45,8 +45,8 @@ abstract sealed class LogFormatter extends Formatter {
     }
 
     static String messageText(LogRecord line) {
-        LogEvent happening = eventOf(line);
-        if (happening != null) return happening.message();
+        LogEvent event = eventOf(line);
+        if (event != null) return event.message();
         String message = line.getMessage() == null ? "" : line.getMessage();
         @Nullable Object[] parameters = line.getParameters();
         return parameters == null || parameters.length == 0
@@ -70,10 +70,9 @@ abstract sealed class LogFormatter extends Formatter {
                     .append(source(line))
                     .append("  ")
                     .append(messageText(line));
-            LogEvent happening = eventOf(line);
-            if (happening != null)
-                happening
-                        .fields()
+            LogEvent event = eventOf(line);
+            if (event != null)
+                event.fields()
                         .forEach((name, value) ->
                                 out.append("  ").append(name).append('=').append(value));
             out.append('\n');
@@ -112,11 +111,10 @@ abstract sealed class LogFormatter extends Formatter {
                 out.writeStringProperty("node", node);
                 if (line.getLoggerName() != null)
                     out.writeStringProperty("logger", line.getLoggerName());
-                LogEvent happening = eventOf(line);
-                if (happening != null)
-                    out.writeStringProperty("event.name", happening.kind().code());
+                LogEvent event = eventOf(line);
+                if (event != null) out.writeStringProperty("event.name", event.kind().code());
                 out.writeStringProperty("body", messageText(line));
-                if (happening != null) fields(happening, out);
+                if (event != null) fields(event, out);
                 Throwable failure = failureOf(line);
                 if (failure != null) {
                     out.writeStringProperty("error.type", failure.getClass().getName());
@@ -127,8 +125,8 @@ abstract sealed class LogFormatter extends Formatter {
             return text.append("\n").toString();
         }
 
-        private static void fields(LogEvent happening, JsonGenerator out) {
-            for (Map.Entry<String, Object> field : happening.fields().entrySet()) {
+        private static void fields(LogEvent event, JsonGenerator out) {
+            for (Map.Entry<String, Object> field : event.fields().entrySet()) {
                 switch (field.getValue()) {
                     case Long number -> out.writeNumberProperty(field.getKey(), number);
                     case Integer number -> out.writeNumberProperty(field.getKey(), number);

@@ -98,7 +98,7 @@ enum Metric {
             Kind.GAUGE,
             "capstan.wal.segments",
             "capstan_wal_segments",
-            "number of files of" + " the write-ahead log"),
+            "number of files of the write-ahead log"),
     UNFLUSHED(
             Kind.GAUGE,
             "capstan.storage.unflushed",
@@ -136,7 +136,7 @@ enum Metric {
             Kind.GAUGE,
             "capstan.shard.led",
             "capstan_shard_led",
-            "shards whose leader is on" + " this node"),
+            "shards whose leader is on this node"),
     SHARDS_WITHOUT_LEADER(
             Kind.GAUGE,
             "capstan.shard.without_leader",

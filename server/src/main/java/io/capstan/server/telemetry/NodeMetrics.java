@@ -54,9 +54,9 @@ public final class NodeMetrics implements AutoCloseable {
     private final Counter framesRefused = counter(Metric.FRAMES_REFUSED);
     private final Map<String, Map<RefusalReason, Counter>> refusedConnections = new TreeMap<>();
 
-    /// `bulletin`: the host's latest published status.
-    NodeMetrics(LatestStatus bulletin) {
-        this.latestStatus = bulletin;
+    /// `latestStatus`: the host's latest published status.
+    NodeMetrics(LatestStatus latestStatus) {
+        this.latestStatus = latestStatus;
         fsync =
                 Timer.builder(Metric.FSYNC.key())
                         .description(Metric.FSYNC.doc())

@@ -38,21 +38,21 @@ final class NodeObserver implements HostObserver {
     private final Map<NodeId, String> nodes = new TreeMap<>();
     private final Map<ShardId, NodeId> leaders = new TreeMap<>();
 
-    /// `known` receives each node entry of the catalog. `disbelieved` receives the sender of each
-    /// refused frame, with the reason.
+    /// `known` receives each node entry of the catalog. `onRefusedFrame` receives the sender of
+    /// each refused frame, with the reason.
     NodeObserver(
             Clock clock,
-            NodeMetrics meters,
+            NodeMetrics metrics,
             LogEvents log,
-            TraceBuffer book,
+            TraceBuffer traceBuffer,
             Consumer<NodeEntry> known,
-            BiConsumer<NodeId, String> disbelieved) {
+            BiConsumer<NodeId, String> onRefusedFrame) {
         this.clock = clock;
-        this.metrics = meters;
+        this.metrics = metrics;
         this.log = log;
-        this.traceBuffer = book;
+        this.traceBuffer = traceBuffer;
         this.onNodeAddress = known;
-        this.onRefusedFrame = disbelieved;
+        this.onRefusedFrame = onRefusedFrame;
     }
 
     @Override
@@ -78,8 +78,8 @@ final class NodeObserver implements HostObserver {
     }
 
     @Override
-    public void eventPublished(ActorAddress actor, ActorEvent fact) {
-        switch (fact) {
+    public void eventPublished(ActorAddress actor, ActorEvent event) {
+        switch (event) {
             case ActorEvent.LeaderKnown leadership -> leadershipChanged(actor, leadership);
             case ActorEvent.LivenessChanged suspicion -> suspicionChanged(suspicion);
             case ActorEvent.RowsRepaired mended -> rowsRepaired(actor, mended);
@@ -158,11 +158,10 @@ final class NodeObserver implements HostObserver {
                 why);
     }
 
-    private static LogEvent withReplica(LogEvent happening, ActorAddress actor) {
+    private static LogEvent withReplica(LogEvent logEvent, ActorAddress actor) {
         return actor.shard().isNone()
-                ? happening
-                : happening
-                        .with("shard", actor.shard().toString())
+                ? logEvent
+                : logEvent.with("shard", actor.shard().toString())
                         .with("replica", actor.replica().toString());
     }
 

@@ -36,9 +36,9 @@ final class OtlpExporter implements AutoCloseable {
     private long readCount;
 
     /// `endpoint`: the full URL, such as `http://127.0.0.1:4318/v1/traces`.
-    OtlpExporter(String endpoint, String node, TraceBuffer book) {
+    OtlpExporter(String endpoint, String node, TraceBuffer traceBuffer) {
         this.node = node;
-        this.traceBuffer = book;
+        this.traceBuffer = traceBuffer;
         exporter =
                 OtlpHttpSpanExporter.builder()
                         .setEndpoint(endpoint)
@@ -78,10 +78,9 @@ final class OtlpExporter implements AutoCloseable {
     private List<SpanData> takeCompleted(long quietSince) {
         List<SpanData> spans = new ArrayList<>();
         pending.values()
-                .removeIf(sightings -> {
-                    if (sightings.getLast().micros() > quietSince) return false;
-                    for (Span span : SpanBuilder.build(sightings))
-                        spans.add(new OtlpSpan(span, node));
+                .removeIf(points -> {
+                    if (points.getLast().micros() > quietSince) return false;
+                    for (Span span : SpanBuilder.build(points)) spans.add(new OtlpSpan(span, node));
                     return true;
                 });
         return spans;

@@ -30,9 +30,9 @@ final class SpanBuilder {
     private SpanBuilder() {}
 
     /// Ordered by start time, then longest first.
-    static List<Span> build(List<TracePoint> sightings) {
+    static List<Span> build(List<TracePoint> points) {
         SpanBuilder made = new SpanBuilder();
-        sightings.forEach(made::accept);
+        points.forEach(made::accept);
         made.openStages.values().forEach(made::addUnfinished);
         made.spans.sort(
                 Comparator.comparingLong(Span::startMicros)

@@ -76,10 +76,10 @@ public final class Telemetry implements RefusalListener, AutoCloseable {
     }
 
     /// The observer of the node's host. `known` receives each node entry of the catalog.
-    /// `disbelieved` receives the sender of each refused frame, with the reason.
+    /// `onRefusedFrame` receives the sender of each refused frame, with the reason.
     public HostObserver observer(
-            Clock clock, Consumer<NodeEntry> known, BiConsumer<NodeId, String> disbelieved) {
-        return new NodeObserver(clock, metrics(), log, traceBuffer, known, disbelieved);
+            Clock clock, Consumer<NodeEntry> known, BiConsumer<NodeId, String> onRefusedFrame) {
+        return new NodeObserver(clock, metrics(), log, traceBuffer, known, onRefusedFrame);
     }
 
     @Override

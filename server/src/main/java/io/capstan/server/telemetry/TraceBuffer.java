@@ -17,9 +17,9 @@ final class TraceBuffer {
     private volatile long writtenCount;
 
     /// Called only by the host's thread.
-    void add(TracePoint sighting) {
+    void add(TracePoint point) {
         long at = writtenCount;
-        ring.set((int) (at % CAPACITY), sighting);
+        ring.set((int) (at % CAPACITY), point);
         writtenCount = at + 1;
     }
 
@@ -33,8 +33,8 @@ final class TraceBuffer {
         List<TracePoint> found = new ArrayList<>();
         long end = writtenCount;
         for (long i = Math.max(from, end - CAPACITY); i < end; i++) {
-            TracePoint sighting = ring.get((int) (i % CAPACITY));
-            if (sighting != null) found.add(sighting);
+            TracePoint point = ring.get((int) (i % CAPACITY));
+            if (point != null) found.add(point);
         }
         return found;
     }

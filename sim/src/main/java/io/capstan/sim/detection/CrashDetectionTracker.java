@@ -35,38 +35,38 @@ final class CrashDetectionTracker {
     /// `witnesses`: the nodes that are expected to detect the crash.
     void nodeCrashed(int node, Collection<Integer> witnesses, long nowNanos) {
         for (int other : List.copyOf(undetected.keySet())) stopExpecting(node, other);
-        Crash death = new Crash(nowNanos);
-        death.unaware.addAll(witnesses);
-        undetected.put(node, death);
+        Crash crash = new Crash(nowNanos);
+        crash.unaware.addAll(witnesses);
+        undetected.put(node, crash);
         for (int witness : witnesses)
-            if (consideredDead[witness][node]) detect(witness, node, death, nowNanos);
+            if (consideredDead[witness][node]) detect(witness, node, crash, nowNanos);
     }
 
     /// A crashed node need not detect other crashes any more; it may have been the last one
     /// missing.
     private void stopExpecting(int witness, int node) {
-        Crash death = Objects.requireNonNull(undetected.get(node));
-        boolean last = death.unaware.remove(witness) && death.unaware.isEmpty();
-        if (last && death.detected) detectedByAll(node, death);
+        Crash crash = Objects.requireNonNull(undetected.get(node));
+        boolean last = crash.unaware.remove(witness) && crash.unaware.isEmpty();
+        if (last && crash.detected) detectedByAll(node, crash);
     }
 
-    private void detectedByAll(int node, Crash death) {
-        score.fullDetectionNanos.add(death.detectionNanos);
+    private void detectedByAll(int node, Crash crash) {
+        score.fullDetectionNanos.add(crash.detectionNanos);
         undetected.remove(node);
     }
 
     void livenessChanged(int witness, int node, Liveness liveness, long nowNanos) {
         consideredDead[witness][node] = liveness == Liveness.DEAD;
-        Crash death = undetected.get(node);
-        if (death != null && liveness == Liveness.DEAD) detect(witness, node, death, nowNanos);
+        Crash crash = undetected.get(node);
+        if (crash != null && liveness == Liveness.DEAD) detect(witness, node, crash, nowNanos);
     }
 
-    private void detect(int witness, int node, Crash death, long nowNanos) {
-        if (!death.unaware.remove(witness)) return;
-        death.detectionNanos = nowNanos - death.atNanos;
-        if (!death.detected) score.firstDetectionNanos.add(death.detectionNanos);
-        death.detected = true;
-        if (death.unaware.isEmpty()) detectedByAll(node, death);
+    private void detect(int witness, int node, Crash crash, long nowNanos) {
+        if (!crash.unaware.remove(witness)) return;
+        crash.detectionNanos = nowNanos - crash.atNanos;
+        if (!crash.detected) score.firstDetectionNanos.add(crash.detectionNanos);
+        crash.detected = true;
+        if (crash.unaware.isEmpty()) detectedByAll(node, crash);
     }
 
     /// The node restarts. If some node has not detected its crash by now, the crash counts as

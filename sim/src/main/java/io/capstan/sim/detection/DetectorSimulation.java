@@ -84,18 +84,18 @@ final class DetectorSimulation<M> {
     // ------------------------------------------------------------------ fates
 
     private void scheduleFailures() {
-        Randomness fates = random.stream("fates");
+        Randomness crashRandom = random.stream("fates");
         int dying = conditions.nodes() / DetectorConditions.CRASH_ONE_IN;
         int ill = Math.max(1, conditions.nodes() / DetectorConditions.PAUSE_ONE_IN);
         List<SimulatedNode> drawn = new ArrayList<>(nodes);
         for (int i = 0; i < dying + ill; i++) {
-            SimulatedNode node = drawn.remove(fates.below(drawn.size()));
+            SimulatedNode node = drawn.remove(crashRandom.below(drawn.size()));
             if (i >= dying) {
                 node.unstable = true;
-                scheduleNextPause(node, fates.stream("ill" + node.number));
+                scheduleNextPause(node, crashRandom.stream("ill" + node.number));
             } else {
                 long last = conditions.length().minus(DetectorConditions.DOWNTIME).toNanos();
-                scheduler.at(fates.between(SECOND * 60, last), () -> crash(node));
+                scheduler.at(crashRandom.between(SECOND * 60, last), () -> crash(node));
             }
         }
     }
@@ -127,23 +127,23 @@ final class DetectorSimulation<M> {
         scheduleTick(node, incarnation, own.below(TICK_NANOS));
     }
 
-    private void scheduleNextPause(SimulatedNode node, Randomness illness) {
+    private void scheduleNextPause(SimulatedNode node, Randomness pauseRandom) {
         scheduler.at(
-                scheduler.nanos() + illness.between(5 * SECOND, 30 * SECOND),
+                scheduler.nanos() + pauseRandom.between(5 * SECOND, 30 * SECOND),
                 () -> {
                     node.paused = true;
-                    long nanos = illness.between(SECOND / 2, 10 * SECOND);
-                    scheduler.at(scheduler.nanos() + nanos, () -> resume(node, illness));
+                    long nanos = pauseRandom.between(SECOND / 2, 10 * SECOND);
+                    scheduler.at(scheduler.nanos() + nanos, () -> resume(node, pauseRandom));
                 });
     }
 
-    private void resume(SimulatedNode node, Randomness illness) {
+    private void resume(SimulatedNode node, Randomness pauseRandom) {
         node.paused = false;
         node.runningSinceNanos = scheduler.nanos();
         detectorOf(node).tick(scheduler.nanos());
         for (Runnable waiting : node.inbox) scheduler.at(scheduler.nanos() + MILLI, waiting);
         node.inbox.clear();
-        scheduleNextPause(node, illness);
+        scheduleNextPause(node, pauseRandom);
     }
 
     // ------------------------------------------------------------------ what nodes do

@@ -190,8 +190,8 @@ public final class SimDisk implements Disk {
     /// The last log write that this sync made durable may record what was durable before it.
     private void recordDurableSize(PendingSync done) {
         while (!durableSizes.isEmpty() && durableSizes.element().at() < done.lastWrite()) {
-            DurableSize fact = durableSizes.remove();
-            fact.file().detectableBelow(fact.size());
+            DurableSize event = durableSizes.remove();
+            event.file().detectableBelow(event.size());
         }
         durableSizes.add(new DurableSize(step, done.file(), done.file().durableSize()));
     }

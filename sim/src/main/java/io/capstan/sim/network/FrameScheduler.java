@@ -5,5 +5,5 @@ package io.capstan.sim.network;
 public interface FrameScheduler {
     /// The frame arrives at this virtual time; the receiver must then call
     /// [SimNetwork#completeDelivery].
-    void schedule(long atNanos, FrameInFlight crossing);
+    void schedule(long atNanos, FrameInFlight inFlightFrame);
 }

@@ -36,17 +36,20 @@ final class SimLink {
 
     /// The latency of the next frame in nanoseconds: the current mean times an exponential random
     /// number with a limit.
-    long latency(LinkProfile weather, long now) {
-        if (now >= periodEndNanos) startNextPeriod(weather, now);
+    long latency(LinkProfile linkProfile, long now) {
+        if (now >= periodEndNanos) startNextPeriod(linkProfile, now);
         long mean =
-                (inBurst ? weather.burstLatencyMicros() : weather.normalLatencyMicros()) * MICRO;
+                (inBurst ? linkProfile.burstLatencyMicros() : linkProfile.normalLatencyMicros())
+                        * MICRO;
         double draw = Math.min(MAX_LATENCY_FACTOR, -StrictMath.log(1 - random.nextDouble()));
         return mean / 4 + (long) (mean * 0.75 * draw);
     }
 
-    private void startNextPeriod(LinkProfile weather, long now) {
+    private void startNextPeriod(LinkProfile linkProfile, long now) {
         inBurst = periodEndNanos != 0 && !inBurst;
-        long mean = (inBurst ? weather.burstPeriodMillis() : weather.normalPeriodMillis()) * MILLI;
+        long mean =
+                (inBurst ? linkProfile.burstPeriodMillis() : linkProfile.normalPeriodMillis())
+                        * MILLI;
         periodEndNanos = now + mean / 2 + random.below(mean);
     }
 

@@ -84,11 +84,11 @@ public final class SimNetwork {
         long now = time.nanos();
         if (fromPlace != toPlace && drops(link)) return;
         Bytes carried = fromPlace == toPlace ? frame : maybeCorrupt(link, fromPlace, frame);
-        FrameInFlight crossing =
+        FrameInFlight inFlightFrame =
                 new FrameInFlight(
                         fromPlace, toPlace, from, to, carried, FrameInFlight.ANY_INCARNATION);
-        if (fromPlace == toPlace) schedule(link, now + LOCAL_NANOS, crossing);
-        else transmit(link, now, crossing);
+        if (fromPlace == toPlace) schedule(link, now + LOCAL_NANOS, inFlightFrame);
+        else transmit(link, now, inFlightFrame);
     }
 
     private boolean drops(SimLink link) {
@@ -155,26 +155,26 @@ public final class SimNetwork {
         double chance = (healed ? 0 : profile.corrupt()) + corruptionChance[fromPlace];
         if (chance == 0 || frame.isEmpty() || !link.random.chance(chance)) return frame;
         faultCounts.count(FaultKind.CORRUPT);
-        byte[] spoilt = frame.toArray();
-        int bit = link.random.below(spoilt.length * Byte.SIZE);
-        spoilt[bit / Byte.SIZE] ^= (byte) (1 << (bit % Byte.SIZE));
-        return Bytes.wrap(spoilt);
+        byte[] corrupted = frame.toArray();
+        int bit = link.random.below(corrupted.length * Byte.SIZE);
+        corrupted[bit / Byte.SIZE] ^= (byte) (1 << (bit % Byte.SIZE));
+        return Bytes.wrap(corrupted);
     }
 
-    private void schedule(SimLink link, long at, FrameInFlight crossing) {
+    private void schedule(SimLink link, long at, FrameInFlight inFlightFrame) {
         link.inFlight++;
-        frames.schedule(at, crossing);
+        frames.schedule(at, inFlightFrame);
     }
 
     /// Ends the transmission of a frame. Returns whether its receiver is still at the place and may
     /// receive it.
-    public boolean completeDelivery(FrameInFlight crossing) {
-        int place = crossing.toPlace();
-        link(crossing.fromPlace(), place).inFlight--;
-        boolean ofThisLife =
-                crossing.incarnation() == FrameInFlight.ANY_INCARNATION
-                        || crossing.incarnation() == incarnations[place];
-        return ofThisLife && isAt(crossing.to(), place);
+    public boolean completeDelivery(FrameInFlight inFlightFrame) {
+        int place = inFlightFrame.toPlace();
+        link(inFlightFrame.fromPlace(), place).inFlight--;
+        boolean ofThisIncarnation =
+                inFlightFrame.incarnation() == FrameInFlight.ANY_INCARNATION
+                        || inFlightFrame.incarnation() == incarnations[place];
+        return ofThisIncarnation && isAt(inFlightFrame.to(), place);
     }
 
     /// Whether `to` is still at this place.

@@ -117,10 +117,10 @@ final class ClientSteps {
             TableId table,
             ShardId shard,
             Consistency level,
-            Operation ask,
+            Operation operation,
             Duration patience) {
         List<Outcome> answer = new ArrayList<>();
-        world.clientAt(at).submit(table, shard, level, ask, patience, answer::add);
+        world.clientAt(at).submit(table, shard, level, operation, patience, answer::add);
         world.world().runUntil(() -> !answer.isEmpty(), patience.toNanos() + GRACE_NANOS);
         return answer.isEmpty() ? new Outcome.Unknown("no answer") : answer.getFirst();
     }

@@ -29,9 +29,9 @@ final class CatalogCopy {
     private CatalogCopy() {}
 
     static CatalogCopy of(List<Row> rows) {
-        CatalogCopy map = new CatalogCopy();
-        rows.forEach(map::addRow);
-        return map;
+        CatalogCopy catalog = new CatalogCopy();
+        rows.forEach(catalog::addRow);
+        return catalog;
     }
 
     private void addRow(Row row) {

@@ -70,12 +70,13 @@ final class ClusterAdmin {
         return changesRefused;
     }
 
-    void submit(TableId table, ShardId shard, Operation ask, Consumer<Optional<Result>> then) {
+    void submit(
+            TableId table, ShardId shard, Operation operation, Consumer<Optional<Result>> then) {
         client.submit(
                 table,
                 shard,
                 Consistency.LINEARIZABLE,
-                ask,
+                operation,
                 TIMEOUT,
                 outcome ->
                         then.accept(

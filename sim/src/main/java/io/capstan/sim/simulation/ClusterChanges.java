@@ -18,7 +18,7 @@ final class ClusterChanges {
     private static final int MAX_TABLES = 2;
 
     private final World world;
-    private final ClusterAdmin operator;
+    private final ClusterAdmin admin;
     private final Workload workload;
     private final DataLossFaults dataLoss;
     private final BooleanSupplier stopped;
@@ -27,13 +27,13 @@ final class ClusterChanges {
 
     ClusterChanges(
             World world,
-            ClusterAdmin operator,
+            ClusterAdmin admin,
             Workload workload,
             DataLossFaults dataLoss,
             TableSpec template,
             BooleanSupplier stopped) {
         this.world = world;
-        this.operator = operator;
+        this.admin = admin;
         this.workload = workload;
         this.dataLoss = dataLoss;
         this.template = template;
@@ -49,11 +49,11 @@ final class ClusterChanges {
                     NodeId target = world.node(fault.target()).id();
                     boolean learners =
                             fault.parameter() % 3 == 0
-                                    && !operator.catalog().isLeaderless(shard.table());
-                    if (!shard.configuration().learners().isEmpty()) operator.removeLearners(shard);
-                    else if (learners) operator.addLearners(shard, readyNodes());
-                    else if (operator.catalog().containsNode(target) && !dataLoss.isDamaged(target))
-                        operator.moveReplica(shard, target, fault.parameter());
+                                    && !admin.catalog().isLeaderless(shard.table());
+                    if (!shard.configuration().learners().isEmpty()) admin.removeLearners(shard);
+                    else if (learners) admin.addLearners(shard, readyNodes());
+                    else if (admin.catalog().containsNode(target) && !dataLoss.isDamaged(target))
+                        admin.moveReplica(shard, target, fault.parameter());
                 });
     }
 
@@ -61,7 +61,7 @@ final class ClusterChanges {
     List<NodeId> readyNodes() {
         return world.nodes().stream()
                 .map(node -> node.id())
-                .filter(id -> operator.catalog().containsNode(id) && !dataLoss.isDamaged(id))
+                .filter(id -> admin.catalog().containsNode(id) && !dataLoss.isDamaged(id))
                 .toList();
     }
 
@@ -72,13 +72,13 @@ final class ClusterChanges {
                 shard -> {
                     List<NodeId> members = shard.members().stream().map(Member::node).toList();
                     NodeId one = members.get((int) (fault.parameter() % members.size()));
-                    operator.transferLeadership(shard, members.contains(target) ? target : one);
+                    admin.transferLeadership(shard, members.contains(target) ? target : one);
                 });
     }
 
     private void withShard(Fault fault, Consumer<ShardDescriptor> change) {
-        operator.readCatalog(read -> {
-            List<ShardDescriptor> shards = operator.catalog().shards();
+        admin.readCatalog(read -> {
+            List<ShardDescriptor> shards = admin.catalog().shards();
             if (stopped.getAsBoolean() || !read || shards.isEmpty()) return;
             ShardDescriptor shard = shards.get((int) (fault.parameter() % shards.size()));
             world.logEvent(0, "requests " + fault.kind().word() + " of " + shard.shard());
@@ -91,7 +91,7 @@ final class ClusterChanges {
     void createTable() {
         if (tables >= MAX_TABLES || dataLoss.hasLostNodes()) return;
         TableSpec table = template.smallCopy("x" + ++tables);
-        operator.createTable(
+        admin.createTable(
                 table,
                 id -> {
                     workload.addTable(table, id, table.guarantees());

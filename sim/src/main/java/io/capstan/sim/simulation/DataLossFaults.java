@@ -26,7 +26,7 @@ final class DataLossFaults {
 
     private final World world;
     private final SimulationPlan plan;
-    private final ClusterAdmin operator;
+    private final ClusterAdmin admin;
     private final ReplacementTracker replacements;
     private final BooleanSupplier stopped;
     private final TreeSet<ActorAddress> corruptReplicas = new TreeSet<>(DataLossFaults::compare);
@@ -41,12 +41,11 @@ final class DataLossFaults {
     private int failedSyncs;
     private long skippedFaults;
 
-    DataLossFaults(
-            World world, SimulationPlan plan, ClusterAdmin operator, BooleanSupplier stopped) {
+    DataLossFaults(World world, SimulationPlan plan, ClusterAdmin admin, BooleanSupplier stopped) {
         this.world = world;
         this.plan = plan;
-        this.operator = operator;
-        replacements = new ReplacementTracker(world, operator);
+        this.admin = admin;
+        replacements = new ReplacementTracker(world, admin);
         this.stopped = stopped;
     }
 
@@ -62,7 +61,7 @@ final class DataLossFaults {
     }
 
     private boolean isAdminBusy() {
-        return operator.isBusy() || replacements.isBusy();
+        return admin.isBusy() || replacements.isBusy();
     }
 
     /// The number of faults that were skipped because the cluster does not claim to tolerate them
@@ -110,11 +109,11 @@ final class DataLossFaults {
     /// Runs `loss` on the node if, according to the latest catalog, every shard there tolerates it.
     private void applyIfTolerated(SimNode node, Consumer<SimNode> loss) {
         if (isForbidden(node)) return;
-        operator.readCatalog(read -> {
+        admin.readCatalog(read -> {
             if (stopped.getAsBoolean() || isForbidden(node)) return;
-            boolean bears =
-                    plan.withoutToleranceCheck() || operator.catalog().toleratesLossOf(node.id());
-            if (read && bears) loss.accept(node);
+            boolean tolerated =
+                    plan.withoutToleranceCheck() || admin.catalog().toleratesLossOf(node.id());
+            if (read && tolerated) loss.accept(node);
             else skippedFaults++;
         });
     }
@@ -157,8 +156,8 @@ final class DataLossFaults {
     }
 
     private void replaceByJob(NodeId lost, SimNode replacement) {
-        operator.readCatalog(read -> {
-            if (read && operator.catalog().containsNode(replacement.id()))
+        admin.readCatalog(read -> {
+            if (read && admin.catalog().containsNode(replacement.id()))
                 replacements.replaceNode(
                         lost,
                         replacement.id(),
@@ -177,14 +176,14 @@ final class DataLossFaults {
     }
 
     private void replaceReplicas(NodeId lost, SimNode replacement) {
-        operator.readCatalog(read -> {
-            boolean joined = read && operator.catalog().containsNode(replacement.id());
+        admin.readCatalog(read -> {
+            boolean joined = read && admin.catalog().containsNode(replacement.id());
             if (!joined) {
                 world.scheduler()
                         .at(world.now() + 500_000_000, () -> replaceReplicas(lost, replacement));
                 return;
             }
-            List<ShardDescriptor> shards = operator.catalog().shardsOn(lost);
+            List<ShardDescriptor> shards = admin.catalog().shardsOn(lost);
             if (shards.isEmpty()) {
                 nodeReplaced(lost, replacement, "");
                 return;

@@ -15,14 +15,14 @@ final class DurabilityFaults {
     private static final long MILLI = FaultActions.MILLI;
 
     private final World world;
-    private final ClusterAdmin operator;
+    private final ClusterAdmin admin;
     private final FaultActions actions;
     private final EventTriggers triggers;
 
     DurabilityFaults(
-            World world, ClusterAdmin operator, FaultActions actions, EventTriggers triggers) {
+            World world, ClusterAdmin admin, FaultActions actions, EventTriggers triggers) {
         this.world = world;
-        this.operator = operator;
+        this.admin = admin;
         this.actions = actions;
         this.triggers = triggers;
     }
@@ -69,7 +69,7 @@ final class DurabilityFaults {
                 .ifPresent(view -> {
                     world.countFault(fault.kind());
                     SimNode newLeader = world.node(random.pick(view.others()));
-                    operator.transferLeadership(view.shard(), newLeader.id());
+                    admin.transferLeadership(view.shard(), newLeader.id());
                     long nanos = fault.durationNanos();
                     actions.after(random.below(6 * MILLI), () -> newLeader.pause(0, nanos));
                     // The leader waits for an election timeout before it serves requests again.

@@ -28,31 +28,31 @@ final class FaultInjector {
     FaultInjector(
             World world,
             SimulationPlan plan,
-            ClusterAdmin operator,
-            Workload traffic,
+            ClusterAdmin admin,
+            Workload workload,
             RunCounters counters) {
         this.world = world;
         this.plan = plan;
-        FaultActions strikes = new FaultActions(world, traffic, this::isStopped);
-        this.dataLoss = new DataLossFaults(world, plan, operator, this::isStopped);
+        FaultActions actions = new FaultActions(world, workload, this::isStopped);
+        this.dataLoss = new DataLossFaults(world, plan, admin, this::isStopped);
         this.deviceFaults = new DeviceFaults(world, dataLoss);
         this.clusterChanges =
                 new ClusterChanges(
                         world,
-                        operator,
-                        traffic,
+                        admin,
+                        workload,
                         dataLoss,
                         plan.config().tables().getFirst(),
                         this::isStopped);
-        EventTriggers lookout = new EventTriggers(world, this::isStopped);
-        this.roleFaults = new RoleFaults(world, operator, strikes, lookout);
-        this.multiStepFaults = new MultiStepFaults(world, strikes, lookout);
-        this.triggeredFaults = new TriggeredFaults(world, strikes, lookout, counters);
+        EventTriggers triggers = new EventTriggers(world, this::isStopped);
+        this.roleFaults = new RoleFaults(world, admin, actions, triggers);
+        this.multiStepFaults = new MultiStepFaults(world, actions, triggers);
+        this.triggeredFaults = new TriggeredFaults(world, actions, triggers, counters);
         this.membershipPartitions =
-                new MembershipPartitions(world, operator, clusterChanges, strikes, lookout);
-        this.durabilityFaults = new DurabilityFaults(world, operator, strikes, lookout);
-        this.staleSnapshotFault = new StaleSnapshotFault(world, strikes, lookout);
-        this.leaderlessFaults = new LeaderlessFaults(world, operator, clusterChanges, strikes);
+                new MembershipPartitions(world, admin, clusterChanges, actions, triggers);
+        this.durabilityFaults = new DurabilityFaults(world, admin, actions, triggers);
+        this.staleSnapshotFault = new StaleSnapshotFault(world, actions, triggers);
+        this.leaderlessFaults = new LeaderlessFaults(world, admin, clusterChanges, actions);
     }
 
     void start() {

@@ -19,14 +19,14 @@ final class LeaderlessFaults {
     private static final long RESTART_GAP_NANOS = 700 * MILLI;
 
     private final World world;
-    private final ClusterAdmin operator;
+    private final ClusterAdmin admin;
     private final ClusterChanges changes;
     private final FaultActions actions;
 
     LeaderlessFaults(
-            World world, ClusterAdmin operator, ClusterChanges changes, FaultActions actions) {
+            World world, ClusterAdmin admin, ClusterChanges changes, FaultActions actions) {
         this.world = world;
-        this.operator = operator;
+        this.admin = admin;
         this.changes = changes;
         this.actions = actions;
     }
@@ -41,12 +41,12 @@ final class LeaderlessFaults {
         world.countFault(fault.kind());
         long nanos = fault.durationNanos();
         SimNode node = random.pick(unled);
-        Randomness company = random.stream("company");
+        Randomness peerRandom = random.stream("company");
         List<ShardDescriptor> sloppy = new ArrayList<>(ShardLeaders.leaderlessShardsOn(node));
         sloppy.removeIf(shard -> shard.spares().isEmpty());
-        if (sloppy.isEmpty() || company.nextBoolean())
+        if (sloppy.isEmpty() || peerRandom.nextBoolean())
             actions.partition(List.of(node.place()), nanos);
-        else isolateWithSpare(node, company.pick(sloppy), nanos, company);
+        else isolateWithSpare(node, peerRandom.pick(sloppy), nanos, peerRandom);
         actions.bursts((int) (nanos / BURST_GAP_NANOS), nanos, random);
         actions.after(nanos, () -> actions.rereads(3, 300 * MILLI, random));
     }
@@ -63,7 +63,7 @@ final class LeaderlessFaults {
         free.removeIf(each -> shard.holdsRowsOn(each) || each.equals(spare));
         if (free.isEmpty() || shard.configuration().isJoint()) return;
         shard.replicaOn(node.id())
-                .ifPresent(out -> operator.replaceVoter(shard, out, random.pick(free)));
+                .ifPresent(out -> admin.replaceVoter(shard, out, random.pick(free)));
     }
 
     /// A node crashes and restarts at once, repeatedly, and receives older frames of another node

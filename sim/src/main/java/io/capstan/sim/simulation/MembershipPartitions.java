@@ -32,7 +32,7 @@ final class MembershipPartitions {
     private static final int MIN_LEARNERS = 2;
 
     private final World world;
-    private final ClusterAdmin operator;
+    private final ClusterAdmin admin;
     private final ClusterChanges changes;
     private final FaultActions actions;
     private final EventTriggers triggers;
@@ -42,12 +42,12 @@ final class MembershipPartitions {
 
     MembershipPartitions(
             World world,
-            ClusterAdmin operator,
+            ClusterAdmin admin,
             ClusterChanges changes,
             FaultActions actions,
             EventTriggers triggers) {
         this.world = world;
-        this.operator = operator;
+        this.admin = admin;
         this.changes = changes;
         this.actions = actions;
         this.triggers = triggers;
@@ -61,7 +61,7 @@ final class MembershipPartitions {
         ShardLeaders.pickUserShard(world, random.below(1_000))
                 .ifPresent(view -> {
                     if (view.learners().size() < MIN_LEARNERS)
-                        operator.addLearners(view.shard(), changes.readyNodes());
+                        admin.addLearners(view.shard(), changes.readyNodes());
                     long until = world.now() + PREPARATION_TIMEOUT_NANOS;
                     awaitLearners(view.shard().shard(), until, fault.durationNanos(), random);
                 });
@@ -136,8 +136,8 @@ final class MembershipPartitions {
     /// [#configurationApplied].
     void partitionJointConfiguration(Fault fault) {
         Randomness random = RoleFaults.randomOf(fault);
-        if (!operator.catalog().leaderlessShards().isEmpty()) {
-            operator.readCatalog(_ -> partitionLeaderlessShard(fault.durationNanos(), random));
+        if (!admin.catalog().leaderlessShards().isEmpty()) {
+            admin.readCatalog(_ -> partitionLeaderlessShard(fault.durationNanos(), random));
             return;
         }
         ShardLeaders.pickUserShard(world, random.below(1_000))
@@ -154,12 +154,12 @@ final class MembershipPartitions {
                     view.shard()
                             .replicaOn(leaves.id())
                             .ifPresent(out ->
-                                    operator.replaceVoter(view.shard(), out, random.pick(free)));
+                                    admin.replaceVoter(view.shard(), out, random.pick(free)));
                 });
     }
 
     private void partitionLeaderlessShard(long nanos, Randomness random) {
-        ShardDescriptor shard = random.pick(operator.catalog().leaderlessShards());
+        ShardDescriptor shard = random.pick(admin.catalog().leaderlessShards());
         List<NodeId> free = new ArrayList<>(changes.readyNodes());
         free.removeIf(node -> shard.replicaOn(node).isPresent());
         if (free.isEmpty() || shard.configuration().isJoint()) return;
@@ -167,14 +167,14 @@ final class MembershipPartitions {
                 shard.shard(),
                 new PendingPartition(world.now() + PREPARATION_TIMEOUT_NANOS, nanos, random));
         ReplicaId out = random.pick(List.copyOf(shard.configuration().voters()));
-        operator.replaceVoter(shard, out, random.pick(free));
+        admin.replaceVoter(shard, out, random.pick(free));
     }
 
     /// A replica applies a configuration. It is the first one to do so, and no other knows yet. A
     /// leader applies a configuration before it is `committed`; without a leader it is committed
     /// from the start.
     void configurationApplied(ActorAddress replica, ShardDescriptor shard, boolean committed) {
-        boolean leaderless = operator.catalog().isLeaderless(shard.table());
+        boolean leaderless = admin.catalog().isLeaderless(shard.table());
         if (!shard.configuration().isJoint() || committed != leaderless) return;
         PendingPartition waiting = pendingPartitions.remove(shard.shard());
         if (waiting == null || world.now() > waiting.untilNanos) return;

@@ -32,8 +32,8 @@ final class MultiStepFaults {
         ShardLeaders.pickShard(world, random.below(1_000))
                 .ifPresent(view -> {
                     world.countFault(fault.kind());
-                    long patience = actions.electionTimeout();
-                    long late = (long) (patience * (1.5 + random.nextDouble()));
+                    long timeoutNanos = actions.electionTimeout();
+                    long late = (long) (timeoutNanos * (1.5 + random.nextDouble()));
                     int leader = view.leader().place();
                     view.others().forEach(other -> actions.delayFrames(other, leader, late));
                     long spoken = actions.heartbeatInterval() + random.below(20 * MILLI);

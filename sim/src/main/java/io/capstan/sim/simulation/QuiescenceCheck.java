@@ -27,13 +27,13 @@ final class QuiescenceCheck {
     private static final long POLL_NANOS = 100_000_000L;
 
     private final World world;
-    private final ClusterAdmin operator;
+    private final ClusterAdmin admin;
     private long nextPollNanos;
     private String missing = "not checked yet";
 
-    QuiescenceCheck(World world, ClusterAdmin operator) {
+    QuiescenceCheck(World world, ClusterAdmin admin) {
         this.world = world;
-        this.operator = operator;
+        this.admin = admin;
     }
 
     boolean isReached() {
@@ -53,9 +53,9 @@ final class QuiescenceCheck {
         Optional<String> doubt = pendingSuspicion();
         if (doubt.isPresent()) return doubt;
         Map<ShardId, List<ReplicaStatus>> replicas = replicasByShard();
-        for (ShardDescriptor shard : operator.catalog().shards()) {
+        for (ShardDescriptor shard : admin.catalog().shards()) {
             List<ReplicaStatus> there = replicas.getOrDefault(shard.shard(), List.of());
-            boolean leaderless = operator.catalog().isLeaderless(shard.table());
+            boolean leaderless = admin.catalog().isLeaderless(shard.table());
             Optional<String> why =
                     leaderless
                             ? new ConvergenceCheck(world, shard).whatIsMissing(there)
@@ -155,8 +155,8 @@ final class QuiescenceCheck {
 
     /// The difference between the states of two members of a shard, if any.
     Optional<String> findDivergence() {
-        for (ShardDescriptor shard : operator.catalog().shards()) {
-            if (!operator.catalog().isLeaderless(shard.table())) continue;
+        for (ShardDescriptor shard : admin.catalog().shards()) {
+            if (!admin.catalog().isLeaderless(shard.table())) continue;
             Optional<String> why = new ConvergenceCheck(world, shard).difference();
             if (why.isPresent()) return why;
         }
@@ -173,7 +173,7 @@ final class QuiescenceCheck {
                 if (held.isEmpty() || !replica.failure().isEmpty()) continue;
                 // A replica that a shard meant to add but did not has no state to compare.
                 if (held.get().isUninitialized()) continue;
-                if (operator.catalog().isLeaderless(held.get().descriptor().table())) continue;
+                if (admin.catalog().isLeaderless(held.get().descriptor().table())) continue;
                 ShardStore other = first.putIfAbsent(held.get().shard(), held.get());
                 if (other == null || other.appliedIndex() != held.get().appliedIndex()) continue;
                 if (other.history() != held.get().history()

@@ -18,12 +18,12 @@ import java.util.Optional;
 /// membership changes of this client, by a job of the cluster, or by the node itself.
 final class ReplacementTracker {
     private final World world;
-    private final ClusterAdmin operator;
+    private final ClusterAdmin admin;
     private int pending;
 
-    ReplacementTracker(World world, ClusterAdmin operator) {
+    ReplacementTracker(World world, ClusterAdmin admin) {
         this.world = world;
-        this.operator = operator;
+        this.admin = admin;
     }
 
     /// Whether a replacement is pending.
@@ -79,12 +79,12 @@ final class ReplacementTracker {
 
         void request() {
             requests++;
-            operator.submit(
+            admin.submit(
                     TableId.SYSTEM,
                     ShardId.NONE,
                     new AdminOperation.ReplaceNode(lost, replacement),
                     result -> {
-                        operator.countChange(result.isPresent());
+                        admin.countChange(result.isPresent());
                         if (result.isPresent()) requests = 0;
                         poll(result.isPresent() ? POLLS_PER_REQUEST : 0);
                     });
@@ -92,11 +92,11 @@ final class ReplacementTracker {
 
         /// `patience`: how many more polls to make before the job is requested again.
         private void poll(int patience) {
-            operator.readCatalog(read -> {
-                if (read && !operator.catalog().containsNode(lost)) finish(done);
+            admin.readCatalog(read -> {
+                if (read && !admin.catalog().containsNode(lost)) finish(done);
                 else if (requests >= MAX_REQUESTS) finish(refused);
-                else if (patience > 0) operator.runLater(() -> poll(patience - 1));
-                else operator.runLater(this::request);
+                else if (patience > 0) admin.runLater(() -> poll(patience - 1));
+                else admin.runLater(this::request);
             });
         }
 
@@ -128,17 +128,13 @@ final class ReplacementTracker {
                 finish();
                 return;
             }
-            operator.readCatalog(read -> {
-                if (read
-                        && operator.catalog()
-                                .shard(lost.shard())
-                                .filter(this::contains)
-                                .isEmpty()) {
+            admin.readCatalog(read -> {
+                if (read && admin.catalog().shard(lost.shard()).filter(this::contains).isEmpty()) {
                     finish();
                     return;
                 }
                 if (++polls == MAX_POLLS) failed.run();
-                operator.runLater(this::poll);
+                admin.runLater(this::poll);
             });
         }
 
@@ -184,9 +180,9 @@ final class ReplacementTracker {
                 finish();
                 return;
             }
-            operator.readCatalog(read -> {
-                Optional<ShardDescriptor> now = operator.catalog().shard(shard);
-                if (!read || now.isEmpty()) operator.runLater(this::step);
+            admin.readCatalog(read -> {
+                Optional<ShardDescriptor> now = admin.catalog().shard(shard);
+                if (!read || now.isEmpty()) admin.runLater(this::step);
                 else step(now.get());
             });
         }
@@ -202,20 +198,20 @@ final class ReplacementTracker {
                 finish();
                 return;
             }
-            operator.changeMembers(
+            admin.changeMembers(
                     now,
                     missing,
                     changed -> {
                         consecutiveRefusals = changed ? 0 : consecutiveRefusals + 1;
                         if (!changed && ++totalRefusals == MAX_REFUSALS) failed.run();
-                        operator.runLater(this::step);
+                        admin.runLater(this::step);
                     });
         }
 
         /// The changes that are still needed; empty if none. A learner left by an earlier attempt
         /// is promoted.
         private List<MemberChange> missingChanges(ShardDescriptor now) {
-            if (operator.catalog().isLeaderless(now.table())) return missingQuorumChanges(now);
+            if (admin.catalog().isLeaderless(now.table())) return missingQuorumChanges(now);
             learner |= now.configuration().learners().contains(lost);
             boolean gone = !now.configuration().contains(lost);
             if (learner && gone) return List.of();
@@ -228,7 +224,7 @@ final class ReplacementTracker {
                 return List.of(new MemberChange.Remove(there.get()));
             MemberChange add =
                     new MemberChange.AddVoter(
-                            new Member(there.orElseGet(operator::newReplicaId), targetNode));
+                            new Member(there.orElseGet(admin::newReplicaId), targetNode));
             return gone ? List.of(add) : List.of(add, remove);
         }
 
@@ -238,8 +234,7 @@ final class ReplacementTracker {
             MemberChange giveUp = new MemberChange.RemoveLost(lost);
             if (!now.configuration().voters().contains(lost)) return List.of(giveUp);
             NodeId to = now.holdsRowsOn(targetNode) ? otherNode(now) : targetNode;
-            return List.of(
-                    new MemberChange.AddVoter(new Member(operator.newReplicaId(), to)), giveUp);
+            return List.of(new MemberChange.AddVoter(new Member(admin.newReplicaId(), to)), giveUp);
         }
 
         /// A node without a replica of the shard, for the case that a move has put one on the
@@ -247,7 +242,7 @@ final class ReplacementTracker {
         private NodeId otherNode(ShardDescriptor now) {
             return world.nodes().stream()
                     .map(SimNode::id)
-                    .filter(node -> operator.catalog().containsNode(node) && !now.holdsRowsOn(node))
+                    .filter(node -> admin.catalog().containsNode(node) && !now.holdsRowsOn(node))
                     .findFirst()
                     .orElse(targetNode);
         }

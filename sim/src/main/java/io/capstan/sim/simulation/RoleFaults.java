@@ -16,13 +16,13 @@ import java.util.List;
 /// schedule.
 final class RoleFaults {
     private final World world;
-    private final ClusterAdmin operator;
+    private final ClusterAdmin admin;
     private final FaultActions actions;
     private final EventTriggers triggers;
 
-    RoleFaults(World world, ClusterAdmin operator, FaultActions actions, EventTriggers triggers) {
+    RoleFaults(World world, ClusterAdmin admin, FaultActions actions, EventTriggers triggers) {
         this.world = world;
-        this.operator = operator;
+        this.admin = admin;
         this.actions = actions;
         this.triggers = triggers;
     }
@@ -154,7 +154,7 @@ final class RoleFaults {
                 .ifPresent(view -> {
                     world.countFault(fault.kind());
                     int newLeader = random.pick(view.others());
-                    operator.transferLeadership(view.shard(), world.node(newLeader).id());
+                    admin.transferLeadership(view.shard(), world.node(newLeader).id());
                     int leader = view.leader().place();
                     long soon = random.below(8 * FaultActions.MILLI);
                     if (random.chance(0.3))

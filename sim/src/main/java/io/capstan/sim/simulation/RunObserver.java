@@ -150,8 +150,8 @@ final class RunObserver implements WorldObserver, OperationObserver {
         }
 
         @Override
-        public void eventPublished(ActorAddress actor, ActorEvent fact) {
-            switch (fact) {
+        public void eventPublished(ActorAddress actor, ActorEvent actorEvent) {
+            switch (actorEvent) {
                 case ActorEvent.LeaderKnown(var leader, var node, long term) -> {
                     if (leader.equals(actor.replica()) && !leader.isNone()) {
                         counters.leaderElected(actor.shard(), term, actor.node());

@@ -104,7 +104,8 @@ public final class Simulation {
         this.linearizability =
                 new LinearizabilityCheck(
                         violations, claimed.filter(Consistency.LINEARIZABLE::equals).isPresent());
-        AllowedAnomalies excuses = new AllowedAnomalies(violations, config.clockErrorMillis());
+        AllowedAnomalies allowedAnomalies =
+                new AllowedAnomalies(violations, config.clockErrorMillis());
         this.workload =
                 new Workload(
                         world,
@@ -117,11 +118,11 @@ public final class Simulation {
                                 operationCounts,
                                 linearizability,
                                 new ReadOriginCheck(violations),
-                                new ConsistencyLevelCheck(violations, excuses, claimed),
-                                excuses,
-                                new SiblingsCheck(violations, excuses)));
+                                new ConsistencyLevelCheck(violations, allowedAnomalies, claimed),
+                                allowedAnomalies,
+                                new SiblingsCheck(violations, allowedAnomalies)));
         this.faults = new FaultInjector(world, plan, admin, workload, counters);
-        observer.forwardTo(excuses);
+        observer.forwardTo(allowedAnomalies);
         observer.setExpectedFailures(faults.dataLoss()::isExpectedFailure);
         observer.setFaultListeners(faults.triggeredFaults(), faults.membershipPartitions());
     }

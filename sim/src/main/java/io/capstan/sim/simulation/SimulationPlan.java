@@ -36,25 +36,25 @@ public record SimulationPlan(
     }
 
     /// This configuration, with the schedule that its seed generates.
-    public static SimulationPlan of(SimulationConfig swarm, boolean invariants) {
+    public static SimulationPlan of(SimulationConfig simulationConfig, boolean invariants) {
         return new SimulationPlan(
-                swarm.seed(),
-                swarm,
-                FaultScheduleGenerator.generate(swarm),
+                simulationConfig.seed(),
+                simulationConfig,
+                FaultScheduleGenerator.generate(simulationConfig),
                 invariants,
                 false,
                 PlanOverrides.NONE);
     }
 
     /// The same plan with these overrides.
-    public SimulationPlan withOverrides(PlanOverrides laidDown) {
+    public SimulationPlan withOverrides(PlanOverrides planOverrides) {
         return new SimulationPlan(
                 seed,
-                laidDown.applyTo(config),
+                planOverrides.applyTo(config),
                 schedule,
                 invariants,
                 withoutToleranceCheck,
-                laidDown);
+                planOverrides);
     }
 
     /// The same plan with another schedule, whose faults are injected even if the cluster does not

@@ -58,9 +58,10 @@ final class TriggeredFaults {
                 .ifPresent(view -> {
                     world.countFault(fault.kind());
                     long until = world.now() + fault.durationNanos();
-                    NewLeaderFault hunt = new NewLeaderFault(view.address().shard(), until, random);
-                    leaderFaults.add(hunt);
-                    hitLeader(hunt, view.leader());
+                    NewLeaderFault leaderFault =
+                            new NewLeaderFault(view.address().shard(), until, random);
+                    leaderFaults.add(leaderFault);
+                    hitLeader(leaderFault, view.leader());
                 });
     }
 
@@ -96,19 +97,19 @@ final class TriggeredFaults {
     /// A replica has become the leader of its shard.
     void leaderElected(ActorAddress replica) {
         triggers.leaderElected(replica);
-        leaderFaults.removeIf(
-                hunt -> hunt.untilNanos < world.now() || hunt.leadersHit >= MAX_LEADERS_HIT);
-        for (NewLeaderFault hunt : List.copyOf(leaderFaults)) {
-            if (hunt.shard.equals(replica.shard()))
-                world.nodeOf(replica.node()).ifPresent(node -> hitLeader(hunt, node));
+        leaderFaults.removeIf(leaderFault ->
+                leaderFault.untilNanos < world.now() || leaderFault.leadersHit >= MAX_LEADERS_HIT);
+        for (NewLeaderFault leaderFault : List.copyOf(leaderFaults)) {
+            if (leaderFault.shard.equals(replica.shard()))
+                world.nodeOf(replica.node()).ifPresent(node -> hitLeader(leaderFault, node));
         }
     }
 
     /// Hits the leader at once, or more often after it has begun its work. Sometimes another node,
     /// which may just have voted for it, crashes too.
-    private void hitLeader(NewLeaderFault hunt, SimNode leader) {
-        Randomness random = hunt.random;
-        hunt.leadersHit++;
+    private void hitLeader(NewLeaderFault leaderFault, SimNode leader) {
+        Randomness random = leaderFault.random;
+        leaderFault.leadersHit++;
         long soon = random.chance(0.4) ? 0 : random.below(150 * MILLI);
         long nanos = (300 + random.below(1_700)) * MILLI;
         actions.after(soon, () -> actions.injectRandomFault(leader, nanos, random));

@@ -32,17 +32,17 @@ public final class FaultScheduleGenerator {
         this.random = new Randomness(config.seed()).stream("schedule");
     }
 
-    public static FaultSchedule generate(SimulationConfig swarm) {
-        FaultScheduleGenerator draw = new FaultScheduleGenerator(swarm);
+    public static FaultSchedule generate(SimulationConfig simulationConfig) {
+        FaultScheduleGenerator draw = new FaultScheduleGenerator(simulationConfig);
         draw.addFaults(
                 "faults",
-                swarm.faultGapMillis(),
+                simulationConfig.faultGapMillis(),
                 FaultKind.Group.NETWORK,
                 FaultKind.Group.PROCESS,
                 FaultKind.Group.DISK,
                 FaultKind.Group.CLOCK);
         draw.addFaults("changes", CHANGE_GAP_MILLIS, FaultKind.Group.CHANGE);
-        draw.addFaults("aimed", swarm.roleFaultGapMillis(), FaultKind.Group.AIMED);
+        draw.addFaults("aimed", simulationConfig.roleFaultGapMillis(), FaultKind.Group.AIMED);
         return new FaultSchedule(draw.faults);
     }
 

@@ -44,15 +44,16 @@ public final class SimulationConfigGenerator {
     private SimulationConfig generate(String protocol, int operations, List<FaultKind> allowed) {
         Randomness shape = random.stream("shape");
         Randomness play = random.stream("theme");
-        Optional<FaultKind> theme = SingleFaultPreset.chooseFault(play, allowed);
-        boolean themed = theme.isPresent();
+        Optional<FaultKind> presetFault = SingleFaultPreset.chooseFault(play, allowed);
+        boolean hasPreset = presetFault.isPresent();
         int nodes =
-                theme.map(kind -> SingleFaultPreset.nodes(play, kind))
+                presetFault
+                        .map(kind -> SingleFaultPreset.nodes(play, kind))
                         .orElseGet(() -> nodes(shape));
         WorkloadOptions usual = workload(operations, migratingShare(protocol, allowed));
-        WorkloadOptions load = themed ? SingleFaultPreset.workload(play, usual, nodes) : usual;
+        WorkloadOptions load = hasPreset ? SingleFaultPreset.workload(play, usual, nodes) : usual;
         ReplicationOptions options =
-                theme.filter(SingleFaultPreset::needsTinyAppends).isPresent()
+                presetFault.filter(SingleFaultPreset::needsTinyAppends).isPresent()
                         ? replicationOptions(1, SingleFaultPreset.TINY_APPENDS_DIVISOR)
                         : replicationOptions(TINY_APPENDS_SHARE, 1);
         return new SimulationConfig(
@@ -61,17 +62,21 @@ public final class SimulationConfigGenerator {
                 nodes,
                 withPolicies(
                         protocol,
-                        theme.map(kind -> SingleFaultPreset.tables(kind, nodes))
+                        presetFault
+                                .map(kind -> SingleFaultPreset.tables(kind, nodes))
                                 .orElseGet(() -> tables(shape, nodes))),
                 load,
                 linkProfile(allowed),
                 options,
                 shape.chance(0.7) ? shape.between(2_000, 60_000) : 128L << 20,
                 logOptions(),
-                theme.map(kind -> SingleFaultPreset.faultKinds(play, kind, allowed))
+                presetFault
+                        .map(kind -> SingleFaultPreset.faultKinds(play, kind, allowed))
                         .orElseGet(() -> faultKinds(allowed)),
-                themed ? play.between(1_000, 4_000) : random.stream("faults").between(150, 1_000),
-                themed ? play.between(1_500, 3_000) : ROLE_FAULT_GAP_MILLIS,
+                hasPreset
+                        ? play.between(1_000, 4_000)
+                        : random.stream("faults").between(150, 1_000),
+                hasPreset ? play.between(1_500, 3_000) : ROLE_FAULT_GAP_MILLIS,
                 faultPeriodMillis(load),
                 (long) (options.maxClockDrift() * 1e6 / 2),
                 CLOCK_ERROR_MILLIS);
@@ -83,10 +88,10 @@ public final class SimulationConfigGenerator {
 
     /// The time that the workload takes without faults.
     private static long faultPeriodMillis(WorkloadOptions load) {
-        double perStorm = load.clients() * (1 + load.maxOperationsPerBurst()) / 2.0;
+        double perBurst = load.clients() * (1 + load.maxOperationsPerBurst()) / 2.0;
         return Math.max(
                 MIN_FAULT_PERIOD_MILLIS,
-                (long) (load.operations() / perStorm * load.burstGapMillis()));
+                (long) (load.operations() / perBurst * load.burstGapMillis()));
     }
 
     private List<TableSpec> tables(Randomness shape, int nodes) {
@@ -119,14 +124,14 @@ public final class SimulationConfigGenerator {
     /// Raft followers lag behind by themselves; a quorum replica must be delayed, so this needs
     /// [FaultKind#CLOG].
     private double migratingShare(String protocol, List<FaultKind> allowed) {
-        boolean roams = protocol.equals("quorum") && allowed.contains(FaultKind.CLOG);
-        return roams ? 0.25 * random.stream("roaming").nextDouble() : 0;
+        boolean migrates = protocol.equals("quorum") && allowed.contains(FaultKind.CLOG);
+        return migrates ? 0.25 * random.stream("roaming").nextDouble() : 0;
     }
 
-    private WorkloadOptions workload(int operations, double roaming) {
+    private WorkloadOptions workload(int operations, double migratingShare) {
         Randomness draw = random.stream("load");
         int clients = (int) draw.between(4, 12);
-        int perStorm = (int) draw.between(2, 6);
+        int perBurst = (int) draw.between(2, 6);
         return new WorkloadOptions(
                 operations,
                 clients,
@@ -137,9 +142,9 @@ public final class SimulationConfigGenerator {
                 0.3 * draw.nextDouble(),
                 0.1 * draw.nextDouble(),
                 draw.chance(0.5) ? 0.2 : 0,
-                roaming,
+                migratingShare,
                 draw.chance(0.2) ? draw.below(800) : draw.below(60),
-                perStorm,
+                perBurst,
                 draw.between(300, 1_500),
                 draw.between(4_000, 10_000),
                 Optional.empty());

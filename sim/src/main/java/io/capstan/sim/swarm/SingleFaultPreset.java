@@ -24,35 +24,37 @@ final class SingleFaultPreset {
 
     /// One of the allowed faults that are aimed at a role, or none.
     static Optional<FaultKind> chooseFault(Randomness draw, List<FaultKind> allowed) {
-        List<FaultKind> themes =
+        List<FaultKind> presetFaults =
                 allowed.stream().filter(kind -> kind.group() == FaultKind.Group.AIMED).toList();
         boolean drawn = draw.chance(SHARE);
-        return drawn && !themes.isEmpty() ? Optional.of(draw.pick(themes)) : Optional.empty();
+        return drawn && !presetFaults.isEmpty()
+                ? Optional.of(draw.pick(presetFaults))
+                : Optional.empty();
     }
 
     /// If members change there are spare nodes. There mostly are some if a node is isolated for
     /// long, so that others can replace it.
-    static int nodes(Randomness draw, FaultKind theme) {
-        if (needsSpareNodes(theme)) return (int) draw.between(5, SimulationConfig.MAX_NODES);
+    static int nodes(Randomness draw, FaultKind presetFault) {
+        if (needsSpareNodes(presetFault)) return (int) draw.between(5, SimulationConfig.MAX_NODES);
         boolean mostly = draw.chance(0.75);
-        return mostly == (theme == FaultKind.LONG_ISOLATION) ? 5 : 3;
+        return mostly == (presetFault == FaultKind.LONG_ISOLATION) ? 5 : 3;
     }
 
-    static List<TableSpec> tables(FaultKind theme, int nodes) {
-        boolean beside = needsSpareNodes(theme) || theme == FaultKind.LONG_ISOLATION;
+    static List<TableSpec> tables(FaultKind presetFault, int nodes) {
+        boolean beside = needsSpareNodes(presetFault) || presetFault == FaultKind.LONG_ISOLATION;
         return List.of(new TableSpec("t1", 1, beside ? 3 : nodes));
     }
 
     /// Whether the leader should be cut off between two appends that bring a follower up to date.
     /// For other faults, tiny appends would only slow down a new leader, so that events no longer
     /// coincide.
-    static boolean needsTinyAppends(FaultKind theme) {
-        return theme == FaultKind.OLD_LEADER_RETURNS;
+    static boolean needsTinyAppends(FaultKind presetFault) {
+        return presetFault == FaultKind.OLD_LEADER_RETURNS;
     }
 
-    private static boolean needsSpareNodes(FaultKind theme) {
-        return theme == FaultKind.ISOLATE_LEADER_AND_LEARNERS
-                || theme == FaultKind.PARTITION_JOINT_CONFIG;
+    private static boolean needsSpareNodes(FaultKind presetFault) {
+        return presetFault == FaultKind.ISOLATE_LEADER_AND_LEARNERS
+                || presetFault == FaultKind.PARTITION_JOINT_CONFIG;
     }
 
     static WorkloadOptions workload(Randomness draw, WorkloadOptions usual, int nodes) {
@@ -74,11 +76,12 @@ final class SingleFaultPreset {
                 usual.level());
     }
 
-    static List<FaultKind> faultKinds(Randomness draw, FaultKind theme, List<FaultKind> allowed) {
-        List<FaultKind> kinds = new ArrayList<>(List.of(theme));
+    static List<FaultKind> faultKinds(
+            Randomness draw, FaultKind presetFault, List<FaultKind> allowed) {
+        List<FaultKind> kinds = new ArrayList<>(List.of(presetFault));
         for (FaultKind kind : allowed) {
             boolean drawn = draw.chance(OTHER_FAULT_SHARE);
-            if (drawn && kind != theme) kinds.add(kind);
+            if (drawn && kind != presetFault) kinds.add(kind);
         }
         return kinds;
     }

@@ -94,11 +94,12 @@ public final class SimClient implements Endpoint {
             TableId table,
             ShardId shard,
             Consistency level,
-            Operation ask,
+            Operation operation,
             Duration deadline,
             Consumer<Outcome> finished) {
         submit(
-                new ClientRequest(table, shard, List.of(level), ask, TraceContext.NONE, deadline),
+                new ClientRequest(
+                        table, shard, List.of(level), operation, TraceContext.NONE, deadline),
                 finished);
     }
 

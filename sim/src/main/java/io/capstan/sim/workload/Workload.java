@@ -67,12 +67,12 @@ public final class Workload {
         this.options = options;
         this.random = random;
         Duration deadline = Duration.ofMillis(options.deadlineMillis());
-        ReadAfterWrite hearsay =
+        ReadAfterWrite readAfterWrite =
                 new ReadAfterWrite(clients.size(), readers.size(), random, this::readAfterWrite);
         List<SimClient> everybody = new ArrayList<>(clients);
         everybody.addAll(readers);
         List<OperationObserver> everyWatch = new ArrayList<>(watches);
-        everyWatch.add(hearsay);
+        everyWatch.add(readAfterWrite);
         this.operations =
                 new OperationRunner(
                         world, everybody, everyWatch, deadline, options.valueBytes(), random);

@@ -116,14 +116,14 @@ public final class NodeDevices {
     }
 
     /// Adds the faults of these devices that took effect.
-    void addFaultCounts(FaultCounts felt) {
-        felt.count(FaultKind.SLOW_DISK, slowSyncs);
-        felt.count(FaultKind.STALLED_DISK, disk.faultCounts().stalledSyncs());
-        felt.count(
+    void addFaultCounts(FaultCounts effects) {
+        effects.count(FaultKind.SLOW_DISK, slowSyncs);
+        effects.count(FaultKind.STALLED_DISK, disk.faultCounts().stalledSyncs());
+        effects.count(
                 FaultKind.FULL_DISK,
                 disk.faultCounts().writesRefusedFull() + store.faultCounts().writesRefusedFull());
-        felt.count(FaultKind.FAILED_SYNC, disk.faultCounts().failedSyncs());
-        felt.count(FaultKind.STALLED_STORE, store.faultCounts().writesRefusedStalled());
-        felt.count(FaultKind.ROT, disk.faultCounts().corruptReads());
+        effects.count(FaultKind.FAILED_SYNC, disk.faultCounts().failedSyncs());
+        effects.count(FaultKind.STALLED_STORE, store.faultCounts().writesRefusedStalled());
+        effects.count(FaultKind.ROT, disk.faultCounts().corruptReads());
     }
 }

@@ -32,16 +32,16 @@ final class ProcessRun {
         return inTurn;
     }
 
-    /// Runs `strike` at the `calls`-th port call from now on.
-    void injectAtCall(int calls, Runnable strike) {
+    /// Runs `pendingFault` at the `calls`-th port call from now on.
+    void injectAtCall(int calls, Runnable pendingFault) {
         this.callsLeft = calls;
-        this.pendingFault = strike;
+        this.pendingFault = pendingFault;
     }
 
-    /// Runs `strike` at the first port call after the next sync has begun, while writes are in
-    /// progress.
-    void injectAfterNextSync(Runnable strike) {
-        this.faultAfterNextSync = strike;
+    /// Runs `pendingFault` at the first port call after the next sync has begun, while writes are
+    /// in progress.
+    void injectAfterNextSync(Runnable pendingFault) {
+        this.faultAfterNextSync = pendingFault;
     }
 
     void syncStarted() {
@@ -74,7 +74,7 @@ final class ProcessRun {
         inTurn = true;
         try {
             work.run();
-        } catch (NodeCrashed death) {
+        } catch (NodeCrashed crash) {
             return false;
         } finally {
             inTurn = false;

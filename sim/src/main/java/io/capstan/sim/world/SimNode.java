@@ -108,7 +108,7 @@ public final class SimNode implements Endpoint {
         program = other;
     }
 
-    /// The cluster version that the running node goes by; 0 while it is down.
+    /// The cluster version that the running node uses; 0 while it is down.
     public int clusterVersion() {
         return isUp() && eventLoop.hasStarted() ? eventLoop.host().clusterVersion().active() : 0;
     }
@@ -260,10 +260,10 @@ public final class SimNode implements Endpoint {
         if (!isUp()) return false;
         process.end();
         devices.crash();
-        int spoilt = devices.disk().corruptBytes(bytes);
-        world.logEvent(place, "crashed; " + spoilt + " bytes of its log are corrupt");
+        int corrupted = devices.disk().corruptBytes(bytes);
+        world.logEvent(place, "crashed; " + corrupted + " bytes of its log are corrupt");
         world.scheduler().at(world.now() + downNanos, this::start);
-        return spoilt > 0;
+        return corrupted > 0;
     }
 
     /// Whether the latest process has been accepted by its peers.

@@ -151,17 +151,18 @@ public final class World {
         return Optional.empty();
     }
 
-    private void scheduleFrame(long at, FrameInFlight crossing) {
+    private void scheduleFrame(long at, FrameInFlight inFlightFrame) {
         scheduler.at(
                 at,
                 () -> {
-                    boolean heard = network.completeDelivery(crossing);
-                    int toPlace = crossing.toPlace();
-                    Endpoint inhabitant = endpoints[toPlace];
-                    if (inhabitant == null || !heard) return;
-                    NodeId from = crossing.from();
-                    observer.delivered(crossing.fromPlace(), toPlace, from, crossing.frame());
-                    inhabitant.received(from, crossing.frame());
+                    boolean heard = network.completeDelivery(inFlightFrame);
+                    int toPlace = inFlightFrame.toPlace();
+                    Endpoint receiver = endpoints[toPlace];
+                    if (receiver == null || !heard) return;
+                    NodeId from = inFlightFrame.from();
+                    observer.delivered(
+                            inFlightFrame.fromPlace(), toPlace, from, inFlightFrame.frame());
+                    receiver.received(from, inFlightFrame.frame());
                 });
     }
 

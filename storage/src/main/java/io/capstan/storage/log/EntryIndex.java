@@ -77,7 +77,7 @@ final class EntryIndex {
     private int slot(long index) {
         Invariant.check(
                 index >= first && index < end(),
-                "index %s is outside the log, which" + " starts at %s",
+                "index %s is outside the log, which starts at %s",
                 index,
                 first);
         return head + (int) (index - first);

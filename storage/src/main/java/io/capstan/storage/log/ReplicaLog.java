@@ -194,10 +194,7 @@ public final class ReplicaLog {
 
     void compact(long upTo) {
         Invariant.check(
-                upTo <= lastIndex(),
-                "compacted to %s but the" + " log ends at %s",
-                upTo,
-                lastIndex());
+                upTo <= lastIndex(), "compacted to %s but the log ends at %s", upTo, lastIndex());
         compactTo = Math.max(compactTo, upTo);
         removeUnneeded();
     }

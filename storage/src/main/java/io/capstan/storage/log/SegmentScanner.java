@@ -132,7 +132,7 @@ final class SegmentScanner {
     /// Reads a record of several fragments. It is corrupt if any of them is.
     private ScannedRecord readFragments(int from) {
         long offset = at;
-        ScannedRecord.Corrupt spoiled = corruptRecord(from);
+        ScannedRecord.Corrupt corrupt = corruptRecord(from);
         ScannedRecord.Valid head = validRecord(from, offset, Bytes.EMPTY);
         WireWriter body = new WireWriter(4 * Fragment.BLOCK);
         boolean intact = true;
@@ -145,13 +145,13 @@ final class SegmentScanner {
             boolean last = bytes[here + 10] == Fragment.LAST;
             advance(here);
             if (last) break;
-            if (!skipPadding()) return spoiled;
+            if (!skipPadding()) return corrupt;
             here = (int) (at - windowStart);
             if (!isHeaderValid(here)) {
                 pending.add(unreadable());
-                return spoiled;
+                return corrupt;
             }
-            if (!continues(here, head)) return spoiled;
+            if (!continues(here, head)) return corrupt;
         }
         return intact
                 ? new ScannedRecord.Valid(
@@ -162,7 +162,7 @@ final class SegmentScanner {
                         head.replica(),
                         offset,
                         body.bytes())
-                : spoiled;
+                : corrupt;
     }
 
     private boolean continues(int from, ScannedRecord.Valid head) {
@@ -175,9 +175,9 @@ final class SegmentScanner {
     }
 
     private ScannedRecord skipCorrupt(int from) {
-        ScannedRecord spoiled = corruptRecord(from);
+        ScannedRecord corrupt = corruptRecord(from);
         advance(from);
-        return spoiled;
+        return corrupt;
     }
 
     private void advance(int from) {

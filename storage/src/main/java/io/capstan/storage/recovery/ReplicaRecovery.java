@@ -28,10 +28,13 @@ public sealed interface ReplicaRecovery {
     /// the log only if a snapshot was installed and a crash came before the log was reset; this
     /// method then resets it. Anything else is a loss of data.
     ///
-    /// `founding`: the replica was created together with its group. This is ignored if the log
-    /// already knows the replica.
+    /// `initialCluster`: the replica was created together with its group. This is ignored if the
+    /// log already knows the replica.
     static ReplicaRecovery recover(
-            NodeLog log, ShardStore store, Optional<SnapshotChunk> unfinished, boolean founding) {
+            NodeLog log,
+            ShardStore store,
+            Optional<SnapshotChunk> unfinished,
+            boolean initialCluster) {
         ShardId shard = store.shard();
         ReplicaId replica = store.replica();
         if (log.mayHaveLostRecords(shard, replica))
@@ -56,7 +59,7 @@ public sealed interface ReplicaRecovery {
                     shard, replica, new LogRecord.Reset(store.appliedIndex(), store.appliedTerm()));
         }
         log.storeDurableUpTo(shard, replica, store.appliedIndex());
-        return recoveredState(log, store, unfinished, founding && known.isEmpty());
+        return recoveredState(log, store, unfinished, initialCluster && known.isEmpty());
     }
 
     /// Why the log does not continue from the store's state; empty if it does.
@@ -71,7 +74,10 @@ public sealed interface ReplicaRecovery {
     }
 
     private static ReplicaRecovery recoveredState(
-            NodeLog log, ShardStore store, Optional<SnapshotChunk> unfinished, boolean founding) {
+            NodeLog log,
+            ShardStore store,
+            Optional<SnapshotChunk> unfinished,
+            boolean initialCluster) {
         Optional<ReplicaLog> known = log.replica(store.shard(), store.replica());
         List<Entry> configurations = new ArrayList<>();
         for (long index :
@@ -96,6 +102,6 @@ public sealed interface ReplicaRecovery {
                         configurations,
                         unfinished,
                         store.rows().held(),
-                        founding));
+                        initialCluster));
     }
 }

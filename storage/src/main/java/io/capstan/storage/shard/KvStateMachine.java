@@ -86,16 +86,16 @@ public final class KvStateMachine implements StateMachine {
     }
 
     private Result scan(Query.Scan scan, RowView state) {
-        ScanPage gathering = new ScanPage(scan);
+        ScanPage collected = new ScanPage(scan);
         Bytes after = scan.after();
         if (partitioning == Partitioning.RANGE && scan.from().compareTo(after) > 0) {
             // Rows are ordered by key, so start at the first one requested.
             after = scan.from();
             Optional<Row> first = state.get(after);
-            if (first.isPresent() && !gathering.row(first.get())) return gathering.result();
+            if (first.isPresent() && !collected.row(first.get())) return collected.result();
         }
-        state.scan(after, gathering);
-        return gathering.result();
+        state.scan(after, collected);
+        return collected.result();
     }
 
     /// Collects the rows of a scan up to its limits.

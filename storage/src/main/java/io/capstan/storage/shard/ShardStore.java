@@ -77,16 +77,16 @@ public final class ShardStore {
     /// Creates the empty state of a new replica in a new generation, and marks the state of any
     /// earlier replica of the shard for deletion. Durable with the next batch.
     ///
-    /// `bornEpoch`: an epoch of the shard in which this replica was a member.
+    /// `creationEpoch`: an epoch of the shard in which this replica was a member.
     public static ShardStore create(
             KvStore store,
             ReplicaId replica,
             ShardDescriptor descriptor,
-            long bornEpoch,
+            long creationEpoch,
             RowCache cache) {
         ShardId shard = descriptor.shard();
         long incarnation = StateGenerations.nextNumber(store.latest(), shard);
-        GenerationPointer pointer = new GenerationPointer(incarnation, replica, 0, bornEpoch);
+        GenerationPointer pointer = new GenerationPointer(incarnation, replica, 0, creationEpoch);
         ShardStore made =
                 new ShardStore(store, shard, pointer, descriptor, AppliedState.NOTHING, cache);
         made.inStore = new AppliedState(-1, 0, HybridTime.ZERO, 0);

@@ -88,8 +88,7 @@ public final class SnapshotInstaller {
     /// Checks that the snapshot's own position and descriptor rows match the chunk.
     private static void check(SnapshotChunk chunk, ChunkData data) {
         if (chunk.last() != data.until().isEmpty())
-            throw new MalformedDataException(
-                    "the last chunk and the" + " end of the rows do not match");
+            throw new MalformedDataException("the last chunk and the end of the rows do not match");
         for (int i = 0; i < data.keys().size(); i++) {
             Bytes key = data.keys().get(i);
             if (key.length() != 1) continue;

@@ -28,16 +28,17 @@ final class FuzzClient {
 
     /// Runs one case and returns the response. Throws an [IOException] if no connection could be
     /// opened.
-    String run(FuzzCase trick, Address at) throws IOException {
-        if (trick == FuzzCase.MANY_IDLE) return openIdleConnections(at, IDLE_CONNECTIONS);
-        if (trick == FuzzCase.HTTP_MANY_IDLE) return openIdleConnections(at, HTTP_IDLE_CONNECTIONS);
+    String run(FuzzCase fuzzCase, Address at) throws IOException {
+        if (fuzzCase == FuzzCase.MANY_IDLE) return openIdleConnections(at, IDLE_CONNECTIONS);
+        if (fuzzCase == FuzzCase.HTTP_MANY_IDLE)
+            return openIdleConnections(at, HTTP_IDLE_CONNECTIONS);
         try (FuzzConnection line = new FuzzConnection(at)) {
-            return run(trick, line);
+            return run(fuzzCase, line);
         }
     }
 
-    private String run(FuzzCase trick, FuzzConnection line) throws IOException {
-        return switch (trick) {
+    private String run(FuzzCase fuzzCase, FuzzConnection line) throws IOException {
+        return switch (fuzzCase) {
             case NOISE, HTTP_NOISE -> response(line.send(frames.randomBytes(64 << 10)), line);
             case TRUNCATED -> response(line.send(truncatedFrame()), line);
             case HALF_CLOSED -> {
@@ -145,14 +146,14 @@ final class FuzzClient {
     }
 
     private static String openIdleConnections(Address at, int size) throws IOException {
-        List<FuzzConnection> crowd = new ArrayList<>();
+        List<FuzzConnection> load = new ArrayList<>();
         try {
-            for (int i = 0; i < size; i++) crowd.add(new FuzzConnection(at));
+            for (int i = 0; i < size; i++) load.add(new FuzzConnection(at));
             long end = System.nanoTime() + HOLD_NANOS;
             while (System.nanoTime() < end) LockSupport.parkNanos(STEP_NANOS);
-            return crowd.getLast().receive(1);
+            return load.getLast().receive(1);
         } finally {
-            for (FuzzConnection line : crowd) line.close();
+            for (FuzzConnection line : load) line.close();
         }
     }
 }

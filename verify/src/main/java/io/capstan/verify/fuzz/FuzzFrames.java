@@ -55,8 +55,8 @@ final class FuzzFrames {
     /// A valid frame: a read of a key that does not exist.
     Bytes get() {
         NodeId from = client();
-        Operation ask = new Query.Get(List.of(key(10)));
-        return frame(from, Envelope.REQUEST, request(from, ask), false);
+        Operation operation = new Query.Get(List.of(key(10)));
+        return frame(from, Envelope.REQUEST, request(from, operation), false);
     }
 
     Bytes tooLarge() {
@@ -93,7 +93,7 @@ final class FuzzFrames {
                 HybridTime.ofMillis(System.currentTimeMillis() + 10_000));
     }
 
-    private Bytes request(NodeId from, Operation ask) {
+    private Bytes request(NodeId from, Operation operation) {
         return RequestCodec.INSTANCE.encode(
                 new Request(
                         tag(random.nextLong()),
@@ -104,7 +104,7 @@ final class FuzzFrames {
                         Consistency.LINEARIZABLE,
                         SessionToken.NONE,
                         TraceContext.NONE,
-                        ask));
+                        operation));
     }
 
     /// A complete frame with a valid checksum and random content.

@@ -45,7 +45,7 @@ public final class PortFuzzer {
     public PortFuzzer(List<Address> natives, List<Address> admins) {
         this.nativeAddresses = List.copyOf(natives);
         this.adminAddresses = List.copyOf(admins);
-        for (FuzzCase trick : FuzzCase.values()) counts.put(trick, new CaseCount(0, 0, 0));
+        for (FuzzCase fuzzCase : FuzzCase.values()) counts.put(fuzzCase, new CaseCount(0, 0, 0));
     }
 
     /// Runs all clients; returns when the time is over and all have stopped.
@@ -73,18 +73,18 @@ public final class PortFuzzer {
         List<FuzzCase> quick = cases(false);
         List<FuzzCase> slow = cases(true);
         while (System.nanoTime() < end) {
-            FuzzCase trick = random.pick(random.chance(SLOW_CASE_SHARE) ? slow : quick);
+            FuzzCase fuzzCase = random.pick(random.chance(SLOW_CASE_SHARE) ? slow : quick);
             Address at =
                     random.pick(
-                            trick.port() == FuzzCase.TargetPort.NATIVE
+                            fuzzCase.port() == FuzzCase.TargetPort.NATIVE
                                     ? nativeAddresses
                                     : adminAddresses);
             try {
-                count(trick, !stranger.run(trick, at).isEmpty(), false);
+                count(fuzzCase, !stranger.run(fuzzCase, at).isEmpty(), false);
             } catch (IOException e) {
-                count(trick, false, true);
+                count(fuzzCase, false, true);
                 if (failures.size() < MAX_FAILURES)
-                    failures.add(trick.label() + " at " + at + ": " + e.getMessage());
+                    failures.add(fuzzCase.label() + " at " + at + ": " + e.getMessage());
             }
             LockSupport.parkNanos(PAUSE_NANOS);
         }
@@ -94,7 +94,7 @@ public final class PortFuzzer {
         return Arrays.stream(FuzzCase.values()).filter(one -> one.takesSeconds() == slow).toList();
     }
 
-    private synchronized void count(FuzzCase trick, boolean answered, boolean failed) {
-        counts.computeIfPresent(trick, (_, count) -> count.plus(answered, failed));
+    private synchronized void count(FuzzCase fuzzCase, boolean answered, boolean failed) {
+        counts.computeIfPresent(fuzzCase, (_, count) -> count.plus(answered, failed));
     }
 }

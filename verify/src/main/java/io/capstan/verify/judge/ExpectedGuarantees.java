@@ -62,17 +62,17 @@ public record ExpectedGuarantees(Guarantees table, Consistency level) {
 
     /// Checks what clients saw. The result is the first violation; without one, the first unknown
     /// verdict; otherwise valid.
-    public RunVerdict check(RunHistory chronicle, CheckLimits limits) {
+    public RunVerdict check(RunHistory runHistory, CheckLimits limits) {
         boolean siblings = keepsSiblings();
         List<GuaranteeCheck> promises = siblings ? new ArrayList<>() : checks();
-        if (chronicle.isQuiescent())
+        if (runHistory.isQuiescent())
             promises.add(
                     siblings
                             ? new GuaranteeCheck.SiblingsKept()
                             : new GuaranteeCheck.Convergence());
         Optional<RunVerdict> open = Optional.empty();
         for (GuaranteeCheck promise : promises) {
-            RunVerdict finding = promise.check(chronicle, limits);
+            RunVerdict finding = promise.check(runHistory, limits);
             if (finding instanceof RunVerdict.Violated) return finding;
             if (finding instanceof RunVerdict.Unknown && open.isEmpty())
                 open = Optional.of(finding);

@@ -100,13 +100,13 @@ sealed interface GuaranteeCheck {
 
     /// The operations to check. A read without a value may have found any deletion, so the causal
     /// check uses only keys that were never deleted.
-    private Predicate<ClientOperation> operations(RunHistory chronicle) {
+    private Predicate<ClientOperation> operations(RunHistory runHistory) {
         return switch (this) {
             case Linearizable(boolean all) -> operation -> all || operation.isLinearizable();
             case SessionOrder _, BoundedStaleness _, Convergence _, SiblingsKept _ -> _ -> true;
             case CausalOrder _ -> {
                 TreeSet<String> deleted = new TreeSet<>();
-                for (RunHistory.Entry entry : chronicle.entries())
+                for (RunHistory.Entry entry : runHistory.entries())
                     if (entry.operation().kind() == ClientOperation.Kind.DELETE)
                         deleted.add(entry.operation().key());
                 yield operation -> !deleted.contains(operation.key());
@@ -129,8 +129,8 @@ sealed interface GuaranteeCheck {
     }
 
     /// Checks what clients saw.
-    default RunVerdict check(RunHistory chronicle, CheckLimits limits) {
-        HistorySlice excerpt = HistorySlice.of(chronicle, workload(), operations(chronicle));
+    default RunVerdict check(RunHistory runHistory, CheckLimits limits) {
+        HistorySlice excerpt = HistorySlice.of(runHistory, workload(), operations(runHistory));
         return switch (report(excerpt.history(), limits).verdict()) {
             case Verdict.Valid _ -> new RunVerdict.Valid(summary());
             case Verdict.Unknown(String reason) -> new RunVerdict.Unknown(reason);

@@ -24,13 +24,13 @@ public final class RunEvaluator {
             Optional<RunVerdict> unserved,
             List<FaultKind> asked,
             List<FaultInterval> bands,
-            RunHistory chronicle,
+            RunHistory runHistory,
             long healedNanos) {
         if (seen instanceof RunVerdict.Violated) return seen;
         if (unserved.isPresent()) return unserved.get();
         if (seen instanceof RunVerdict.Unknown) return seen;
-        long reads = successes(chronicle, healedNanos, true);
-        long writes = successes(chronicle, healedNanos, false);
+        long reads = successes(runHistory, healedNanos, true);
+        long writes = successes(runHistory, healedNanos, false);
         if (reads == 0 || writes == 0)
             return new RunVerdict.Unknown(
                     "no "
@@ -52,8 +52,8 @@ public final class RunEvaluator {
                         bands.size()));
     }
 
-    private static long successes(RunHistory chronicle, long healedNanos, boolean reads) {
-        return chronicle.entries().stream()
+    private static long successes(RunHistory runHistory, long healedNanos, boolean reads) {
+        return runHistory.entries().stream()
                 .map(RunHistory.Entry::operation)
                 .filter(o -> o.isRead() == reads && o.invokedNanos() < healedNanos)
                 .filter(o -> o.result() == ClientOperation.Result.OK)

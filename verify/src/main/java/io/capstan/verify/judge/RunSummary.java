@@ -17,21 +17,21 @@ public final class RunSummary {
 
     private RunSummary() {}
 
-    public static List<String> of(RunRecord account) {
+    public static List<String> of(RunRecord runRecord) {
         List<String> lines = new ArrayList<>();
-        lines.add(account.verdict().label() + ": " + account.verdict().sentence());
-        if (account.verdict() instanceof RunVerdict.Violated(var _, List<String> story, var _))
+        lines.add(runRecord.verdict().label() + ": " + runRecord.verdict().sentence());
+        if (runRecord.verdict() instanceof RunVerdict.Violated(var _, List<String> story, var _))
             story.stream().skip(1).limit(MAX_STORY).forEach(s -> lines.add("  " + s));
-        lines.add("  reads   " + line(OutcomeCounts.of(account.history(), true)));
-        lines.add("  writes  " + line(OutcomeCounts.of(account.history(), false)));
-        lines.add("  faults  " + faults(account.faults()));
-        if (account.healedNanos() > 0)
+        lines.add("  reads   " + line(OutcomeCounts.of(runRecord.history(), true)));
+        lines.add("  writes  " + line(OutcomeCounts.of(runRecord.history(), false)));
+        lines.add("  faults  " + faults(runRecord.faults()));
+        if (runRecord.healedNanos() > 0)
             lines.add(
                     String.format(
                             Locale.ROOT,
                             "  healed  all clients served %.2f s after all nodes were up",
-                            (account.servedNanos() - account.healedNanos()) / 1e9));
-        account.notes().forEach(note -> lines.add("  note    " + note));
+                            (runRecord.servedNanos() - runRecord.healedNanos()) / 1e9));
+        runRecord.notes().forEach(note -> lines.add("  note    " + note));
         return lines;
     }
 

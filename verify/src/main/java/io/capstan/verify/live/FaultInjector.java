@@ -46,15 +46,15 @@ final class FaultInjector {
         Fault fault = planned.fault();
         OptionalInt leader = fault.targets().leaderFirst() ? cluster.leader() : OptionalInt.empty();
         List<Integer> order = fault.targets().ordered(leader);
-        List<Integer> struck = fault.targets().select(leader);
+        List<Integer> affected = fault.targets().select(leader);
         long before = cluster.proxies().heldBytes();
         long refusedBefore = cluster.proxies().refusals();
         long from = recorder.now();
         long underWay = recorder.count().underWay();
-        begin(fault, order, struck);
+        begin(fault, order, affected);
         var _ = over.await(planned.durationMillis(), TimeUnit.MILLISECONDS);
-        end(fault, order, struck);
-        String felt =
+        end(fault, order, affected);
+        String effects =
                 fault instanceof Fault.Partition
                         ? held(
                                 cluster.proxies().heldBytes() - before,
@@ -63,20 +63,20 @@ final class FaultInjector {
         reportFault.accept(
                 new FaultInterval(
                         fault.kind(),
-                        words(fault, struck, leader),
-                        struck,
+                        words(fault, affected, leader),
+                        affected,
                         from,
                         recorder.now(),
-                        felt));
+                        effects));
     }
 
     private static String held(long bytes, long refusals) {
         return (bytes + 1023) / 1024 + " KiB held back, " + refusals + " connections refused";
     }
 
-    private static String words(Fault fault, List<Integer> struck, OptionalInt leader) {
+    private static String words(Fault fault, List<Integer> affected, OptionalInt leader) {
         String nodes =
-                struck.stream()
+                affected.stream()
                         .map(n -> "n" + n + (leader.orElse(0) == n ? " (leader)" : ""))
                         .collect(Collectors.joining(" "));
         String whole = fault.description();
@@ -84,34 +84,34 @@ final class FaultInjector {
         return whole.substring(0, whole.length() - whom.length()) + " " + nodes;
     }
 
-    private void begin(Fault fault, List<Integer> order, List<Integer> struck)
+    private void begin(Fault fault, List<Integer> order, List<Integer> affected)
             throws InterruptedException {
         switch (fault) {
-            case Fault.Kill _, Fault.PowerLoss _ -> killAll(struck);
-            case Fault.Pause _ -> struck.forEach(n -> cluster.node(n).pause());
-            case Fault.Restart _ -> terminateAll(struck);
-            case Fault.Partition(var _, var shape, var manner) ->
-                    cluster.proxies().set(shape.cuts(order), manner);
+            case Fault.Kill _, Fault.PowerLoss _ -> killAll(affected);
+            case Fault.Pause _ -> affected.forEach(n -> cluster.node(n).pause());
+            case Fault.Restart _ -> terminateAll(affected);
+            case Fault.Partition(var _, var shape, var linkFault) ->
+                    cluster.proxies().set(shape.cuts(order), linkFault);
             case Fault.ClockSkew(var _, int offset, int drift) -> {
-                terminateAll(struck);
-                startAll(struck, new NodeClocks(offset, drift));
+                terminateAll(affected);
+                startAll(affected, new NodeClocks(offset, drift));
             }
         }
     }
 
-    private void end(Fault fault, List<Integer> order, List<Integer> struck)
+    private void end(Fault fault, List<Integer> order, List<Integer> affected)
             throws InterruptedException {
         switch (fault) {
             case Fault.Kill _, Fault.PowerLoss _, Fault.Restart _ ->
-                    startAll(struck, NodeClocks.ACCURATE);
-            case Fault.Pause _ -> struck.forEach(n -> cluster.node(n).resume());
+                    startAll(affected, NodeClocks.ACCURATE);
+            case Fault.Pause _ -> affected.forEach(n -> cluster.node(n).resume());
             case Fault.Partition(var _, var shape, var _) -> {
                 List<LinkDirection> cuts = shape.cuts(order);
                 cluster.proxies().heal(cuts);
             }
             case Fault.ClockSkew _ -> {
-                terminateAll(struck);
-                startAll(struck, NodeClocks.ACCURATE);
+                terminateAll(affected);
+                startAll(affected, NodeClocks.ACCURATE);
             }
         }
     }

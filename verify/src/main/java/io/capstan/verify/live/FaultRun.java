@@ -126,19 +126,19 @@ final class FaultRun {
                         settings.faults(),
                         settings.duration(),
                         settings.leaderFaultDuration());
-        List<Future<?>> strikes = new ArrayList<>();
+        List<Future<?>> actions = new ArrayList<>();
         for (FaultKind.Lane lane : FaultKind.Lane.values()) {
             List<PlannedFault> faults =
                     schedule.faults().stream()
                             .filter(p -> p.fault().kind().lane() == lane)
                             .toList();
-            FaultInjector nemesis =
+            FaultInjector injector =
                     new FaultInjector(cluster, recorder, faults, over, this::faultEnded);
-            strikes.add(workers.submit(callable(nemesis::run)));
+            actions.add(workers.submit(callable(injector::run)));
         }
         reportProgress();
         over.countDown();
-        await(strikes);
+        await(actions);
         await(work);
     }
 

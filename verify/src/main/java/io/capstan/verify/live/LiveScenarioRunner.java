@@ -140,12 +140,12 @@ final class LiveScenarioRunner implements AutoCloseable {
 
     // Requests
 
-    private CompletableFuture<RequestResult> submit(ScenarioRequest wish) {
-        if (!wish.session().isEmpty())
+    private CompletableFuture<RequestResult> submit(ScenarioRequest readOptions) {
+        if (!readOptions.session().isEmpty())
             throw new IllegalArgumentException(
                     "only the simulator supports sessions that change nodes");
-        return session(wish.node(), wish.timeout())
-                .submit(play().table, wish.level(), wish.operation())
+        return session(readOptions.node(), readOptions.timeout())
+                .submit(play().table, readOptions.level(), readOptions.operation())
                 .toCompletableFuture();
     }
 

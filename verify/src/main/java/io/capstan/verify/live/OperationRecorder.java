@@ -21,7 +21,7 @@ public final class OperationRecorder {
     }
 
     private final ReentrantLock lock = new ReentrantLock();
-    private final RunHistory chronicle = new RunHistory();
+    private final RunHistory runHistory = new RunHistory();
     private final long origin = System.nanoTime();
     private long begun;
     private long ended;
@@ -34,7 +34,7 @@ public final class OperationRecorder {
     public long newProcess() {
         lock.lock();
         try {
-            return chronicle.newProcess();
+            return runHistory.newProcess();
         } finally {
             lock.unlock();
         }
@@ -49,7 +49,7 @@ public final class OperationRecorder {
         try {
             begun++;
             ClientOperation operation = make.apply(now());
-            return new StartedOperation(chronicle.begin(operation), operation);
+            return new StartedOperation(runHistory.begin(operation), operation);
         } finally {
             lock.unlock();
         }
@@ -59,7 +59,7 @@ public final class OperationRecorder {
         lock.lock();
         try {
             String reason = OperationMapper.applyOutcome(what.operation, outcome, now());
-            chronicle.end(what.number, reason, attempts);
+            runHistory.end(what.number, reason, attempts);
             ended++;
             if (what.operation.result() == ClientOperation.Result.OK) succeeded++;
         } finally {
@@ -71,7 +71,7 @@ public final class OperationRecorder {
     public void markQuiescent() {
         lock.lock();
         try {
-            chronicle.markQuiescent(now());
+            runHistory.markQuiescent(now());
         } finally {
             lock.unlock();
         }
@@ -80,7 +80,7 @@ public final class OperationRecorder {
     boolean isFull() {
         lock.lock();
         try {
-            return chronicle.isFull();
+            return runHistory.isFull();
         } finally {
             lock.unlock();
         }
@@ -97,6 +97,6 @@ public final class OperationRecorder {
 
     /// The history; call this only after all clients have ended.
     public RunHistory chronicle() {
-        return chronicle;
+        return runHistory;
     }
 }

@@ -54,10 +54,10 @@ public final class ProxyMesh implements AutoCloseable {
     }
 
     /// Applies a fault to these directions.
-    public void set(List<LinkDirection> directions, LinkFault manner) {
+    public void set(List<LinkDirection> directions, LinkFault linkFault) {
         for (LinkDirection direction : directions) {
-            link(direction).set(Optional.of(manner));
-            if (manner instanceof LinkFault.Refusal) breakConnections(direction);
+            link(direction).set(Optional.of(linkFault));
+            if (linkFault instanceof LinkFault.Refusal) breakConnections(direction);
         }
     }
 

@@ -141,11 +141,11 @@ public record FaultSchedule(List<PlannedFault> faults) {
     }
 
     private static Fault fault(Randomness random, int nodes, FaultKind kind, boolean first) {
-        FaultTargets struck = first ? one(random, nodes) : several(random, nodes);
+        FaultTargets affected = first ? one(random, nodes) : several(random, nodes);
         return switch (kind) {
-            case KILL -> new Fault.Kill(struck);
-            case PAUSE -> new Fault.Pause(struck);
-            case RESTART -> new Fault.Restart(struck);
+            case KILL -> new Fault.Kill(affected);
+            case PAUSE -> new Fault.Pause(affected);
+            case RESTART -> new Fault.Restart(affected);
             case PARTITION ->
                     new Fault.Partition(
                             one(random, nodes),

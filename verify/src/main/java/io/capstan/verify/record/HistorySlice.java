@@ -32,17 +32,20 @@ public record HistorySlice(History history, List<ClientOperation> operations) {
 
     /// The selected operations, as events of `workload`.
     public static HistorySlice of(
-            RunHistory chronicle, HistoryWorkload workload, Predicate<ClientOperation> part) {
+            RunHistory runHistory, HistoryWorkload workload, Predicate<ClientOperation> part) {
         HistoryBuilder builder = new HistoryBuilder(workload, Value.nil());
         boolean conditional = workload == HistoryWorkload.KV;
         boolean siblings = workload == HistoryWorkload.SIBLINGS;
         events(
-                chronicle,
+                runHistory,
                 part,
                 siblings,
                 event -> add(builder, conditional ? event : asPlainWrite(event)));
         List<ClientOperation> operations =
-                chronicle.entries().stream().map(RunHistory.Entry::operation).filter(part).toList();
+                runHistory.entries().stream()
+                        .map(RunHistory.Entry::operation)
+                        .filter(part)
+                        .toList();
         return new HistorySlice(builder.build(), operations);
     }
 
@@ -74,13 +77,13 @@ public record HistorySlice(History history, List<ClientOperation> operations) {
     /// table keeps concurrent values; then every write names the values that it had seen, even if
     /// there are none, and whether it was retried.
     public static void events(
-            RunHistory chronicle,
+            RunHistory runHistory,
             Predicate<ClientOperation> part,
             boolean siblings,
             Consumer<HistoryEvent> sink) {
-        long[] stamps = stamps(chronicle);
-        Set<String> again = siblings ? retriedValues(chronicle) : new TreeSet<>();
-        chronicle.replay(
+        long[] stamps = stamps(runHistory);
+        Set<String> again = siblings ? retriedValues(runHistory) : new TreeSet<>();
+        runHistory.replay(
                 new OperationObserver() {
                     private long number;
 
@@ -113,7 +116,7 @@ public record HistorySlice(History history, List<ClientOperation> operations) {
                         return new EventMetadata(
                                 told ? Value.of(version(stamps, operation.stamp())) : null,
                                 Value.of(nanos),
-                                operation.invokedNanos() >= chronicle.quiescentNanos(),
+                                operation.invokedNanos() >= runHistory.quiescentNanos(),
                                 siblings && !operation.isRead()
                                         ? HistoryEvents.set(operation.replacedValues())
                                         : null,
@@ -123,8 +126,8 @@ public record HistorySlice(History history, List<ClientOperation> operations) {
     }
 
     /// The values of writes that were sent more than once, as far as a client can tell.
-    private static Set<String> retriedValues(RunHistory chronicle) {
-        return chronicle.entries().stream()
+    private static Set<String> retriedValues(RunHistory runHistory) {
+        return runHistory.entries().stream()
                 .filter(entry -> entry.attempts() > 1 || isLong(entry.operation()))
                 .flatMap(entry -> entry.operation().value().stream())
                 .collect(Collectors.toCollection(TreeSet::new));
@@ -134,8 +137,8 @@ public record HistorySlice(History history, List<ClientOperation> operations) {
         return operation.completedNanos() - operation.invokedNanos() >= ASKED_ELSEWHERE_NANOS;
     }
 
-    private static long[] stamps(RunHistory chronicle) {
-        return chronicle.entries().stream()
+    private static long[] stamps(RunHistory runHistory) {
+        return runHistory.entries().stream()
                 .mapToLong(entry -> entry.operation().stamp().value())
                 .filter(stamp -> stamp > 0)
                 .sorted()

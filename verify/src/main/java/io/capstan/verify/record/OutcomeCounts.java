@@ -10,9 +10,9 @@ public record OutcomeCounts(long ok, long mismatch, long refused, long unknown) 
     public static final OutcomeCounts NONE = new OutcomeCounts(0, 0, 0, 0);
 
     /// Counts the reads, or the writes.
-    public static OutcomeCounts of(RunHistory chronicle, boolean reads) {
+    public static OutcomeCounts of(RunHistory runHistory, boolean reads) {
         OutcomeCounts count = NONE;
-        for (RunHistory.Entry entry : chronicle.entries())
+        for (RunHistory.Entry entry : runHistory.entries())
             if (entry.operation().isRead() == reads) count = count.with(entry.operation().result());
         return count;
     }

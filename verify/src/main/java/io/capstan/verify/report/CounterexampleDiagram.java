@@ -99,16 +99,17 @@ final class CounterexampleDiagram {
                 bad
                         ? "culprit"
                         : open ? "open" : o.kind() == RegisterOperationKind.READ ? "read" : "write";
-        String deed = HtmlBuilder.shortened(o.description(), LONGEST_DEED);
+        String action = HtmlBuilder.shortened(o.description(), LONGEST_DEED);
         out.form(
-                        "<g><rect class='bar %s' x=%.1f y=%.1f width=%.1f height=%.1f rx=5 /><title>",
+                        "<g><rect class='bar %s' x=%.1f y=%.1f width=%.1f height=%.1f rx=5"
+                                + " /><title>",
                         style, x, y, width, BAR)
                 .text(o.description() + ", " + o.outcome().label())
                 .raw("</title>");
         double labelY = above ? y - 5 : y + BAR + 13;
         out.form("<text class='%s' x=%.1f y=%.1f>", bad ? "cross" : "told", x, labelY)
                 .raw(bad ? "✗ " : open ? "? " : "")
-                .text(deed)
+                .text(action)
                 .raw("</text></g>");
     }
 }

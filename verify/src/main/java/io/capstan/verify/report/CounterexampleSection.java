@@ -39,9 +39,9 @@ final class CounterexampleSection {
 
     private static void picture(HtmlBuilder out, TimedCounterexample proof) {
         Counterexample why = proof.example();
-        CounterexampleDiagram story = new CounterexampleDiagram(why);
-        out.raw("<div class=scroll tabindex=0>" + story.svg() + "</div>");
-        if (!story.isWhole(why))
+        CounterexampleDiagram diagram = new CounterexampleDiagram(why);
+        out.raw("<div class=scroll tabindex=0>" + diagram.svg() + "</div>");
+        if (!diagram.isWhole(why))
             out.form(
                     "<p class=muted>The last %d of %d operations are drawn.</p>",
                     CounterexampleDiagram.MAX_DRAWN, why.operations().size());
@@ -51,7 +51,8 @@ final class CounterexampleSection {
                 .raw("? outcome unknown, may take effect at any time</li><li>")
                 .raw(Legend.swatch("bar culprit") + "✗ contradicts the others</li></ul>");
         out.raw(
-                        "<details><summary>The same as a table, with times</summary><div class=tall tabindex=0><table>")
+                        "<details><summary>The same as a table, with times</summary><div class=tall"
+                                + " tabindex=0><table>")
                 .raw("<thead><tr><th scope=col>process<th scope=col>operation<th scope=col>outcome")
                 .raw("<th scope=col>began<th scope=col>ended</tr></thead><tbody>");
         List<HistoryOperation> operations = why.operations();

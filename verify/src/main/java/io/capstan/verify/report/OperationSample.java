@@ -30,7 +30,7 @@ final class OperationSample {
     private static final int LONGEST_REASON = 160;
     private static final String LEFT_OUT = "(left out)";
 
-    private final RunRecord account;
+    private final RunRecord runRecord;
     private final Optional<FocusRange> focus;
     private final Map<String, Integer> keys = new LinkedHashMap<>();
     private final Map<String, Integer> strings = new LinkedHashMap<>();
@@ -40,8 +40,8 @@ final class OperationSample {
     /// The key and the time range to show first, in nanoseconds.
     record FocusRange(String key, long from, long until) {}
 
-    OperationSample(RunRecord account, Optional<FocusRange> focus) {
-        this.account = account;
+    OperationSample(RunRecord runRecord, Optional<FocusRange> focus) {
+        this.runRecord = runRecord;
         this.focus = focus;
     }
 
@@ -76,14 +76,14 @@ final class OperationSample {
     record SampleData(String json, int operations) {}
 
     SampleData data(int nodes, int clients) {
-        List<RunHistory.Entry> entries = account.history().entries();
+        List<RunHistory.Entry> entries = runRecord.history().entries();
         List<Integer> rows = chosen(entries, focus);
         StringBuilder ops = new StringBuilder();
         long before = 0;
         for (int row : rows) before = add(ops, entries.get(row), before);
         String json =
                 "{\"end\":"
-                        + RunTimeline.axis(account).nanos() / 1_000
+                        + RunTimeline.axis(runRecord).nanos() / 1_000
                         + ",\"nodes\":"
                         + nodes
                         + ",\"clients\":"
@@ -188,7 +188,7 @@ final class OperationSample {
 
     private String bands() {
         StringBuilder out = new StringBuilder("[");
-        List<FaultInterval> all = account.faults();
+        List<FaultInterval> all = runRecord.faults();
         for (FaultInterval band :
                 all.subList(0, Math.min(all.size(), FaultIntervalsPlot.MAX_DRAWN))) {
             if (out.length() > 1) out.append(',');

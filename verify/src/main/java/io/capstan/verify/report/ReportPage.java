@@ -16,21 +16,21 @@ public final class ReportPage {
     /// Maximum number of characters shown of one sentence, value or command.
     static final int MAX_TEXT = 2_000;
 
-    private final RunRecord account;
+    private final RunRecord runRecord;
     private final RunMetadata facts;
     private final Optional<CounterexampleSection> contradiction;
 
-    private ReportPage(RunRecord account, RunMetadata facts) {
-        this.account = account;
+    private ReportPage(RunRecord runRecord, RunMetadata facts) {
+        this.runRecord = runRecord;
         this.facts = facts;
         this.contradiction =
-                account.verdict() instanceof RunVerdict.Violated broken
+                runRecord.verdict() instanceof RunVerdict.Violated broken
                         ? Optional.of(new CounterexampleSection(broken))
                         : Optional.empty();
     }
 
-    public static String of(RunRecord account, RunMetadata facts) {
-        return new ReportPage(account, facts).html();
+    public static String of(RunRecord runRecord, RunMetadata facts) {
+        return new ReportPage(runRecord, facts).html();
     }
 
     private String html() {
@@ -38,9 +38,10 @@ public final class ReportPage {
         int clients = facts.settings().clients();
         Optional<OperationSample.FocusRange> focus =
                 contradiction.flatMap(CounterexampleSection::focus);
-        OperationSample.SampleData data = new OperationSample(account, focus).data(nodes, clients);
-        RunStatistics figures = new RunStatistics(account, facts);
-        TimelineSections views = new TimelineSections(account);
+        OperationSample.SampleData data =
+                new OperationSample(runRecord, focus).data(nodes, clients);
+        RunStatistics figures = new RunStatistics(runRecord, facts);
+        TimelineSections views = new TimelineSections(runRecord);
         HtmlBuilder out = new HtmlBuilder();
         head(out);
         out.raw("<main>");
@@ -66,7 +67,7 @@ public final class ReportPage {
                 .raw("<meta http-equiv=Content-Security-Policy content=\"default-src 'none';")
                 .raw(" style-src 'unsafe-inline'; script-src 'unsafe-inline'\">")
                 .raw("<meta name=color-scheme content='light dark'>")
-                .element("title", "Capstan verify: " + account.verdict().label())
+                .element("title", "Capstan verify: " + runRecord.verdict().label())
                 .raw(
                         "<style>"
                                 + StyleSheet.sheet()
@@ -80,7 +81,7 @@ public final class ReportPage {
     }
 
     private void verdict(HtmlBuilder out) {
-        RunVerdict finding = account.verdict();
+        RunVerdict finding = runRecord.verdict();
         String mark =
                 switch (finding) {
                     case RunVerdict.Valid _ -> "<path d='M17 31l9 9 17-20'/>";
@@ -105,7 +106,7 @@ public final class ReportPage {
             out.raw("<p class=card><strong>Deliberately broken.</strong> ")
                     .text(facts.injectedDefect())
                     .raw("</p>");
-        for (String note : account.notes()) out.element("p class=lead", note);
+        for (String note : runRecord.notes()) out.element("p class=lead", note);
     }
 
     private static String sentence(RunVerdict finding) {
@@ -117,9 +118,11 @@ public final class ReportPage {
 
     private void reproduce(HtmlBuilder out) {
         out.raw(
-                        "<h2 id=again>Run it again</h2><p class=lead>The seed decides faults and operations. Real")
+                        "<h2 id=again>Run it again</h2><p class=lead>The seed decides faults and"
+                                + " operations. Real")
                 .raw(
-                        " machines add their own timing, so a second run is similar, not identical.</p>")
+                        " machines add their own timing, so a second run is similar, not"
+                                + " identical.</p>")
                 .raw("<div class=card><pre id=command>")
                 .text(HtmlBuilder.shortened(facts.command(), MAX_TEXT))
                 .raw("</pre><button id=copy hidden>copy</button><p>")

@@ -15,20 +15,20 @@ final class RunStatistics {
     private static final int MAX_REASONS = 12;
     private static final int MAX_FAULT_ROWS = 1_000;
 
-    private final RunRecord account;
+    private final RunRecord runRecord;
     private final RunMetadata facts;
 
-    RunStatistics(RunRecord account, RunMetadata facts) {
-        this.account = account;
+    RunStatistics(RunRecord runRecord, RunMetadata facts) {
+        this.runRecord = runRecord;
         this.facts = facts;
     }
 
     void numbers(HtmlBuilder out) {
-        OutcomeCounts reads = OutcomeCounts.of(account.history(), true);
-        OutcomeCounts writes = OutcomeCounts.of(account.history(), false);
+        OutcomeCounts reads = OutcomeCounts.of(runRecord.history(), true);
+        OutcomeCounts writes = OutcomeCounts.of(runRecord.history(), false);
         OutcomeCounts all = reads.plus(writes);
         List<Long> latencies = new ArrayList<>();
-        for (RunHistory.Entry entry : account.history().entries())
+        for (RunHistory.Entry entry : runRecord.history().entries())
             if (OutcomeStyle.of(entry.operation().result()).compareTo(OutcomeStyle.MISMATCH) <= 0)
                 latencies.add(
                         entry.operation().completedNanos() - entry.operation().invokedNanos());
@@ -39,19 +39,19 @@ final class RunStatistics {
         fact(out, "unknown", grouped(all.unknown()), grouped(all.refused()) + " refused");
         fact(out, "median", millis(TimeSeries.at(latencies, 0.5)), "");
         fact(out, "99 %", millis(TimeSeries.at(latencies, 0.99)), "");
-        fact(out, "faults", grouped(account.faults().size()), "");
+        fact(out, "faults", grouped(runRecord.faults().size()), "");
         fact(out, "served again after", served(), "");
         fact(out, "seed", Long.toString(facts.settings().seed()), facts.workload());
         out.raw("</dl>");
     }
 
     private String served() {
-        return account.healedNanos() == 0
+        return runRecord.healedNanos() == 0
                 ? "–"
                 : String.format(
                         Locale.ROOT,
                         "%.2f s",
-                        (account.servedNanos() - account.healedNanos()) / 1e9);
+                        (runRecord.servedNanos() - runRecord.healedNanos()) / 1e9);
     }
 
     private static void fact(HtmlBuilder out, String name, String value, String more) {
@@ -77,11 +77,11 @@ final class RunStatistics {
         for (OutcomeStyle look : OutcomeStyle.values())
             out.raw("<th scope=col class=n>").text(look.symbol() + " " + look.label());
         out.raw("<th scope=col class=n>all</tr></thead><tbody>");
-        count(out, "reads", OutcomeCounts.of(account.history(), true));
-        count(out, "writes", OutcomeCounts.of(account.history(), false));
+        count(out, "reads", OutcomeCounts.of(runRecord.history(), true));
+        count(out, "writes", OutcomeCounts.of(runRecord.history(), false));
         out.raw("</tbody></table>");
         Map<String, Integer> reasons = new TreeMap<>();
-        for (RunHistory.Entry entry : account.history().entries())
+        for (RunHistory.Entry entry : runRecord.history().entries())
             if (!entry.reason().isEmpty())
                 reasons.merge(HtmlBuilder.shortened(entry.reason(), 200), 1, Integer::sum);
         if (!reasons.isEmpty()) reasons(out, reasons);
@@ -97,7 +97,8 @@ final class RunStatistics {
 
     private static void reasons(HtmlBuilder out, Map<String, Integer> reasons) {
         out.raw(
-                        "<details><summary>Why operations did not succeed, as reported to the clients</summary>")
+                        "<details><summary>Why operations did not succeed, as reported to the"
+                                + " clients</summary>")
                 .raw("<table><tbody>");
         reasons.entrySet().stream()
                 .sorted((a, b) -> Integer.compare(b.getValue(), a.getValue()))
@@ -114,9 +115,10 @@ final class RunStatistics {
     void faults(HtmlBuilder out) {
         out.raw("<h2 id=faults>Faults</h2><p class=lead>Each fault, its nodes and its effect.</p>");
         out.raw(
-                        "<div class=card><div class=tall tabindex=0><table><thead><tr><th scope=col class=n>at<th scope=col class=n>for")
+                        "<div class=card><div class=tall tabindex=0><table><thead><tr><th scope=col"
+                                + " class=n>at<th scope=col class=n>for")
                 .raw("<th scope=col>fault<th scope=col>effect</tr></thead><tbody>");
-        List<FaultInterval> bands = account.faults();
+        List<FaultInterval> bands = runRecord.faults();
         for (FaultInterval band : bands.subList(0, Math.min(bands.size(), MAX_FAULT_ROWS)))
             out.form(
                             "<tr><td class=n>%.2f s<td class=n>%.2f s<td>",

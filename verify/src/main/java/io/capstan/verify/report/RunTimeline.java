@@ -21,7 +21,7 @@ final class RunTimeline {
 
     private static final int MAX_COLUMNS = 380;
 
-    private final RunRecord account;
+    private final RunRecord runRecord;
     private final int nodes;
     private final int clients;
     private final TimeAxis axis;
@@ -29,22 +29,22 @@ final class RunTimeline {
     private final OutcomeCounts[][] ended;
     private final boolean[][] busy;
 
-    RunTimeline(RunRecord account, int nodes, int clients) {
-        this.account = account;
+    RunTimeline(RunRecord runRecord, int nodes, int clients) {
+        this.runRecord = runRecord;
         this.nodes = nodes;
         this.clients = clients;
-        this.axis = axis(account);
+        this.axis = axis(runRecord);
         this.columns = Math.min(MAX_COLUMNS, MAX_CELLS / Math.max(1, clients));
         this.ended = new OutcomeCounts[clients][columns];
         for (OutcomeCounts[] row : ended) Arrays.fill(row, OutcomeCounts.NONE);
         this.busy = new boolean[clients][columns];
-        for (RunHistory.Entry entry : account.history().entries()) count(entry.operation());
+        for (RunHistory.Entry entry : runRecord.history().entries()) count(entry.operation());
     }
 
     /// The time axis from the start of the run to the last response.
-    static TimeAxis axis(RunRecord account) {
+    static TimeAxis axis(RunRecord runRecord) {
         long end = 1;
-        for (RunHistory.Entry entry : account.history().entries())
+        for (RunHistory.Entry entry : runRecord.history().entries())
             end = Math.max(end, endOf(entry.operation()));
         return new TimeAxis(end, LEFT, WIDTH - LEFT - RIGHT_MARGIN);
     }
@@ -72,14 +72,14 @@ final class RunTimeline {
         HtmlBuilder out = new HtmlBuilder();
         out.form("<svg class=plot viewBox='0 0 %.0f %.0f' role=img ", WIDTH, bottom + 26)
                 .raw("aria-label='Faults on the nodes and operations of the clients over time'>");
-        FaultIntervalsPlot bands = new FaultIntervalsPlot(account.faults(), axis);
+        FaultIntervalsPlot bands = new FaultIntervalsPlot(runRecord.faults(), axis);
         out.raw("<text class=head x=0 y=11>nodes</text>");
         bands.rows(out, 18, nodes);
         out.form("<text class=head x=0 y=%.1f>clients</text>", top - 5);
         axis.draw(out, 16, bottom);
         bands.columns(out, 18, bottom);
         for (int row = 0; row < clients; row++) row(out, row, top + row * ROW);
-        mark(out, account.healedNanos(), "healed", 16, bottom);
+        mark(out, runRecord.healedNanos(), "healed", 16, bottom);
         return out.raw("</svg>").toString();
     }
 

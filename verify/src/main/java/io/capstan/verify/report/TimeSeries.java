@@ -19,14 +19,14 @@ record TimeSeries(long width, List<TimeSlice> slices) {
 
     record TimeSlice(OutcomeCounts count, double median, double high, double most) {}
 
-    static TimeSeries of(RunHistory chronicle, TimeAxis axis) {
+    static TimeSeries of(RunHistory runHistory, TimeAxis axis) {
         long width = Math.max(FINEST, (axis.nanos() + MAX_SLICES - 1) / MAX_SLICES);
         int slices = (int) (axis.nanos() / width) + 1;
         OutcomeCounts[] counts = new OutcomeCounts[slices];
         Arrays.fill(counts, OutcomeCounts.NONE);
         List<List<Long>> latencies = new ArrayList<>();
         for (int i = 0; i < slices; i++) latencies.add(new ArrayList<>());
-        for (RunHistory.Entry entry : chronicle.entries()) {
+        for (RunHistory.Entry entry : runHistory.entries()) {
             ClientOperation operation = entry.operation();
             int at = (int) (RunTimeline.endOf(operation) / width);
             counts[at] = counts[at].with(operation.result());

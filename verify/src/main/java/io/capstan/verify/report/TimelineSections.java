@@ -5,26 +5,28 @@ import io.capstan.verify.judge.RunRecord;
 /// The page's sections that show the run over time: the overview, single operations, and rates and
 /// latencies.
 final class TimelineSections {
-    private final RunRecord account;
+    private final RunRecord runRecord;
 
-    TimelineSections(RunRecord account) {
-        this.account = account;
+    TimelineSections(RunRecord runRecord) {
+        this.runRecord = runRecord;
     }
 
     void timeLine(HtmlBuilder out, int nodes, int clients) {
         out.raw("<h2 id=time>The run</h2><p class=lead>Above, the nodes and their faults; below,")
                 .raw(
-                        " a row for each client. A column shows the outcomes of the operations that ended then;")
+                        " a row for each client. A column shows the outcomes of the operations that"
+                                + " ended then;")
                 .raw(
-                        " a thin line shows that the client waited.</p><div class=card><div class=scroll tabindex=0>")
-                .raw(new RunTimeline(account, nodes, clients).svg())
+                        " a thin line shows that the client waited.</p><div class=card><div"
+                                + " class=scroll tabindex=0>")
+                .raw(new RunTimeline(runRecord, nodes, clients).svg())
                 .raw("</div>");
         Legend.outcomes(out);
         out.raw("</div>");
     }
 
     void explorer(HtmlBuilder out, OperationSample.SampleData data, boolean focused) {
-        int all = account.history().entries().size();
+        int all = runRecord.history().entries().size();
         String share =
                 data.operations() < all
                         ? RunStatistics.grouped(data.operations())
@@ -43,11 +45,14 @@ final class TimelineSections {
                 .raw("<span id=range class=muted aria-live=polite></span></div>")
                 .raw("<div id=stage class=scroll tabindex=0 role=group")
                 .raw(
-                        " aria-label='Operations; arrow keys move and choose, plus and minus zoom'></div>")
+                        " aria-label='Operations; arrow keys move and choose, plus and minus"
+                                + " zoom'></div>")
                 .raw(
-                        "<p id=picked class=muted aria-live=polite>Choose an operation: click it, or focus")
+                        "<p id=picked class=muted aria-live=polite>Choose an operation: click it,"
+                                + " or focus")
                 .raw(
-                        " the picture and use <kbd>↓</kbd> <kbd>↑</kbd>; <kbd>←</kbd> <kbd>→</kbd> move,")
+                        " the picture and use <kbd>↓</kbd> <kbd>↑</kbd>; <kbd>←</kbd> <kbd>→</kbd>"
+                                + " move,")
                 .raw(" <kbd>+</kbd> <kbd>−</kbd> zoom. ")
                 .text(share)
                 .raw("</p><details id=inview><summary>The operations in view as a table</summary>")
@@ -55,12 +60,13 @@ final class TimelineSections {
     }
 
     void plots(HtmlBuilder out) {
-        TimeAxis axis = RunTimeline.axis(account);
+        TimeAxis axis = RunTimeline.axis(runRecord);
         RateAndLatencyPlots plots =
                 new RateAndLatencyPlots(
-                        TimeSeries.of(account.history(), axis), axis, account.faults());
+                        TimeSeries.of(runRecord.history(), axis), axis, runRecord.faults());
         out.raw(
-                        "<h2 id=plots>Rate and latency</h2><p class=lead>Operations per second by outcome, and the")
+                        "<h2 id=plots>Rate and latency</h2><p class=lead>Operations per second by"
+                                + " outcome, and the")
                 .raw(" latency of answered operations. Pale columns are faults.</p>")
                 .raw("<div class=card><div class=scroll tabindex=0>" + plots.rate() + "</div>");
         Legend.outcomes(out);

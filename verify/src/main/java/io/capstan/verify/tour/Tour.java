@@ -51,7 +51,8 @@ public final class Tour {
                     "carts",
                     "replication=quorum read_quorum=one write_quorum=one conflict=lww shards=1",
                     List.of(
-                            "Each replica answers by itself. There is always an answer, but it may be",
+                            "Each replica answers by itself. There is always an answer, but it may"
+                                    + " be",
                             "old, and of two concurrent writes one is lost."));
 
     private final LiveCluster cluster;
@@ -132,20 +133,20 @@ public final class Tour {
             throws InterruptedException {
         out.accept("");
         out.accept("Clients at each node use both tables. Answers per second and median latency:");
-        try (TourLoad crowd = new TourLoad(cluster, tables, sides)) {
-            crowd.header().forEach(out);
-            for (int i = 0; i < CALM_SECONDS; i++) out.accept(crowd.awaitSecond());
+        try (TourLoad load = new TourLoad(cluster, tables, sides)) {
+            load.header().forEach(out);
+            for (int i = 0; i < CALM_SECONDS; i++) out.accept(load.awaitSecond());
             cluster.proxies().set(sides.cuts(), new LinkFault.Stall());
             out.accept(
                     sides.isolatedName()
                             + ", the leader of ledger, is now cut off from "
                             + sides.majorityNames()
                             + "; clients still reach every node.");
-            for (int i = 0; i < CUT_SECONDS; i++) out.accept(crowd.awaitSecond());
+            for (int i = 0; i < CUT_SECONDS; i++) out.accept(load.awaitSecond());
             out.accept("");
             out.accept("Both tables had 10 apples. Now both sides get the same requests:");
             questions.runDuringPartition();
-            crowd.end();
+            load.end();
         }
     }
 

@@ -20,7 +20,7 @@ final class TourClient implements AutoCloseable {
     /// The number of shared rows: few, so that clients access the same ones.
     static final int ROWS = 8;
 
-    /// Long enough for every response that will come, short enough for people who watch.
+    /// Long enough forevery response that will come, short enough for people who watch.
     static final Duration DEADLINE = Duration.ofSeconds(1);
 
     private static final long PAUSE_MILLIS = 4;
@@ -47,11 +47,11 @@ final class TourClient implements AutoCloseable {
     }
 
     /// Runs operations until the load ends.
-    void work(CountDownLatch over, LoadSample pulse) throws InterruptedException {
+    void work(CountDownLatch over, LoadSample sample) throws InterruptedException {
         while (!over.await(PAUSE_MILLIS, TimeUnit.MILLISECONDS)) {
             String row = row(values % ROWS);
-            pulse.add(put(row, "n" + node + "." + values++));
-            pulse.add(get(row));
+            sample.add(put(row, "n" + node + "." + values++));
+            sample.add(get(row));
         }
     }
 

@@ -11,8 +11,8 @@ import java.util.concurrent.TimeUnit;
 /// one line per second, with columns for each table: first the connected nodes, then the isolated
 /// one.
 final class TourLoad implements AutoCloseable {
-    private final List<TourClient> visitors = new ArrayList<>();
-    private final List<LoadSample> pulses = new ArrayList<>();
+    private final List<TourClient> connections = new ArrayList<>();
+    private final List<LoadSample> samples = new ArrayList<>();
     private final List<Thread> threads = new ArrayList<>();
     private final CountDownLatch over = new CountDownLatch(1);
     private final List<TourTable> tables;
@@ -25,7 +25,7 @@ final class TourLoad implements AutoCloseable {
         for (TourTable table : tables) {
             LoadSample together = new LoadSample();
             LoadSample alone = new LoadSample();
-            pulses.addAll(List.of(together, alone));
+            samples.addAll(List.of(together, alone));
             for (int node = 1; node <= cluster.size(); node++)
                 begin(
                         new TourClient(node, cluster.address(node), table),
@@ -33,13 +33,13 @@ final class TourLoad implements AutoCloseable {
         }
     }
 
-    private void begin(TourClient visitor, LoadSample pulse) {
-        visitors.add(visitor);
+    private void begin(TourClient visitor, LoadSample sample) {
+        connections.add(visitor);
         threads.add(
                 Thread.ofVirtual()
                         .start(() -> {
                             try {
-                                visitor.work(over, pulse);
+                                visitor.work(over, sample);
                             } catch (InterruptedException e) {
                                 Thread.currentThread().interrupt();
                             }
@@ -61,7 +61,7 @@ final class TourLoad implements AutoCloseable {
     /// Waits for a second and returns its line.
     String awaitSecond() throws InterruptedException {
         var _ = over.await(1, TimeUnit.SECONDS);
-        List<String> looks = pulses.stream().map(LoadSample::summarizeAndReset).toList();
+        List<String> looks = samples.stream().map(LoadSample::summarizeAndReset).toList();
         return line(
                 Integer.toString(++seconds),
                 looks.get(0),
@@ -84,6 +84,6 @@ final class TourLoad implements AutoCloseable {
     @Override
     public void close() {
         over.countDown();
-        visitors.forEach(TourClient::close);
+        connections.forEach(TourClient::close);
     }
 }

@@ -42,8 +42,8 @@ public final class SpareReplica implements Replica<QuorumMessage> {
     private final HintReplay hintReplay;
     private boolean opened;
 
-    public SpareReplica(ReplicaContext seat, RecoveredState recovered) {
-        state = new QuorumState(seat, recovered);
+    public SpareReplica(ReplicaContext context, RecoveredState recovered) {
+        state = new QuorumState(context, recovered);
         hintLog = new HintLog(state, recovered);
         hintReplay = new HintReplay(state, hintLog);
     }

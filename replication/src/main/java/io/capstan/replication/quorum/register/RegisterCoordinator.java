@@ -54,14 +54,14 @@ public final class RegisterCoordinator {
 
     public RegisterCoordinator(
             QuorumState state,
-            MutationLog journal,
+            MutationLog mutationLog,
             ClosedTimestamps closed,
             CoordinatorHints hints,
             Promises promises,
             Acceptor acceptor) {
         this.state = state;
         reads = new RegisterReads(state, this);
-        proposer = new Proposer(state, journal, closed, hints, promises, acceptor, this);
+        proposer = new Proposer(state, mutationLog, closed, hints, promises, acceptor, this);
     }
 
     public int pending() {
@@ -86,9 +86,9 @@ public final class RegisterCoordinator {
         enqueue(begin(key, new RegisterOperation.Purpose.Change(request, operation), holders));
     }
 
-    void read(Bytes key, RegisterReads.PendingRegisterRead gathering, int holders) {
+    void read(Bytes key, RegisterReads.PendingRegisterRead collected, int holders) {
         proposer.readWithoutBallot(
-                begin(key, new RegisterOperation.Purpose.Read(gathering), holders));
+                begin(key, new RegisterOperation.Purpose.Read(collected), holders));
     }
 
     private RegisterOperation begin(Bytes key, RegisterOperation.Purpose aim, int holders) {
@@ -144,10 +144,10 @@ public final class RegisterCoordinator {
     /// This version is chosen.
     void versionChosen(RegisterOperation operation, Optional<RowVersion> chosen) {
         switch (operation.purpose) {
-            case RegisterOperation.Purpose.Read(RegisterReads.PendingRegisterRead gathering) -> {
+            case RegisterOperation.Purpose.Read(RegisterReads.PendingRegisterRead collected) -> {
                 ReplicaEvidence evidence = evidence(operation, Optional.of(Duration.ZERO));
                 close(operation);
-                reads.registerRead(gathering, operation.key, chosen, evidence);
+                reads.registerRead(collected, operation.key, chosen, evidence);
             }
             case RegisterOperation.Purpose.Change(Request request, var _) ->
                     finish(operation, request, outcome(operation, chosen.orElseThrow()));
@@ -226,9 +226,9 @@ public final class RegisterCoordinator {
     private void giveUp(RegisterOperation operation) {
         state.mark(QuorumMark.ROUND_UNDECIDED);
         switch (operation.purpose) {
-            case RegisterOperation.Purpose.Read(RegisterReads.PendingRegisterRead gathering) -> {
+            case RegisterOperation.Purpose.Read(RegisterReads.PendingRegisterRead collected) -> {
                 close(operation);
-                reads.registerFailed(gathering, describeUndecided(operation));
+                reads.registerFailed(collected, describeUndecided(operation));
             }
             case RegisterOperation.Purpose.Change(Request request, var _) ->
                     finish(

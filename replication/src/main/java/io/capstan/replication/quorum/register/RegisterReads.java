@@ -117,38 +117,38 @@ public final class RegisterReads {
     /// must show is among them; the value of each is read like that of any register.
     public void readScanned(Request request, ReadPage page) {
         List<Bytes> keys = page.rows().stream().map(VersionedRow::key).toList();
-        PendingRegisterRead gathering = new PendingRegisterRead(request, keys, page.continuation());
-        if (keys.isEmpty()) finish(gathering);
-        else readNext(gathering);
+        PendingRegisterRead collected = new PendingRegisterRead(request, keys, page.continuation());
+        if (keys.isEmpty()) finish(collected);
+        else readNext(collected);
     }
 
-    private void readNext(PendingRegisterRead gathering) {
-        int until = gathering.started + gathering.nextCount();
-        List<Bytes> next = gathering.keys.subList(gathering.started, until);
-        gathering.started = until;
-        Request request = gathering.request;
+    private void readNext(PendingRegisterRead collected) {
+        int until = collected.started + collected.nextCount();
+        List<Bytes> next = collected.keys.subList(collected.started, until);
+        collected.started = until;
+        Request request = collected.request;
         int holders = state.sizes.readQuorum(request.level(), request.replicaCount());
-        next.forEach(key -> registers.read(key, gathering, holders));
+        next.forEach(key -> registers.read(key, collected, holders));
     }
 
     /// The value of one register was read; empty if it has none.
     void registerRead(
-            PendingRegisterRead gathering,
+            PendingRegisterRead collected,
             Bytes key,
             Optional<RowVersion> version,
             ReplicaEvidence evidence) {
-        gathering.evidence = gathering.found == 0 ? evidence : gathering.evidence.merge(evidence);
-        version.ifPresent(its -> gathering.addVersion(key, its));
-        if (++gathering.found < gathering.started || gathering.failed) return;
-        if (gathering.isDone()) finish(gathering);
-        else readNext(gathering);
+        collected.evidence = collected.found == 0 ? evidence : collected.evidence.merge(evidence);
+        version.ifPresent(its -> collected.addVersion(key, its));
+        if (++collected.found < collected.started || collected.failed) return;
+        if (collected.isDone()) finish(collected);
+        else readNext(collected);
     }
 
     /// A register could not be read in time.
-    void registerFailed(PendingRegisterRead gathering, String why) {
-        if (!gathering.failed)
-            state.refuse(gathering.request.id(), ErrorCode.NO_QUORUM, why + ". Retry");
-        gathering.failed = true;
+    void registerFailed(PendingRegisterRead collected, String why) {
+        if (!collected.failed)
+            state.refuse(collected.request.id(), ErrorCode.NO_QUORUM, why + ". Retry");
+        collected.failed = true;
     }
 
     /// Where the next request continues: a get at the first key that was not read, a scan after the

@@ -56,11 +56,12 @@ final class RegisterUpdate {
                         before.withResults(withResult(before, tag, HybridTime.ZERO)),
                         new Result.ConditionFailed(key, row(key, before).stream().toList()),
                         before.coordinatorTime());
-        ResultCache ledger = withResult(before, tag, ballot);
+        ResultCache results = withResult(before, tag, ballot);
         ProposedValue after =
                 operation.mutations().isEmpty()
-                        ? before.withResults(ledger)
-                        : new ProposedValue(tag.id(), ballot, value(operation.mutations()), ledger);
+                        ? before.withResults(results)
+                        : new ProposedValue(
+                                tag.id(), ballot, value(operation.mutations()), results);
         return new Decision.Propose(after, Result.WRITTEN, ballot);
     }
 
@@ -76,7 +77,7 @@ final class RegisterUpdate {
     }
 
     /// An expired request is refused, because the register may have forgotten its result.
-    private Optional<Decision> refusalOf(RequestTag tag, ResultCache ledger) {
+    private Optional<Decision> refusalOf(RequestTag tag, ResultCache results) {
         if (state.now.hybrid().isAfter(tag.expiry()))
             return refused(
                     ErrorCode.EXPIRED,
@@ -84,14 +85,14 @@ final class RegisterUpdate {
                             + tag.id()
                             + " passed before its row was free; read the row to see whether an"
                             + " earlier attempt took effect");
-        if (ledger.hasForgotten(tag.id()))
+        if (results.hasForgotten(tag.id()))
             return refused(
                     ErrorCode.FORGOTTEN,
                     "the result of "
                             + tag.id()
                             + " is no longer stored, because its client no longer awaits it; read"
                             + " the row to see whether the request took effect");
-        if (ledger.hasRoomFor(tag.id().client())) return Optional.empty();
+        if (results.hasRoomFor(tag.id().client())) return Optional.empty();
         return refused(
                 ErrorCode.OVERLOADED,
                 "the row stores the results of at most "

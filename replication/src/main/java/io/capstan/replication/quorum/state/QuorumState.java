@@ -78,14 +78,14 @@ public final class QuorumState {
 
     @SuppressWarnings("NullAway.Init")
     public // now and out are set before every step
-    QuorumState(ReplicaContext seat, RecoveredState recovered) {
-        self = seat.self();
-        node = seat.node();
-        options = seat.options();
-        random = seat.random();
-        policy = seat.policy().quorum().orElseThrow();
-        sizes = new QuorumSizes(seat.policy());
-        versionAgeMillis = seat.policy().versionAge().toMillis();
+    QuorumState(ReplicaContext replicaContext, RecoveredState recovered) {
+        self = replicaContext.self();
+        node = replicaContext.node();
+        options = replicaContext.options();
+        random = replicaContext.random();
+        policy = replicaContext.policy().quorum().orElseThrow();
+        sizes = new QuorumSizes(replicaContext.policy());
+        versionAgeMillis = replicaContext.policy().versionAge().toMillis();
         ShardDescriptor newest = recovered.descriptor();
         for (Entry adopted : recovered.configurations())
             newest = ShardDescriptorCodec.INSTANCE.decode(adopted.body());

@@ -107,12 +107,12 @@ public final class WriteCoordinator {
             Request request,
             Command.ConditionalWrite operation,
             SiblingWrites.RowBuilder becoming) {
-        HybridTime minted = state.now.hybrid();
+        HybridTime assigned = state.now.hybrid();
         HybridTime begun = operation.tag().startTime();
-        HybridTime stamp = begun.equals(HybridTime.ZERO) ? minted : begun;
+        HybridTime stamp = begun.equals(HybridTime.ZERO) ? assigned : begun;
         Dot dot = log.nextDot();
         MutationHeader name =
-                new MutationHeader(dot, stamp, operation.tag().id(), minted, expiry(minted));
+                new MutationHeader(dot, stamp, operation.tag().id(), assigned, expiry(assigned));
         Command.Merge merge =
                 new Command.Merge(operation.tag(), List.of(dot), becoming.build(name));
         PendingWrite writing =
@@ -148,10 +148,10 @@ public final class WriteCoordinator {
             send(each, spareSelector.chooseLater(each));
     }
 
-    private HybridTime expiry(HybridTime minted) {
+    private HybridTime expiry(HybridTime assigned) {
         return state.policy.ttl().isZero()
                 ? HybridTime.ZERO
-                : minted.plusMillis(state.policy.ttl().toMillis());
+                : assigned.plusMillis(state.policy.ttl().toMillis());
     }
 
     /// The versions that the request writes; if it has several for one key, the last one counts.
