@@ -12,7 +12,11 @@ public enum Feature {
 
     /// Processes introduce themselves to their peers and name themselves in every frame; data
     /// folders record their starts and the accepted processes of the peers.
-    HANDSHAKES(3);
+    HANDSHAKES(3),
+
+    /// A summary promises that its sender will propose no value of a register that ignores the
+    /// reported mutations. So linearizable scans can skip deleted registers.
+    FINAL_DELETIONS(3);
 
     private final int since;
 

@@ -1,5 +1,7 @@
 package io.capstan.replication.quorum.read;
 
+import java.util.ArrayList;
+
 import io.capstan.core.actor.ActorAddress;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.log.FetchRequest;
@@ -67,7 +69,9 @@ public final class LocalReader {
     void readOwnLiveRows(PendingRead reading, Query.Scan scan) {
         reading.completeUntil = closedTimestamps.completeUntil();
         Set<ReplicaId> answered = new TreeSet<>(reading.answers.keySet());
-        List<DotSet> readers = answered.stream().map(reading::heldBy).toList();
+        List<DotSet> readers = new ArrayList<>(answered.stream().map(reading::heldBy).toList());
+        if (state.readsRegisters(reading.request))
+            readers.addAll(stabilityTracker.finalMutations());
         ReplicaFrontier frontier = frontier(LevelVerifier.isNeeded(reading.request));
         fetching.put(
                 fetchLiveRows(scan, readers), new Requester.LocalScan(reading, frontier, answered));

@@ -1,6 +1,5 @@
 package io.capstan.replication.quorum.read;
 
-import io.capstan.core.consistency.Consistency;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
@@ -96,12 +95,10 @@ public final class ReadCoordinator {
     }
 
     /// Deleted rows count towards the limit of a page. A linearizable scan of registers must read
-    /// each of them all the same ([RegisterReads]), so its page is large enough for many.
+    /// those that are not final ([RegisterReads]), so its page is large enough for many.
     private Query withLimit(Request request, Query query) {
         if (!(query instanceof Query.Scan scan)) return query;
-        boolean readsRegisters =
-                state.sizes.isConditional() && request.level() instanceof Consistency.Linearizable;
-        int least = readsRegisters ? REGISTERS_PER_PAGE : 1;
+        int least = state.readsRegisters(request) ? REGISTERS_PER_PAGE : 1;
         int limit = Math.clamp(scan.limit(), least, Query.MAX_ROWS);
         return new Query.Scan(scan.from(), scan.until(), limit, scan.after());
     }
@@ -389,9 +386,8 @@ public final class ReadCoordinator {
     private void finish(PendingRead reading, ReadPage page) {
         pendingReads.remove(reading);
         forget(reading);
-        boolean strict = reading.request.level() instanceof Consistency.Linearizable;
-        if (strict && state.sizes.isConditional()) {
-            registers.reads().readScanned(reading.request, page);
+        if (state.readsRegisters(reading.request)) {
+            readRegisters(reading, page);
             return;
         }
         ReplicaEvidence evidence =
@@ -408,6 +404,22 @@ public final class ReadCoordinator {
             return;
         }
         state.out.reply(reading.request.id(), found.outcome(page.continuation(), state));
+    }
+
+    /// If most registers of a page are deleted, the scan begins again and skips the final
+    /// deletions.
+    private void readRegisters(PendingRead reading, ReadPage page) {
+        long deleted = page.rows().stream().filter(row -> state.visibleRows(row).isEmpty()).count();
+        if (reading.query instanceof Query.Scan scan
+                && !reading.skipsDeletedRows
+                && 2 * deleted > page.rows().size()
+                && stabilityTracker.findsFinalDeletions()) {
+            if (stabilityTracker.finalMutations().stream().anyMatch(DotSet::isEmpty))
+                antiEntropy.requestSummaries();
+            begin(reading.next(scan, reading.found, state.now.hybrid(), state.nanos()));
+        } else {
+            registers.reads().readScanned(reading.request, page, reading.skipped);
+        }
     }
 
     /// Whether a scan goes on here instead of returning a page that is nearly empty: most of its

@@ -1,5 +1,8 @@
 package io.capstan.replication.quorum.register;
 
+import io.capstan.core.Bytes;
+import java.util.function.Predicate;
+
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Outcome;
@@ -51,6 +54,7 @@ public final class Proposer {
     private final Acceptor acceptor;
     private final RegisterCoordinator registers;
     private final RegisterUpdate registerUpdate;
+    private final RecentVersions recentVersions = new RecentVersions();
     private final Map<Long, RegisterOperation> byCorrelationId = new LinkedHashMap<>();
 
     Proposer(
@@ -69,6 +73,12 @@ public final class Proposer {
         this.acceptor = acceptor;
         this.registers = registers;
         registerUpdate = new RegisterUpdate(state);
+        if (state.sizes.isConditional()) log.setAppendListener(recentVersions::appended);
+    }
+
+    /// Forgets the versions that every future lookup will see.
+    void forgetDurableVersions(Predicate<Bytes> hasOperation) {
+        recentVersions.forgetDurable(log.durable(), hasOperation);
     }
 
     // ---- sending ----------------------------------------------------------------------------
@@ -159,6 +169,15 @@ public final class Proposer {
         if (!log.isDurable(operation.ticket)) return;
         HybridTime newest = operation.newest().map(RowVersion::stamp).orElse(HybridTime.ZERO);
         if (newest.compareTo(operation.ballot) >= 0) registers.retry(operation, newest);
+        else proposeUnlessOutdated(operation, newest);
+    }
+
+    /// A proposal never ignores a version that this replica holds. Paxos does not need that, but
+    /// scans that skip deleted registers do.
+    private void proposeUnlessOutdated(RegisterOperation operation, HybridTime newest) {
+        if (!operation.heldByMember.containsKey(state.self)) return;
+        HybridTime arrived = recentVersions.newestBallot(operation.key);
+        if (arrived.isAfter(newest)) registers.retry(operation, arrived);
         else proposeNext(operation);
     }
 

@@ -137,6 +137,7 @@ public final class RegisterCoordinator {
     /// Something became durable: perhaps a promise or a copy of a pending operation.
     public void persisted() {
         for (RegisterOperation each : List.copyOf(open)) proposer.persisted(each);
+        proposer.forgetDurableVersions(queues::containsKey);
     }
 
     // ---- replies ----------------------------------------------------------------------------

@@ -1,5 +1,7 @@
 package io.capstan.replication.quorum.register;
 
+import io.capstan.core.version.SeenRows;
+
 import io.capstan.core.Bytes;
 import io.capstan.core.consistency.ReadPosition;
 import io.capstan.core.request.ErrorCode;
@@ -28,6 +30,9 @@ import java.util.TreeMap;
 public final class RegisterReads {
     /// The most registers that one request reads at the same time; the others wait.
     private static final int MAX_CONCURRENT = 16;
+
+    /// The most deleted registers that one page of a scan reads; the next page continues there.
+    private static final int MAX_DELETED = 256;
 
     /// One read, and what it has found so far.
     static final class PendingRegisterRead {
@@ -72,7 +77,11 @@ public final class RegisterReads {
         }
 
         private boolean isDone() {
-            return started == keys.size() || bytes >= Query.MAX_BYTES || rows.size() >= limit;
+            return started == keys.size()
+                    || bytes >= Query.MAX_BYTES
+                    || rows.size() >= limit
+                    || (request.operation() instanceof Query.Scan
+                            && started - rows.size() >= MAX_DELETED);
         }
 
         /// How many registers are read next: a scan for one row rarely needs more than one.
@@ -115,9 +124,11 @@ public final class RegisterReads {
 
     /// Reads the keys that a majority reported for the range of a scan. Every row that the scan
     /// must show is among them; the value of each is read like that of any register.
-    public void readScanned(Request request, ReadPage page) {
+    public void readScanned(Request request, ReadPage page, SeenRows skipped) {
         List<Bytes> keys = page.rows().stream().map(VersionedRow::key).toList();
         PendingRegisterRead collected = new PendingRegisterRead(request, keys, page.continuation());
+        collected.seen.putAll(skipped.events().counts());
+        collected.coordinatorTime = skipped.coordinatorTime();
         if (keys.isEmpty()) finish(collected);
         else readNext(collected);
     }

@@ -24,6 +24,7 @@ import io.capstan.core.wire.WireWriter;
 import io.capstan.replication.quorum.message.QuorumMessage;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.function.ObjLongConsumer;
 
 /// The log of one replica: the mutations that it accepted, in the order in which they arrived here.
 /// The order differs between replicas, and indexes mean nothing outside this one.
@@ -63,6 +64,7 @@ public final class MutationLog {
     private final WriterIncarnation writer;
     private final long recoverTo;
     private HybridTime promiseCeiling = HybridTime.ZERO;
+    private ObjLongConsumer<Command.Merge> appendListener = (_, _) -> {};
     private long ceilingTicket;
     private long epochTicket;
     private long lastNumber;
@@ -190,12 +192,18 @@ public final class MutationLog {
         return lastNumber;
     }
 
+    /// The listener receives every merge that is appended from now on, with its index.
+    public void setAppendListener(ObjLongConsumer<Command.Merge> listener) {
+        appendListener = listener;
+    }
+
     /// Appends a merge; returns the ticket under which it is durable.
     public long append(Command.Merge merge) {
         WireWriter out = new WireWriter();
         CommandCodec.INSTANCE.write(merge, out);
         merge.mutations().forEach(pendingMutations::add);
         pendingMutations.addAll(merge.coveredMutations());
+        appendListener.accept(merge, last + 1);
         return append(Entry.Kind.COMMAND, out.bytes(), new EntryContent.MergeEntry(merge));
     }
 

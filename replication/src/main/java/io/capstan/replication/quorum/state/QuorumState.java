@@ -1,5 +1,9 @@
 package io.capstan.replication.quorum.state;
 
+import io.capstan.core.format.ClusterVersion;
+import io.capstan.core.consistency.Consistency;
+import io.capstan.core.request.Request;
+
 import io.capstan.core.Bytes;
 import io.capstan.core.actor.ActorAddress;
 import io.capstan.core.actor.ActorEvent;
@@ -54,6 +58,7 @@ public final class QuorumState {
     public final ReplicaId self;
     public final NodeId node;
     public final ReplicationOptions options;
+    final ClusterVersion version;
     public final Randomness random;
     public final QuorumPolicy policy;
     public final QuorumSizes sizes;
@@ -79,6 +84,7 @@ public final class QuorumState {
     @SuppressWarnings("NullAway.Init")
     public // now and out are set before every step
     QuorumState(ReplicaContext replicaContext, RecoveredState recovered) {
+        version = replicaContext.version();
         self = replicaContext.self();
         node = replicaContext.node();
         options = replicaContext.options();
@@ -324,5 +330,10 @@ public final class QuorumState {
     /// Publishes a coverage mark the first time it is reached.
     public void mark(QuorumMark mark) {
         if (marked.add(mark)) out.publish(new ActorEvent.MarkReached(mark));
+    }
+
+    /// Whether the request reads each row by its own consensus.
+    public boolean readsRegisters(Request request) {
+        return sizes.isConditional() && request.level() instanceof Consistency.Linearizable;
     }
 }

@@ -1,5 +1,9 @@
 package io.capstan.replication.quorum.state;
 
+import io.capstan.core.format.Feature;
+import java.util.List;
+import java.util.Optional;
+
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.shard.Member;
 import io.capstan.core.time.DotSet;
@@ -32,6 +36,7 @@ public final class StabilityTracker {
     private final MutationLog log;
     private final SortedMap<ReplicaId, VectorClock> heldByMember = new TreeMap<>();
     private final SortedMap<ReplicaId, DotSet> lastReports = new TreeMap<>();
+    private final CoveredSummaries coveredSummaries = new CoveredSummaries();
     private VectorClock stable = VectorClock.EMPTY;
     private VectorClock forgotten = VectorClock.EMPTY;
     private int sinceLastCheck;
@@ -46,8 +51,28 @@ public final class StabilityTracker {
     public void summaryReceived(ReplicaId member, QuorumMessage.Summary summary) {
         lastReports.put(member, summary.held());
         if (summary.watermark().epoch() > state.epoch()) return;
-        heldByMember.merge(member, summary.held().contiguous(), VectorClock::merge);
+        // Scans of registers need the keys of a mutation until it is final.
+        Optional<QuorumMessage.Summary> counted =
+                findsFinalDeletions()
+                        ? coveredSummaries.add(member, summary, log.heldMutations())
+                        : Optional.of(summary);
+        if (counted.isEmpty()) return;
+        heldByMember.merge(member, counted.get().held().contiguous(), VectorClock::merge);
         updateStable();
+    }
+
+    /// Whether the rows are registers, and all proposers follow the rule that [CoveredSummaries]
+    /// relies on.
+    public boolean findsFinalDeletions() {
+        return state.sizes.isConditional() && state.version.allows(Feature.FINAL_DELETIONS);
+    }
+
+    /// One set for each other member. The deletion of a register is final if its mutation is in all
+    /// of them.
+    public List<DotSet> finalMutations() {
+        return state.otherMembers.stream()
+                .map(member -> coveredSummaries.mutationsOf(member.replica(), state.epoch()))
+                .toList();
     }
 
     /// The mutations that a member holds at least: those of its last summary.
