@@ -74,8 +74,8 @@ public final class SimCommand implements Callable<Integer> {
     @Option(
             names = "--scenario",
             paramLabel = "FILE",
-            description = "Run a scenario instead, and compare its transcript.")
-    private @Nullable Path scenario;
+            description = "Run a scenario instead, and compare its transcript; may be repeated.")
+    private List<Path> scenarios = List.of();
 
     @Option(names = "--rewrite", description = "Write the scenario's actual output into its file.")
     private boolean rewrite;
@@ -91,7 +91,7 @@ public final class SimCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        if (scenario != null) return scenario(scenario);
+        if (!scenarios.isEmpty()) return playScenarios();
         if (flags.isFaultListRequested()) return listFaults();
         if (flags.isPolicyListRequested()) return listPolicies();
         CampaignOptions options = flags.campaignOptions();
@@ -180,6 +180,12 @@ public final class SimCommand implements Callable<Integer> {
         return parted == 0 ? ExitCode.OK : ExitCode.FAILED;
     }
 
+    private int playScenarios() {
+        int code = ExitCode.OK;
+        for (Path file : scenarios) if (scenario(file) != ExitCode.OK) code = ExitCode.FAILED;
+        return code;
+    }
+
     private int scenario(Path file) {
         try {
             ScenarioFile played = ScenarioFile.play(file);
@@ -191,6 +197,7 @@ public final class SimCommand implements Callable<Integer> {
                 out().println(file + ": matches its transcript");
                 return ExitCode.OK;
             }
+            out().println(file + ": differs from its transcript");
             played.differences().forEach(out()::println);
             return ExitCode.FAILED;
         } catch (UncheckedIOException e) {

@@ -74,4 +74,15 @@ class SimCommandTest {
         assertThat(run("sim", "--scenario", file.toString(), "--rewrite")).isEqualTo(ExitCode.OK);
         assertThat(run("sim", "--scenario", file.toString())).isEqualTo(ExitCode.OK);
     }
+
+    @Test
+    void aWrongScenarioFailsTheCommandAndTheNextOneStillRuns(@TempDir Path folder)
+            throws IOException {
+        Path wrong = Files.writeString(folder.resolve("wrong"), "cluster 3\n----\nno nodes\n");
+        Path right = Files.copy(wrong, folder.resolve("right"));
+        run("sim", "--scenario=" + right, "--rewrite");
+        assertThat(run("sim", "--scenario=" + wrong, "--scenario=" + right))
+                .isEqualTo(ExitCode.FAILED);
+        assertThat(out.toString()).contains(wrong + ": differs", right + ": matches");
+    }
 }
