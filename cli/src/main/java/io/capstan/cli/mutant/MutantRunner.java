@@ -63,6 +63,14 @@ public final class MutantRunner {
         }
     }
 
+    /// Finds a seed to record: the recorded one if its replay still passes, otherwise the first one
+    /// up to `toSeed` that catches the mutant.
+    public MutantResult findSeed(Mutant mutant, long toSeed) {
+        return replay(mutant) instanceof MutantResult.Caught caught
+                ? caught
+                : search(mutant, 1, toSeed, 1);
+    }
+
     /// Runs seeds `fromSeed` to `toSeed`, continuing after each catch until there are `enough` for
     /// a median. Catches by laws that the mutant does not name are reported, but do not count.
     public MutantResult search(Mutant mutant, long fromSeed, long toSeed, int enough) {

@@ -3,6 +3,8 @@ package io.capstan.cli.mutant;
 import io.capstan.cli.common.ExitCode;
 import io.capstan.cli.common.Terminal;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -14,8 +16,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -37,8 +37,8 @@ public final class MutantsCommand implements Callable<Integer> {
     private static final int RULE_WIDTH = 56;
     private static final String ROW = "%-30s %-" + RULE_WIDTH + "s  %-26s %6s %6s%n";
 
-    /// A mutant may loop forever. After this long it counts as invalid, and its thread is
-    /// abandoned.
+    /// A mutant may loop forever. After this much processor time it counts as invalid, and its
+    /// thread is abandoned. A limit on elapsed time would fail valid mutants on a busy machine.
     private static final Duration REPLAY_LIMIT = Duration.ofMinutes(2);
 
     private static final Duration SEARCH_LIMIT = Duration.ofMinutes(15);
@@ -62,8 +62,8 @@ public final class MutantsCommand implements Callable<Integer> {
     @Option(
             names = "--record",
             description =
-                    "Search seeds 1 to 300, and record the first that catches the mutant in its"
-                            + " file.")
+                    "Unless its seed still catches the mutant, search seeds 1 to 300 and record"
+                            + " the first that does in its file.")
     private boolean record;
 
     @Option(
@@ -166,7 +166,7 @@ public final class MutantsCommand implements Callable<Integer> {
 
     private Callable<MutantResult> runner(Mutant mutant) {
         var trials = MutantRunner.of(root);
-        if (record) return () -> trials.search(mutant, 1, 300, 1);
+        if (record) return () -> trials.findSeed(mutant, 300);
         if (seeds > 0)
             return () -> trials.search(mutant, 1, seeds, MutantRunner.CATCHES_FOR_MEDIAN);
         return () -> trials.replay(mutant);
@@ -179,11 +179,15 @@ public final class MutantsCommand implements Callable<Integer> {
     private static MutantResult runWithTimeout(Duration limit, Callable<MutantResult> trial)
             throws InterruptedException {
         var task = new FutureTask<MutantResult>(trial);
-        Thread.ofPlatform().daemon().name("mutant").start(task);
+        Thread thread = Thread.ofPlatform().daemon().name("mutant").start(task);
+        ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+        while (!thread.join(Duration.ofSeconds(1))) {
+            if (threads.getThreadCpuTime(thread.threadId()) > limit.toNanos())
+                return new MutantResult.Invalid(
+                        "did not finish within " + limit.toSeconds() + " s of processor time");
+        }
         try {
-            return task.get(limit.toSeconds(), TimeUnit.SECONDS);
-        } catch (TimeoutException e) {
-            return new MutantResult.Invalid("did not finish within " + limit.toSeconds() + " s");
+            return task.get();
         } catch (ExecutionException e) {
             return new MutantResult.Invalid("failed: " + e.getCause());
         }
@@ -196,12 +200,11 @@ public final class MutantsCommand implements Callable<Integer> {
         int failed =
                 switch (row.trial()) {
                     case MutantResult.Caught caught -> {
-                        boolean searched = record || seeds > 0;
                         found.addAll(
                                 List.of(
                                         caught.law(),
                                         "" + caught.seed(),
-                                        searched ? "" + caught.median() : "-"));
+                                        seeds > 0 ? "" + caught.median() : "-"));
                         aside = caught.otherLaws();
                         yield 0;
                     }

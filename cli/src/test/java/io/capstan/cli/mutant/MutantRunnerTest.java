@@ -56,6 +56,14 @@ class MutantRunnerTest {
     }
 
     @Test
+    void aRecordedSeedIsReplacedOnlyIfItNoLongerCatchesTheMutant() throws InvalidMutant {
+        assertThat(trials.findSeed(mutant(OPENS_LOCKED), 100))
+                .hasFieldOrPropertyWithValue("seed", 20L);
+        assertThat(trials.findSeed(mutant(Mutant.withSeed(OPENS_LOCKED, 19)), 100))
+                .hasFieldOrPropertyWithValue("seed", 10L);
+    }
+
+    @Test
     void aMutantThatNoSeedNoticesSurvives() throws InvalidMutant {
         assertThat(trials.search(mutant(OPENS_LOCKED), 1, 9, 5))
                 .isEqualTo(new MutantResult.Survived(1, 9, ""));
