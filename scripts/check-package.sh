@@ -6,7 +6,8 @@
 set -eu
 
 root=$(cd -P "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
-work=$(mktemp -d "${TMPDIR:-/tmp}/capstan-package.XXXXXX")
+. "$root/scripts/temporary.sh"
+work=$(temporary_folder)
 demo=''
 passed=0 failed=0
 

@@ -18,7 +18,8 @@ version=${version##*/capstan-cli-}
 version=${version%.jar}
 name=capstan-$version
 
-work=$(mktemp -d "${TMPDIR:-/tmp}/capstan-package.XXXXXX")
+. "$root/scripts/temporary.sh"
+work=$(temporary_folder)
 trap 'rm -rf "$work"' EXIT
 mkdir -p "$work/$name/scripts" "$into"
 cp -R "$build/lib" "$work/$name/lib"

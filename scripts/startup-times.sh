@@ -6,7 +6,8 @@ set -eu
 
 root=$(cd -P "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 runs=${1:-10}
-work=$(mktemp -d "${TMPDIR:-/tmp}/capstan-times.XXXXXX")
+. "$root/scripts/temporary.sh"
+work=$(temporary_folder)
 trap 'rm -rf "$work"' EXIT
 export TIMEFORMAT='%R %U %S'
 

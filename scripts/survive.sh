@@ -18,7 +18,8 @@ shift || true
 disks=("$@")
 [ "${#disks[@]}" -gt 0 ] || disks=(file held)
 
-work=$(mktemp -d "${TMPDIR:-/tmp}/capstan-survive.XXXXXX")
+. "$root/scripts/temporary.sh"
+work=$(temporary_folder)
 demo='' import=''
 passed=0 failed=0
 
