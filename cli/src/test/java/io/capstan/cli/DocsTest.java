@@ -36,6 +36,14 @@ class DocsTest {
 
     private static final Path ROOT = RepositoryRoot.path();
 
+    /// Building it takes far longer than parsing a command, and each parse starts afresh.
+    private static final CommandLine PARSER =
+            Capstan.commandLine(
+                    new Terminal(
+                            new PrintWriter(new StringWriter()),
+                            new PrintWriter(new StringWriter()),
+                            false));
+
     @TestFactory
     Stream<DynamicTest> everyCommandInTheDocsExists() throws IOException {
         return pages().flatMap(page ->
@@ -101,13 +109,8 @@ class DocsTest {
     }
 
     private static String grammar(List<String> arguments) {
-        var silent =
-                new Terminal(
-                        new PrintWriter(new StringWriter()),
-                        new PrintWriter(new StringWriter()),
-                        false);
         try {
-            Capstan.commandLine(silent).parseArgs(arguments.toArray(String[]::new));
+            PARSER.parseArgs(arguments.toArray(String[]::new));
             return "";
         } catch (CommandLine.ParameterException e) {
             return String.valueOf(e.getMessage());

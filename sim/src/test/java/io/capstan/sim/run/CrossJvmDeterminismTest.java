@@ -21,6 +21,7 @@ class CrossJvmDeterminismTest {
                         "-XX:+UnlockExperimentalVMOptions",
                         "-XX:hashCode=1",
                         "-Xmx400m",
+                        "-XX:TieredStopAtLevel=1",
                         "-XX:+UseSerialGC",
                         "-Duser.language=tr",
                         "-Duser.country=TR",
