@@ -161,6 +161,36 @@
           <compilerArgs>
             <arg>-Xlint:all,-processing,-serial,-classfile,-path</arg>
             <arg>-Werror</arg>
+          </compilerArgs>
+        </configuration>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <version>3.6.1</version>
+        <configuration><argLine>@{argLine} ${jvm.common} -Xmx1g</argLine></configuration>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <version>3.6.1</version>
+        <executions><execution><goals><goal>integration-test</goal><goal>verify</goal></goals></execution></executions>
+        <configuration><argLine>@{argLine} ${jvm.common} -Xmx1g</argLine></configuration>
+      </plugin>
+    </plugins>
+  </build>
+
+  <profiles>
+    <!-- Error Prone and NullAway, unless -Dlint.skip is given. ./check skips them in Maven and runs them once for all
+         modules; scripts/compile.sh reads the arguments and paths from here, one per line. -->
+    <profile>
+      <id>lint</id>
+      <activation><property><name>!lint.skip</name></property></activation>
+      <build><plugins><plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <configuration>
+          <compilerArgs combine.children="append">
             <arg>-XDcompilePolicy=simple</arg>
             <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
             <arg>--should-stop=ifError=FLOW</arg>
@@ -182,24 +212,8 @@
             <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
           </annotationProcessorPaths>
         </configuration>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.6.1</version>
-        <configuration><argLine>@{argLine} ${jvm.common} -Xmx1g</argLine></configuration>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-failsafe-plugin</artifactId>
-        <version>3.6.1</version>
-        <executions><execution><goals><goal>integration-test</goal><goal>verify</goal></goals></execution></executions>
-        <configuration><argLine>@{argLine} ${jvm.common} -Xmx1g</argLine></configuration>
-      </plugin>
-    </plugins>
-  </build>
-
-  <profiles>
+      </plugin></plugins></build>
+    </profile>
     <!-- coverage only where asked for (-Pcoverage): instrumented code would distort the simulator and every figure -->
     <profile>
       <id>coverage</id>

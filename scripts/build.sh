@@ -8,37 +8,53 @@
 state=$root/.capstan
 builds_kept=3
 
+# JVM options that save processor time; docs/decisions/0020-time-of-the-check.md has the measurements.
+serial_heap='-XX:+UseSerialGC -Xms768m'
+if grep -qs '\[madvise\]' /sys/kernel/mm/transparent_hugepage/enabled; then
+    serial_heap+=' -XX:+UseTransparentHugePages'
+fi
+# For code that runs less than a minute, the optimizing compiler costs more than it saves. Without that compiler the
+# code cache would shrink to 48 MB.
+quick_jit='-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m'
+# For code that runs a few minutes it pays, if it inlines little.
+optimizing_jit='-XX:FreqInlineSize=50 -XX:InlineSmallCode=600 -XX:Tier3DelayOn=1 -XX:Tier3DelayOff=0'
+jit=$quick_jit # what javac and JUnit get, unless their caller sets another
+
 say() { printf 'capstan: %s\n' "$*" >&2; }
 
-# Runs "$@" while holding the build lock; others wait and say so. The lock ends with its process.
-with_build_lock() {
+# Runs the command while holding the lock; others wait and say so. The lock ends with its process.
+with_lock() { # NAME COMMAND...
     mkdir -p "$state"
     if command -v flock >/dev/null 2>&1; then
         (
-            flock -n 9 || { say "another build is under way here; waiting for it"; flock 9; }
-            "$@" 9>&-
-        ) 9>>"$state/build.lock"
+            flock -n 9 || { say "another $1 is under way here; waiting for it"; flock 9; }
+            "${@:2}" 9>&-
+        ) 9>>"$state/$1.lock"
     else
         with_folder_lock "$@"
     fi
 }
 
+with_build_lock() {
+    with_lock build "$@"
+}
+
 # Where there is no flock (macOS): a folder is the lock, and holds its owner's process id.
 with_folder_lock() {
-    local lock=$state/build.lock.d owner told='' status=0
+    local lock=$state/$1.lock.d owner told='' status=0
     until mkdir "$lock" 2>/dev/null; do
         owner=$(cat "$lock/pid" 2>/dev/null || true)
         if [ -n "$owner" ] && ! kill -0 "$owner" 2>/dev/null; then
-            say "the last builder (process $owner) died; taking over its lock"
+            say "the last $1 (process $owner) died; taking over its lock"
             rm -rf "$lock"
             continue
         fi
-        [ -n "$told" ] || say "another build is under way here; waiting for it"
+        [ -n "$told" ] || say "another $1 is under way here; waiting for it"
         told=yes
         sleep 1
     done
     echo "$$" >"$lock/pid"
-    "$@" || status=$?
+    ("${@:2}") || status=$?
     rm -rf "$lock"
     return "$status"
 }
@@ -57,7 +73,10 @@ error_prone_jvm() {
 
 # Maven on the JDK 25, with the compiler inside it and two modules at a time.
 maven() {
-    JAVA_HOME=$JDK25 JAVA25_HOME=$JDK25 MAVEN_OPTS="${MAVEN_OPTS:-}$(error_prone_jvm)" \
+    local options="$quick_jit $serial_heap"
+    # The user's own heap size or collector could contradict these, and the JVM would not start.
+    case ${MAVEN_OPTS:-} in *-X*) options=$quick_jit ;; esac
+    JAVA_HOME=$JDK25 JAVA25_HOME=$JDK25 MAVEN_OPTS="$options ${MAVEN_OPTS:-}$(error_prone_jvm)" \
         mvn --batch-mode -ntp -T2 -Dcompiler.fork=false -f "$root/pom.xml" "$@" </dev/null
 }
 
@@ -105,7 +124,7 @@ describe_commit() {
 
 # Runs Maven up to `package` or beyond with the given arguments, and keeps the build if it succeeds.
 maven_and_keep() {
-    local stamp=$state/stamp.$$
+    local stamp=$state/stamp.new
     : >"$stamp"
     if maven "$@"; then
         keep_build "$stamp"

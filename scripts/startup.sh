@@ -1,4 +1,4 @@
-# Sourced by capstan, after jdk25.sh: JVMs that start faster, by a cache that one of them left behind.
+# Sourced by capstan and check, after jdk25.sh: JVMs that start faster, by a cache that one of them left behind.
 #
 # JDK 25 can note what a run loads and links, and let later runs begin with that (JEP 483 and 514: "AOT
 # cache"). Such a cache fits one build and one JVM, so it is made on the machine where it is used: once,
@@ -9,6 +9,9 @@
 # Nothing needs them. A cache that is not there, not whole or not fitting is passed over without a word,
 # and one that is being made has another name until it is whole. Where making one fails it is not tried
 # again for this build. CAPSTAN_STARTUP_CACHE=off: none is used, none is made.
+
+# What every JVM that runs Capstan needs.
+jvm_common=(--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow)
 
 startup_patience=300 # seconds; more than a slow machine takes
 
@@ -54,7 +57,7 @@ make_startup_caches() {
     local folder=$1 classpath=$2 key=$3 self
     trap '' INT HUP
     self=$(exec sh -c 'echo "$PPID"') # bash 3.2 knows no BASHPID
-    renice -n 19 -p "$self" || true
+    [ "${CAPSTAN_STARTUP_CACHE:-on}" = now ] || renice -n 19 -p "$self" || true # now: somebody waits for it
     if command -v flock; then
         exec 8>"$folder/startup.lock"
         flock -n 8 || return 0

@@ -1,0 +1,58 @@
+# Sourced by check: runs stages, alone or at the same time, and counts their results. Expects $logs, an empty folder.
+#
+# A stage counts as the line `N passed, N failed[, N skipped]` that it ends with says, or else as one.
+
+# stage NAME COMMAND...: runs the command, keeps its output in a log, and shows the end of the log if it fails.
+stage() {
+    local name=$1 files=$logs/${1// /-} verdict=ok TIMEFORMAT='%0R %0U %0S' wall user system
+    shift
+    echo '0 1 0' >"$files.counts" # stays if this shell is killed
+    { time "$@" >"$files.log" 2>&1; } 2>"$files.time" || verdict=FAILED
+    stage_counts "$files.log" "$verdict" >"$files.counts"
+    read -r wall user system < <(tail -n 1 "$files.time")
+    printf '%-16s %-7s %4d s, %4d s of processor time\n' "$name" "$verdict" "$wall" "$((user + system))"
+    [ "$verdict" = ok ] || show_failure "$files.log"
+}
+
+# Prints how many passed, failed and were skipped. A stage that failed counts at least one failure, whatever it says.
+stage_counts() { # LOG VERDICT
+    awk -v verdict="$2" '
+        BEGIN { passed = (verdict == "ok") }
+        /^[0-9]+ passed, [0-9]+ failed(, [0-9]+ skipped)?$/ { passed = $1; failed = $3; skipped = $5 }
+        END { if (verdict != "ok" && failed == 0) failed = 1; print passed, failed + 0, skipped + 0 }' "$1"
+}
+
+show_failure() {
+    echo "  --- the end of $1:"
+    { grep -vE '^\s+at |^\s+(org|java)\.\S+\(.*\)$|^\[INFO\]|^WARNING: |^\s*$' "$1" || true; } |
+        tail -n 40 | sed 's/^/  | /'
+}
+
+# together FUNCTION...: runs them at the same time, each in its own shell, and waits for all.
+# It is a pipeline without data, because commands that are started with & would ignore Ctrl-C.
+together() {
+    [ "$#" -gt 0 ] || return 0
+    { "$1" </dev/null >&3 | together "${@:2}"; } 3>&1
+    [ "${PIPESTATUS[0]}" -eq 0 ] || echo '0 1 0' >"$logs/$1.counts"
+}
+
+# From now on, this shell and what it starts use a processor only when others do not need it.
+lower_priority() {
+    renice -n 19 -p "$(exec sh -c 'echo "$PPID"')" >/dev/null || true # bash 3.2 knows no BASHPID
+}
+
+# Prints the sum of all stages so far; fails if one of them failed.
+total() {
+    awk '{ passed += $1; failed += $2; skipped += $3 }
+         END { printf "%d passed, %d failed, %d skipped\n", passed, failed, skipped; exit (failed > 0) }' "$logs"/*.counts
+}
+
+finish() {
+    printf '%-24s %4d s\n' all "$SECONDS"
+    total
+    exit
+}
+
+finish_if_failed() {
+    total >/dev/null || finish
+}
