@@ -1,7 +1,6 @@
 package io.capstan.cli.mutant;
 
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.io.OutputStream;
 import java.io.StringWriter;
 import java.net.URI;
@@ -18,39 +17,40 @@ import javax.tools.JavaFileObject;
 import javax.tools.SimpleJavaFileObject;
 import javax.tools.StandardLocation;
 import javax.tools.ToolProvider;
+import org.jspecify.annotations.Nullable;
 
 /// Compiles changed sources in memory against the running classes, without the static checks of the
 /// normal build: a mutant is meant to be wrong.
 final class MutantCompiler {
+    /// Stays open, because indexing the jars again takes longer than compiling a mutant.
+    private static @Nullable JavaFileManager classPath;
+
     private MutantCompiler() {}
 
     /// Maps source texts by path to class files by class name.
-    static Map<String, byte[]> compile(String name, Map<String, String> sources)
+    static synchronized Map<String, byte[]> compile(String name, Map<String, String> sources)
             throws InvalidMutant {
         JavaCompiler javac = ToolProvider.getSystemJavaCompiler();
         if (javac == null)
             throw new InvalidMutant(name + ": this Java runtime has no compiler; use a JDK");
         var said = new StringWriter();
-        try (var classes =
-                new ClassesInMemory(javac.getStandardFileManager(null, Locale.ROOT, null))) {
-            var units = new ArrayList<JavaFileObject>();
-            sources.forEach((path, text) -> units.add(new Source(path, text)));
-            var options =
-                    List.of(
-                            "-proc:none",
-                            "-nowarn",
-                            "-parameters",
-                            "-Xlint:none",
-                            "-cp",
-                            System.getProperty("java.class.path"));
-            if (!javac.getTask(said, classes, null, options, null, units).call()) {
-                throw new InvalidMutant(
-                        name + ": the mutant does not compile: " + said.toString().strip());
-            }
-            return classes.files();
-        } catch (IOException e) {
-            throw new InvalidMutant(name + ": the mutant cannot be compiled: " + e.getMessage());
+        if (classPath == null) classPath = javac.getStandardFileManager(null, Locale.ROOT, null);
+        var classes = new ClassesInMemory(classPath);
+        var units = new ArrayList<JavaFileObject>();
+        sources.forEach((path, text) -> units.add(new Source(path, text)));
+        var options =
+                List.of(
+                        "-proc:none",
+                        "-nowarn",
+                        "-parameters",
+                        "-Xlint:none",
+                        "-cp",
+                        System.getProperty("java.class.path"));
+        if (!javac.getTask(said, classes, null, options, null, units).call()) {
+            throw new InvalidMutant(
+                    name + ": the mutant does not compile: " + said.toString().strip());
         }
+        return classes.files();
     }
 
     private static final class Source extends SimpleJavaFileObject {
