@@ -29,7 +29,7 @@ import java.util.Set;
 ///   and `sim --level` (default: random).
 /// - `invariants`: `off` if a law that clients can observe must catch it, `on` if an invariant may.
 /// - `seed`: the recorded seed that catches it; `./capstan mutants --record` updates it. A mutant
-///   without one has not been caught yet ([#UNRECORDED]), and its replay is skipped.
+///   without one has not been caught yet ([#UNRECORDED]), and its replay fails.
 public record Mutant(
         String name,
         String rule,

@@ -24,9 +24,8 @@ import picocli.CommandLine.Parameters;
 /// `capstan mutants`: breaks one rule of Capstan at a time, and shows which law of the simulator
 /// catches it.
 ///
-/// By default it replays each mutant on its recorded seed. A mutant that survives or cannot run is
-/// a failure; one without a recorded seed is reported as skipped. The last line counts: `14 passed,
-/// 0 failed, 2 skipped`.
+/// By default it replays each mutant on its recorded seed. A mutant that survives, cannot run or
+/// has no recorded seed is a failure. The last line counts: `14 passed, 2 failed`.
 @Command(
         name = "mutants",
         description =
@@ -95,22 +94,12 @@ public final class MutantsCommand implements Callable<Integer> {
                 .printf(Locale.ROOT, ROW, "mutant", "broken rule", "caught by", "seed", "median");
         terminal.out().flush();
         int failed = 0;
-        int skipped = 0;
         try (var workers = Executors.newFixedThreadPool(jobs)) {
             List<Future<Row>> rows =
                     files.stream().map(file -> workers.submit(() -> row(file))).toList();
-            for (Future<Row> row : rows) {
-                failed += print(row.get());
-                if (row.get().trial() instanceof MutantResult.Unrecorded) skipped++;
-            }
+            for (Future<Row> row : rows) failed += print(row.get());
         }
-        terminal.out()
-                .printf(
-                        Locale.ROOT,
-                        "%d passed, %d failed, %d skipped%n",
-                        files.size() - failed - skipped,
-                        failed,
-                        skipped);
+        terminal.out().printf(Locale.ROOT, "%d passed, %d failed%n", files.size() - failed, failed);
         return failed == 0 ? ExitCode.OK : ExitCode.FAILED;
     }
 
@@ -218,8 +207,8 @@ public final class MutantsCommand implements Callable<Integer> {
                         yield 1;
                     }
                     case MutantResult.Unrecorded unrecorded -> {
-                        found.addAll(List.of("skipped: no seed is recorded", "", ""));
-                        yield 0;
+                        found.addAll(List.of("FAILED: no seed is recorded; use --record", "", ""));
+                        yield 1;
                     }
                     case MutantResult.Invalid spoilt -> {
                         found.addAll(List.of("FAILED: " + spoilt.why(), "", ""));
