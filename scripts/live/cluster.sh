@@ -13,8 +13,9 @@
 
 root=$(cd -P "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 . "$root/scripts/rows.sh"
+. "$root/scripts/temporary.sh"
 capstan=${CAPSTAN:-$root/capstan}
-work=$(mktemp -d "${TMPDIR:-/tmp}/capstan-live.XXXXXX")
+if [ -n "${KEEP:-}" ]; then work=$(mktemp -d "${TMPDIR:-/tmp}/capstan-live.XXXXXX"); else work=$(temporary_folder); fi
 declare -A pid=()
 options=() native=() servers='' background=''
 

@@ -22,6 +22,7 @@ import io.capstan.cli.trace.TraceCommand;
 import io.capstan.cli.verify.FuzzCommand;
 import io.capstan.cli.verify.TourCommand;
 import io.capstan.cli.verify.VerifyCommand;
+import io.capstan.core.request.ErrorCode;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -107,7 +108,13 @@ public final class Capstan {
         Map<String, Supplier<Object>> verbs = commands(terminal);
         String first = args.length == 0 ? "" : args[0];
         Supplier<Object> verb = verbs.get(first);
-        return verb == null || NEED_ALL_COMMANDS.contains(first) ? verbs : Map.of(first, verb);
+        boolean explainsErrorCode =
+                first.equals("help")
+                        && args.length == 2
+                        && Arrays.stream(ErrorCode.values())
+                                .anyMatch(code -> code.toString().equals(args[1]));
+        boolean needsAll = NEED_ALL_COMMANDS.contains(first) && !explainsErrorCode;
+        return verb == null || needsAll ? verbs : Map.of(first, verb);
     }
 
     /// Registers every command, in the order of `help`.

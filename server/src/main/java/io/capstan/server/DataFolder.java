@@ -1,8 +1,7 @@
 package io.capstan.server;
 
-import io.capstan.server.port.IoErrorText;
-
 import io.capstan.server.port.FileDisk;
+import io.capstan.server.port.IoErrorText;
 import io.capstan.server.port.PortFailure;
 import java.io.IOException;
 import java.nio.channels.FileChannel;

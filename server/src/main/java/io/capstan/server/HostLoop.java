@@ -1,11 +1,10 @@
 package io.capstan.server;
 
-import io.capstan.node.host.NodeExcluded;
-
 import io.capstan.core.Bytes;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.port.Clock;
 import io.capstan.node.host.Host;
+import io.capstan.node.host.NodeExcluded;
 import io.capstan.server.port.CompletionListener;
 import io.capstan.server.port.Inbox;
 import io.capstan.server.telemetry.LatestStatus;

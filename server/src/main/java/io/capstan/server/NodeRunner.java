@@ -1,8 +1,5 @@
 package io.capstan.server;
 
-import io.capstan.node.host.NodeExcluded;
-import io.capstan.node.handshake.StartOptions;
-
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.format.ClusterVersion;
 import io.capstan.core.format.SupportedVersions;
@@ -13,7 +10,9 @@ import io.capstan.node.actor.HostObserver;
 import io.capstan.node.catalog.JoinCheck;
 import io.capstan.node.catalog.RemovedNodeNotice;
 import io.capstan.node.catalog.RequiredVersion;
+import io.capstan.node.handshake.StartOptions;
 import io.capstan.node.host.Host;
+import io.capstan.node.host.NodeExcluded;
 import io.capstan.node.host.NodeStatus;
 import io.capstan.node.host.Ports;
 import io.capstan.node.identity.BootstrapProposal;

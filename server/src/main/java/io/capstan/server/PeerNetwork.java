@@ -1,12 +1,12 @@
 package io.capstan.server;
 
 import io.capstan.core.Bytes;
-import java.net.InetSocketAddress;
-import io.capstan.server.port.NettyNetwork;
-import io.capstan.core.port.Network;
 import io.capstan.core.id.NodeId;
-import java.util.Optional;
+import io.capstan.core.port.Network;
+import io.capstan.server.port.NettyNetwork;
 import io.capstan.server.port.PortFailure;
+import java.net.InetSocketAddress;
+import java.util.Optional;
 
 /// The network port of a node: translates the addresses that nodes advertise into those to dial. An
 /// invalid address is unreachable; it comes from another node and must not stop this one.

@@ -10,6 +10,9 @@ import java.util.jar.JarFile;
 /// it runs. The JVM loads a class when it is first used, from where the jar had it at the start:
 /// after an upgrade that wrote over the jars, a node could neither hand over nor end.
 public final class ProgramClasses {
+    /// Set for the nodes of tests, whose files are never replaced: it saves them this work.
+    private static final String SHORT_LIVED_PROPERTY = "capstan.shortLived";
+
     private static final String SUFFIX = ".class";
 
     /// Parts of the program that no node runs.
@@ -20,6 +23,7 @@ public final class ProgramClasses {
 
     /// On a thread of its own; it takes about a second of one core.
     public static void loadInBackground() {
+        if (Boolean.getBoolean(SHORT_LIVED_PROPERTY)) return;
         Thread.ofPlatform()
                 .daemon()
                 .name("capstan-classes")
@@ -46,7 +50,8 @@ public final class ProgramClasses {
             System.getLogger("capstan.node")
                     .log(
                             System.Logger.Level.WARNING,
-                            "{0} cannot be read; restart the node before its files are replaced: {1}",
+                            "{0} cannot be read; restart the node before its files are replaced:"
+                                    + " {1}",
                             jar,
                             e);
         }

@@ -1,13 +1,12 @@
 package io.capstan.server;
 
-import io.capstan.core.port.Network;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.id.ClusterId;
 import io.capstan.core.id.NodeId;
+import io.capstan.core.port.Network;
 import io.capstan.core.port.Network.Priority;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.wire.Frame;

@@ -1,8 +1,5 @@
 package io.capstan.cli.common;
 
-import java.util.Collections;
-import java.util.OptionalLong;
-
 import io.capstan.client.ClientOptions;
 import io.capstan.client.ReadOptions;
 import io.capstan.client.net.Address;
@@ -19,9 +16,11 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.ToIntBiFunction;
 import java.util.function.ToIntFunction;
 import picocli.CommandLine.Model.CommandSpec;

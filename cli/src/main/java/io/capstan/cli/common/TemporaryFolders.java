@@ -1,7 +1,6 @@
 package io.capstan.cli.common;
 
 import io.capstan.server.port.IoErrorText;
-
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;

@@ -1,9 +1,8 @@
 package io.capstan.cli.doctor;
 
-import io.capstan.server.port.IoErrorText;
-
 import io.capstan.cli.common.LatencyHistogram;
 import io.capstan.server.config.MachineRequirements;
+import io.capstan.server.port.IoErrorText;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -95,7 +94,10 @@ final class DiskChecks {
         Path file = Files.createTempFile(folder, "capstan-doctor-", ".tmp");
         long begun = System.nanoTime();
         int syncs = 0;
-        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+        // This unlinks the file at once, so that a killed process leaves nothing behind.
+        try (FileChannel channel =
+                FileChannel.open(
+                        file, StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE)) {
             for (; syncs < MAX_SYNCS && System.nanoTime() - begun < MAX_TIME.toNanos(); syncs++) {
                 long before = System.nanoTime();
                 channel.write(ByteBuffer.allocate(APPEND_BYTES));

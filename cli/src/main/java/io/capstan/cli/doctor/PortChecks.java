@@ -1,5 +1,6 @@
 package io.capstan.cli.doctor;
 
+import io.capstan.cli.common.ServerOptions;
 import io.capstan.cli.status.StatusQuery;
 import io.capstan.client.net.Address;
 import io.capstan.server.Addresses;
@@ -29,7 +30,8 @@ final class PortChecks {
 
     /// Whether a Capstan node listens there.
     private static boolean isNodeRunning(String listen) {
-        return new StatusQuery().of(List.of(Address.parse(listen))).isPresent();
+        List<Address> address = List.of(Address.parse(listen));
+        return !ServerOptions.noneListening(address) && new StatusQuery().of(address).isPresent();
     }
 
     private static CheckResult check(String address, String flag, boolean running) {

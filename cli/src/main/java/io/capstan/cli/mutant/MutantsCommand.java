@@ -210,8 +210,8 @@ public final class MutantsCommand implements Callable<Integer> {
                         found.addAll(List.of("FAILED: no seed is recorded; use --record", "", ""));
                         yield 1;
                     }
-                    case MutantResult.Invalid spoilt -> {
-                        found.addAll(List.of("FAILED: " + spoilt.why(), "", ""));
+                    case MutantResult.Invalid invalid -> {
+                        found.addAll(List.of("FAILED: " + invalid.why(), "", ""));
                         yield 1;
                     }
                 };

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.capstan.cli.common.ExitCode;
 import io.capstan.cli.common.Terminal;
 import io.capstan.cli.common.Version;
+import io.capstan.server.port.IoErrorText;
 import io.capstan.sim.fault.FaultKind;
 import io.capstan.sim.run.Campaign;
 import io.capstan.sim.run.CampaignOptions;
@@ -201,7 +202,7 @@ public final class SimCommand implements Callable<Integer> {
             played.differences().forEach(out()::println);
             return ExitCode.FAILED;
         } catch (UncheckedIOException e) {
-            throw usageError("cannot read " + file + ": " + e.getMessage());
+            throw usageError("cannot read " + file + ": " + IoErrorText.of(e));
         }
     }
 

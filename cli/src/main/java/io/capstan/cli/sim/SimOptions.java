@@ -1,7 +1,7 @@
 package io.capstan.cli.sim;
 
-import io.capstan.server.port.IoErrorText;
 import io.capstan.node.Protocols;
+import io.capstan.server.port.IoErrorText;
 import io.capstan.sim.fault.FaultKind;
 import io.capstan.sim.fault.FaultSchedule;
 import io.capstan.sim.run.Campaign;

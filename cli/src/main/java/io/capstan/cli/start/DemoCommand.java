@@ -1,7 +1,5 @@
 package io.capstan.cli.start;
 
-import java.nio.file.FileSystemException;
-
 import io.capstan.cli.common.ExitCode;
 import io.capstan.cli.common.TemporaryFolders;
 import io.capstan.cli.common.Terminal;
@@ -20,6 +18,7 @@ import io.capstan.server.port.PortFailure;
 import io.capstan.server.telemetry.AsyncLogHandler;
 import io.capstan.server.telemetry.LogFormat;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -1,10 +1,5 @@
 package io.capstan.cli.start;
 
-import java.util.concurrent.CompletableFuture;
-import java.time.Duration;
-import java.util.concurrent.locks.LockSupport;
-import io.capstan.node.host.NodeExcluded;
-
 import static java.util.Objects.requireNonNull;
 
 import io.capstan.cli.common.ExitCode;
@@ -13,6 +8,7 @@ import io.capstan.cli.config.ConfigCommand;
 import io.capstan.cli.config.ConfigFlags;
 import io.capstan.client.net.Address;
 import io.capstan.core.Invariant;
+import io.capstan.node.host.NodeExcluded;
 import io.capstan.server.NodeRunner;
 import io.capstan.server.NodeSettings;
 import io.capstan.server.ProgramClasses;
@@ -25,12 +21,15 @@ import io.capstan.server.port.StoreReopenRequired;
 import io.capstan.server.port.Transport;
 import io.capstan.server.telemetry.AsyncLogHandler;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -83,8 +82,8 @@ public final class StartCommand implements Callable<Integer> {
             names = "--trust-data",
             description =
                     "Uses a copied or outdated data folder as it is, if too few nodes are left to"
-                        + " confirm or refill it. Acknowledged writes may be lost. Use it for one"
-                        + " start only.")
+                            + " confirm or refill it. Acknowledged writes may be lost. Use it for one"
+                            + " start only.")
     private boolean trustData;
 
     private StartCommand(Terminal terminal) {

@@ -1,18 +1,17 @@
 package io.capstan.cli.status;
 
-import java.util.concurrent.CompletableFuture;
-import java.time.Duration;
-import java.util.function.Function;
-import io.capstan.core.id.NodeId;
 import io.capstan.cli.common.ServerOptions;
-import java.util.stream.Stream;
-
 import io.capstan.client.net.Address;
 import io.capstan.core.catalog.NodeEntry;
+import io.capstan.core.id.NodeId;
 import io.capstan.server.admin.NodeReport;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import tools.jackson.core.JacksonException;
 
 /// Queries the status of every node: first of any contact that answers, then of all nodes that it

@@ -19,6 +19,7 @@ import java.util.Map;
 final class NodeLaunch {
     private static final List<String> JVM =
             List.of(
+                    "-Dcapstan.shortLived=true",
                     "--enable-native-access=ALL-UNNAMED",
                     "--sun-misc-unsafe-memory-access=allow",
                     // Several nodes share a machine here, restart often, and live for minutes.

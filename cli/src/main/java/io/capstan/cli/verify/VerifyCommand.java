@@ -1,7 +1,5 @@
 package io.capstan.cli.verify;
 
-import io.capstan.server.port.IoErrorText;
-
 import io.capstan.checker.io.EdnHistoryWriter;
 import io.capstan.cli.common.ExitCode;
 import io.capstan.cli.common.TemporaryFolders;
@@ -9,6 +7,7 @@ import io.capstan.cli.common.Terminal;
 import io.capstan.cli.common.Version;
 import io.capstan.cli.mutant.InvalidMutant;
 import io.capstan.core.policy.GuaranteeCard;
+import io.capstan.server.port.IoErrorText;
 import io.capstan.sim.scenario.Scenario;
 import io.capstan.sim.workload.ClientOperation;
 import io.capstan.verify.judge.ExpectedGuarantees;

@@ -7,6 +7,7 @@ import io.capstan.cli.common.ExitCode;
 import io.capstan.cli.common.Terminal;
 import io.capstan.client.net.Address;
 import io.capstan.client.net.CapstanClient;
+import io.capstan.core.format.SupportedVersions;
 import io.capstan.node.host.HostOptions;
 import io.capstan.server.BootstrapSource;
 import io.capstan.server.NodeRunner;
@@ -63,11 +64,11 @@ class StoredFolderIT {
             assertThat(node.clusterVersion().active()).isEqualTo(1);
             compareAll(stored, port);
             raise(port);
-            awaitVersion(node, 2);
+            awaitVersion(node, SupportedVersions.OF_THIS_PROGRAM.newest());
         }
         try (Transport transport = new Transport();
                 NodeRunner node = NodeRunner.start(settings(port), transport)) {
-            awaitVersion(node, 2);
+            awaitVersion(node, SupportedVersions.OF_THIS_PROGRAM.newest());
             compareAll(stored, port);
         }
     }
@@ -77,7 +78,7 @@ class StoredFolderIT {
                 CapstanClient.builder()
                         .contact(new Address("127.0.0.1", port).toString())
                         .build()) {
-            client.raiseVersion(2);
+            client.raiseVersion(SupportedVersions.OF_THIS_PROGRAM.newest());
         }
     }
 

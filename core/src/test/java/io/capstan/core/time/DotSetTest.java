@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.random.Randomness;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
@@ -30,7 +31,7 @@ class DotSetTest {
                     plain.add(new Dot(origin, number));
             }
             assertThat(dots.count()).isEqualTo(plain.size());
-            assertThat(dots.first(Integer.MAX_VALUE)).containsExactlyElementsOf(plain);
+            assertThat(dots.first(Integer.MAX_VALUE)).isEqualTo(List.copyOf(plain));
         }
         assertThat(dots.copy().count()).isEqualTo(dots.count());
     }

@@ -10,6 +10,7 @@ import io.capstan.core.sample.RandomValues;
 import io.capstan.core.wire.CodecCases.CodecCase;
 import java.lang.management.ManagementFactory;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.BiConsumer;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -106,7 +107,7 @@ class CodecPropertiesTest {
         try {
             value = family.codec().decode(bytes);
         } catch (MalformedDataException expected) {
-            assertThat(expected).hasMessageMatching("(?s).+");
+            if (Objects.requireNonNullElse(expected.getMessage(), "").isEmpty()) throw expected;
             return;
         }
         assertThat(family.codec().encode(value)).isEqualTo(bytes);

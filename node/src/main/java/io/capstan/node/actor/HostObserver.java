@@ -1,12 +1,11 @@
 package io.capstan.node.actor;
 
-import io.capstan.core.id.NodeId;
-
 import io.capstan.core.actor.Actor;
 import io.capstan.core.actor.ActorAddress;
 import io.capstan.core.actor.ActorEvent;
 import io.capstan.core.actor.Input;
 import io.capstan.core.catalog.NodeEntry;
+import io.capstan.core.id.NodeId;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Request;

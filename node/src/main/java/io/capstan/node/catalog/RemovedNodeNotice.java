@@ -4,7 +4,6 @@ import io.capstan.core.Bytes;
 import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.NodeEntryCodec;
-
 import io.capstan.core.id.NodeId;
 import io.capstan.core.port.Disk;
 import io.capstan.core.request.ErrorCode;

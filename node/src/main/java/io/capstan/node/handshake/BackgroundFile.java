@@ -1,11 +1,11 @@
 package io.capstan.node.handshake;
 
-import java.util.function.Consumer;
 import io.capstan.core.port.Disk;
-import io.capstan.node.identity.DualSlotFile;
-import java.util.Optional;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
+import io.capstan.node.identity.DualSlotFile;
+import java.util.Optional;
+import java.util.function.Consumer;
 
 /// A small file that is written again after its content has changed, one write at a time. If the
 /// disk has no room, the write is repeated later.

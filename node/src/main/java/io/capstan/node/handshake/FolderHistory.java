@@ -1,10 +1,10 @@
 package io.capstan.node.handshake;
 
 import io.capstan.core.port.Disk;
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
-import io.capstan.node.replica.OutdatedReplicas;
 import io.capstan.core.wire.WireReader;
+import io.capstan.node.replica.OutdatedReplicas;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// The file `starts`: the latest starts of this data folder, and the replicas that it has given up
 /// because it was restored from an old copy. They share a file because a new history makes peers

@@ -1,13 +1,13 @@
 package io.capstan.node.handshake;
 
-import io.capstan.core.wire.Codec;
-import java.util.List;
-import io.capstan.core.wire.MalformedDataException;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.NodeEntryCodec;
 import io.capstan.core.id.NodeId;
+import io.capstan.core.wire.Codec;
+import io.capstan.core.wire.MalformedDataException;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
+import java.util.List;
 
 /// Encodes handshake messages.
 enum HandshakeCodec implements Codec<HandshakeMessage> {

@@ -2,13 +2,13 @@ package io.capstan.node.handshake;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.id.ClusterId;
+import io.capstan.core.id.NodeId;
+import io.capstan.core.port.Network;
+import io.capstan.core.time.HybridTime;
 import io.capstan.core.wire.Envelope;
 import io.capstan.core.wire.Frame;
 import io.capstan.core.wire.FrameCodec;
-import io.capstan.core.time.HybridTime;
 import java.util.List;
-import io.capstan.core.port.Network;
-import io.capstan.core.id.NodeId;
 
 /// Sends handshake messages, each in a frame of its own.
 ///

@@ -1,22 +1,22 @@
 package io.capstan.node.handshake;
 
 import io.capstan.core.Bytes;
-import io.capstan.node.catalog.Catalog;
+import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.format.ClusterVersion;
 import io.capstan.core.format.Feature;
+import io.capstan.core.id.NodeId;
+import io.capstan.core.port.Network;
 import io.capstan.core.wire.Frame;
-import io.capstan.node.message.FrameOrigin;
+import io.capstan.node.catalog.Catalog;
+import io.capstan.node.catalog.RemovedNodeNotice;
 import io.capstan.node.identity.Identity;
+import io.capstan.node.message.FrameOrigin;
 import io.capstan.node.message.IncomingFrames;
 import java.util.List;
-import io.capstan.core.port.Network;
-import io.capstan.core.catalog.NodeEntry;
-import io.capstan.core.id.NodeId;
-import org.jspecify.annotations.Nullable;
 import java.util.Optional;
-import io.capstan.node.catalog.RemovedNodeNotice;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /// Introduces this process to its peers, answers their introductions, and acts on their verdicts.
 /// It is silent while all peers are alive and have accepted this process.

@@ -1,10 +1,10 @@
 package io.capstan.node.handshake;
 
-import java.util.ArrayList;
-import java.util.List;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
+import java.util.ArrayList;
+import java.util.List;
 
 /// What a node remembers of the process that it accepts for a peer. `logPosition`: the last batch
 /// that this process has reported as durable in its log.

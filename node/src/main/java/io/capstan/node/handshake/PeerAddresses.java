@@ -1,16 +1,16 @@
 package io.capstan.node.handshake;
 
-import java.util.ArrayList;
-import java.util.function.BiConsumer;
-import io.capstan.node.catalog.Catalog;
-import java.util.List;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.id.NodeId;
-import java.util.function.Predicate;
+import io.capstan.node.catalog.Catalog;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 
 /// All addresses at which the other nodes may listen: those in the catalog, those of their accepted
 /// processes, those that peers report, and the join list.

@@ -1,19 +1,19 @@
 package io.capstan.node.handshake;
 
-import io.capstan.node.catalog.Catalog;
-import java.util.Collection;
-import io.capstan.core.port.Disk;
-import java.time.Duration;
-import io.capstan.core.wire.Frame;
-import io.capstan.node.message.FrameOrigin;
-import java.util.LinkedHashMap;
-import java.util.List;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.id.NodeId;
-import org.jspecify.annotations.Nullable;
+import io.capstan.core.port.Disk;
+import io.capstan.core.wire.Frame;
+import io.capstan.node.catalog.Catalog;
+import io.capstan.node.message.FrameOrigin;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// The process that this node accepts for each peer, and the verdicts on other processes. The file
 /// `peers` keeps the accepted ones across restarts.

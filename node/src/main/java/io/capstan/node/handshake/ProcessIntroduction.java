@@ -1,7 +1,7 @@
 package io.capstan.node.handshake;
 
-import java.util.Comparator;
 import io.capstan.core.id.NodeId;
+import java.util.Comparator;
 
 /// What a process says about itself in every handshake message.
 record ProcessIntroduction(NodeId node, String address, StartStage stage, StartHistory history) {

@@ -1,10 +1,10 @@
 package io.capstan.node.handshake;
 
-import java.util.ArrayList;
-import java.util.List;
 import io.capstan.core.wire.MalformedDataException;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
+import java.util.ArrayList;
+import java.util.List;
 
 /// The latest starts of a data folder, oldest first; the last one is the running process. Copies of
 /// a folder share the starts before the copy was made, and no later one.

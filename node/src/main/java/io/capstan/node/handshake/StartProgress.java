@@ -1,11 +1,11 @@
 package io.capstan.node.handshake;
 
+import io.capstan.core.id.NodeId;
+import io.capstan.core.shard.Member;
+import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.node.catalog.Catalog;
 import java.util.List;
-import io.capstan.core.shard.Member;
-import io.capstan.core.id.NodeId;
 import java.util.Set;
-import io.capstan.core.shard.ShardDescriptor;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;

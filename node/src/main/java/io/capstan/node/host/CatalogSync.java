@@ -1,7 +1,5 @@
 package io.capstan.node.host;
 
-import io.capstan.node.handshake.PeerProcesses;
-
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
@@ -17,6 +15,7 @@ import io.capstan.node.catalog.ReplicaReplacer;
 import io.capstan.node.dispatch.NodeActors;
 import io.capstan.node.dispatch.ReplicaEvents;
 import io.capstan.node.dispatch.RequestDispatcher;
+import io.capstan.node.handshake.PeerProcesses;
 import io.capstan.node.replica.ReplicaSlot;
 import io.capstan.node.replica.Replicas;
 import java.util.Optional;

@@ -1,17 +1,17 @@
 package io.capstan.node.host;
 
-import io.capstan.node.replica.CorruptRecord;
-import io.capstan.node.handshake.Handshakes;
-import io.capstan.node.actor.HostObserver;
 import io.capstan.core.actor.Liveness;
-import io.capstan.node.dispatch.NodeActors;
 import io.capstan.core.id.NodeId;
-import io.capstan.storage.log.NodeLog;
-import io.capstan.node.replica.OutdatedReplicas;
-import io.capstan.node.message.OutgoingFrames;
+import io.capstan.node.actor.HostObserver;
+import io.capstan.node.dispatch.NodeActors;
 import io.capstan.node.dispatch.ReplicaEvents;
+import io.capstan.node.handshake.Handshakes;
+import io.capstan.node.message.OutgoingFrames;
+import io.capstan.node.replica.CorruptRecord;
+import io.capstan.node.replica.OutdatedReplicas;
 import io.capstan.node.replica.ReplicaSlot;
 import io.capstan.node.replica.Replicas;
+import io.capstan.storage.log.NodeLog;
 
 /// Carries out in the rest of the node what the handshakes decide.
 final class HandshakeEffects implements Handshakes.LocalNode {

@@ -1,11 +1,5 @@
 package io.capstan.node.host;
 
-import io.capstan.core.request.ErrorCode;
-import io.capstan.node.handshake.FolderHistory;
-import io.capstan.core.request.Outcome;
-import io.capstan.node.handshake.PeerProcesses;
-import io.capstan.node.handshake.StartOptions;
-
 import io.capstan.core.Bytes;
 import io.capstan.core.actor.ActorAddress;
 import io.capstan.core.actor.Input;
@@ -13,11 +7,16 @@ import io.capstan.core.actor.Liveness;
 import io.capstan.core.actor.Message;
 import io.capstan.core.format.ClusterVersion;
 import io.capstan.core.id.NodeId;
+import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Outcome;
 import io.capstan.core.time.CurrentTime;
 import io.capstan.node.actor.ActorSlot;
 import io.capstan.node.actor.HostObserver;
 import io.capstan.node.actor.Timers;
 import io.capstan.node.catalog.RemovedNodeNotice;
+import io.capstan.node.handshake.FolderHistory;
+import io.capstan.node.handshake.PeerProcesses;
+import io.capstan.node.handshake.StartOptions;
 import io.capstan.node.identity.InitialCluster;
 import io.capstan.node.message.IncomingFrames;
 import io.capstan.node.replica.CorruptRecord;

@@ -1,11 +1,5 @@
 package io.capstan.node.host;
 
-import io.capstan.node.handshake.FolderHistory;
-import io.capstan.node.handshake.Handshakes;
-import io.capstan.node.replica.OutdatedReplicas;
-import io.capstan.node.handshake.PeerProcesses;
-import io.capstan.node.handshake.StartOptions;
-
 import io.capstan.core.Invariant;
 import io.capstan.core.actor.ActorAddress;
 import io.capstan.core.actor.Liveness;
@@ -35,12 +29,17 @@ import io.capstan.node.dispatch.MessageDispatcher;
 import io.capstan.node.dispatch.NodeActors;
 import io.capstan.node.dispatch.ReplicaEvents;
 import io.capstan.node.dispatch.RequestDispatcher;
+import io.capstan.node.handshake.FolderHistory;
+import io.capstan.node.handshake.Handshakes;
+import io.capstan.node.handshake.PeerProcesses;
+import io.capstan.node.handshake.StartOptions;
 import io.capstan.node.identity.Identity;
 import io.capstan.node.identity.InitialCluster;
 import io.capstan.node.message.IncomingFrames;
 import io.capstan.node.message.MessageSender;
 import io.capstan.node.message.OutgoingFrames;
 import io.capstan.node.replica.LogWriter;
+import io.capstan.node.replica.OutdatedReplicas;
 import io.capstan.node.replica.ReplicaFactory;
 import io.capstan.node.replica.ReplicaSlot;
 import io.capstan.node.replica.Replicas;

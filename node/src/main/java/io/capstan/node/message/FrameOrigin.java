@@ -1,8 +1,8 @@
 package io.capstan.node.message;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.wire.Envelope;
 import io.capstan.core.id.NodeId;
+import io.capstan.core.wire.Envelope;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
 

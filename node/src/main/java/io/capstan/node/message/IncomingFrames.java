@@ -1,8 +1,5 @@
 package io.capstan.node.message;
 
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-
 import io.capstan.core.Bytes;
 import io.capstan.core.id.ClusterId;
 import io.capstan.core.id.NodeId;
@@ -12,9 +9,11 @@ import io.capstan.core.wire.Frame;
 import io.capstan.core.wire.FrameCodec;
 import io.capstan.core.wire.MalformedDataException;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// Buffers incoming frames within limits, then decodes and checks them, and delivers their messages
 /// one by one.

@@ -1,9 +1,5 @@
 package io.capstan.node.message;
 
-import java.util.function.Function;
-import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
-
 import io.capstan.core.Bytes;
 import io.capstan.core.id.ClusterId;
 import io.capstan.core.id.NodeId;
@@ -21,6 +17,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /// Collects the messages that leave the node in one turn, and sends one frame for each peer and
 /// priority; more only if one would be too large.

@@ -1,19 +1,19 @@
 package io.capstan.node.replica;
 
-import io.capstan.node.catalog.Catalog;
-import java.util.LinkedHashSet;
-import java.util.List;
-import io.capstan.core.shard.Member;
 import io.capstan.core.id.NodeId;
-import io.capstan.storage.log.NodeLog;
-import java.util.Optional;
 import io.capstan.core.id.ReplicaId;
-import io.capstan.storage.log.ReplicaLog;
-import java.util.Set;
-import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.id.ShardId;
+import io.capstan.core.shard.Member;
+import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
+import io.capstan.node.catalog.Catalog;
+import io.capstan.storage.log.NodeLog;
+import io.capstan.storage.log.ReplicaLog;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 
 /// The replicas that this node had before its data folder was restored from an old copy. They have
 /// forgotten votes and acknowledged writes, so they count as lost and are replaced under new ids.

@@ -1,21 +1,22 @@
 package io.capstan.node.handshake;
 
-import org.junit.jupiter.api.BeforeEach;
-import io.capstan.core.version.ConflictRule;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.capstan.core.consistency.Consistency;
-import java.time.Duration;
-import java.util.List;
-import java.util.Optional;
+import io.capstan.core.consistency.QuorumPolicy;
+import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.id.TableId;
+import io.capstan.core.quorum.ReplicaCount;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.shard.Partitioning;
-import io.capstan.core.consistency.QuorumPolicy;
-import io.capstan.core.quorum.ReplicaCount;
-import io.capstan.core.id.TableId;
-import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.version.ConflictRule;
 import io.capstan.node.harness.TestClient;
 import io.capstan.node.harness.TestCluster;
 import io.capstan.node.harness.TestNode;
-import static org.assertj.core.api.Assertions.assertThat;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
 
 /// Three nodes at the newest cluster version, with a Raft table and a quorum table of one shard
 /// each.

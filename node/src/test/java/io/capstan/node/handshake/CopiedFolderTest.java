@@ -1,14 +1,17 @@
 package io.capstan.node.handshake;
 
-import io.capstan.core.request.Outcome;
-import io.capstan.core.id.ReplicaId;
-import io.capstan.core.id.ShardId;
-import java.util.SortedMap;
-import org.junit.jupiter.api.Test;
-import io.capstan.node.harness.TestNode;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.capstan.core.id.ReplicaId;
+import io.capstan.core.id.ShardId;
+import io.capstan.core.request.Outcome;
+import io.capstan.node.harness.TestNode;
+import java.util.SortedMap;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
 /// Two processes run from copies of one data folder.
+@Tag("slow")
 class CopiedFolderTest extends ClusterWithRows {
     @Test
     void theCopyOfARunningNodeEndsBeforeItIsReady() {

@@ -1,15 +1,16 @@
 package io.capstan.node.handshake;
 
-import io.capstan.core.Bytes;
-import java.util.HexFormat;
-import java.util.List;
-import io.capstan.core.wire.MalformedDataException;
-import io.capstan.core.catalog.NodeEntry;
-import io.capstan.core.id.NodeId;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.catalog.NodeEntry;
+import io.capstan.core.id.NodeId;
+import io.capstan.core.wire.MalformedDataException;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 
 class HandshakeCodecTest {
     private static final ProcessIntroduction PROCESS =

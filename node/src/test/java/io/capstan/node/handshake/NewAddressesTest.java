@@ -1,15 +1,18 @@
 package io.capstan.node.handshake;
 
-import io.capstan.core.request.AdminOperation;
-import java.util.List;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.capstan.core.actor.Liveness;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
-import org.junit.jupiter.api.Test;
+import io.capstan.core.request.AdminOperation;
 import io.capstan.node.harness.TestNode;
-import static org.assertj.core.api.Assertions.assertThat;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 /// Nodes return with their data under other addresses.
+@Tag("slow")
 class NewAddressesTest extends ClusterWithRows {
     private void restartAt(String... addresses) {
         for (int i = 0; i < addresses.length; i++) {

@@ -1,25 +1,28 @@
 package io.capstan.node.handshake;
 
-import java.util.Collections;
-import io.capstan.core.consistency.Consistency;
-import java.time.Duration;
-import java.util.List;
-import java.util.Optional;
-import io.capstan.core.request.Outcome;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.capstan.core.shard.Partitioning;
-import io.capstan.core.id.ReplicaId;
-import io.capstan.core.id.ShardId;
-import java.util.SortedMap;
-import io.capstan.core.id.TableId;
-import io.capstan.core.consistency.TablePolicy;
-import org.junit.jupiter.api.Test;
-import io.capstan.node.harness.TestCluster;
-import io.capstan.node.harness.TestNode;
-import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.capstan.core.consistency.Consistency;
+import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.id.ReplicaId;
+import io.capstan.core.id.ShardId;
+import io.capstan.core.id.TableId;
+import io.capstan.core.request.Outcome;
+import io.capstan.core.shard.Partitioning;
+import io.capstan.node.harness.TestCluster;
+import io.capstan.node.harness.TestNode;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
 /// A node starts from an old copy of its data folder.
+@Tag("slow")
 class RestoredFolderTest extends ClusterWithRows {
     private void restore(TestNode node, TestNode backup) {
         cluster.kill(node.name);

@@ -1,41 +1,40 @@
 package io.capstan.node.harness;
 
-import java.util.Collection;
-import java.util.Map;
-import io.capstan.core.port.Network;
-import io.capstan.core.catalog.NodeEntry;
-import io.capstan.node.host.NodeStatus;
-import io.capstan.core.id.ReplicaId;
-import io.capstan.core.shard.ShardDescriptor;
-import io.capstan.core.id.ShardId;
-import java.util.SortedMap;
-import io.capstan.node.handshake.StartOptions;
-import java.util.TreeMap;
-
 import io.capstan.core.Bytes;
 import io.capstan.core.actor.Actor;
 import io.capstan.core.actor.ActorAddress;
 import io.capstan.core.actor.ActorEvent;
 import io.capstan.core.actor.Input;
+import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.id.NodeId;
+import io.capstan.core.id.ReplicaId;
+import io.capstan.core.id.ShardId;
 import io.capstan.core.port.Clock;
 import io.capstan.core.port.KvStore;
+import io.capstan.core.port.Network;
 import io.capstan.core.request.OperationKind;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Request;
+import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.TimeInterval;
 import io.capstan.core.trace.TraceContext;
 import io.capstan.core.trace.TraceStage;
 import io.capstan.node.actor.HostObserver;
+import io.capstan.node.handshake.StartOptions;
 import io.capstan.node.host.Host;
 import io.capstan.node.host.HostOptions;
+import io.capstan.node.host.NodeStatus;
 import io.capstan.node.host.Ports;
 import io.capstan.node.identity.InitialCluster;
 import io.capstan.node.version.ProgramVersions;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// One node of the test cluster: a host, with its disk and store in memory, which survive it.

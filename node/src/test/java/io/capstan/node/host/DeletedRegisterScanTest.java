@@ -1,17 +1,18 @@
 package io.capstan.node.host;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.capstan.core.Bytes;
-import java.time.Duration;
-import java.util.List;
-import java.util.Map;
-import io.capstan.core.policy.PolicyOptions;
 import io.capstan.core.id.TableId;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
+import io.capstan.core.policy.PolicyOptions;
 import io.capstan.node.harness.TestClient;
 import io.capstan.node.harness.TestCluster;
 import io.capstan.node.harness.TestNode;
-import static org.assertj.core.api.Assertions.assertThat;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 /// Linearizable scans of a table with `conditional=on` that is used as a queue.
 @Tag("slow")

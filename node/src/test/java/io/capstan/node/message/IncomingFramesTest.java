@@ -1,7 +1,5 @@
 package io.capstan.node.message;
 
-import org.jspecify.annotations.Nullable;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.Bytes;
@@ -18,6 +16,7 @@ import io.capstan.core.wire.Frame;
 import io.capstan.core.wire.FrameCodec;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /// The effect of forged frames on the frames of others.

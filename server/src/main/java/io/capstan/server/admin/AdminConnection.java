@@ -1,7 +1,6 @@
 package io.capstan.server.admin;
 
 import io.capstan.server.port.IoErrorText;
-
 import io.capstan.server.port.RefusalReason;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;

@@ -63,8 +63,8 @@ final class NodeSchema {
                     new EndpointListType(),
                     new DefaultValue.None<>(),
                     "The addresses of the cluster's founding nodes, including this node's own if it"
-                        + " is one. Required at the first start, and after all nodes got new"
-                        + " addresses.");
+                            + " is one. Required at the first start, and after all nodes got new"
+                            + " addresses.");
 
     static final Setting<Boolean> INSECURE =
             Setting.of(

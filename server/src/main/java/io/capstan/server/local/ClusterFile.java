@@ -1,11 +1,10 @@
 package io.capstan.server.local;
 
-import io.capstan.server.port.IoErrorText;
-
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.id.ClusterId;
 import io.capstan.core.id.NodeId;
 import io.capstan.node.identity.InitialCluster;
+import io.capstan.server.port.IoErrorText;
 import io.capstan.server.port.PortFailure;
 import java.io.IOException;
 import java.io.Reader;

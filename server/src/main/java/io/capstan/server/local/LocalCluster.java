@@ -1,19 +1,17 @@
 package io.capstan.server.local;
 
-import io.capstan.server.port.IoErrorText;
-
-import io.capstan.node.host.NodeExcluded;
-
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.id.ClusterId;
 import io.capstan.core.id.NodeId;
 import io.capstan.node.host.HostOptions;
+import io.capstan.node.host.NodeExcluded;
 import io.capstan.node.identity.InitialCluster;
 import io.capstan.server.Addresses;
 import io.capstan.server.BootstrapSource;
 import io.capstan.server.NodeRunner;
 import io.capstan.server.NodeSettings;
 import io.capstan.server.port.EventLoops;
+import io.capstan.server.port.IoErrorText;
 import io.capstan.server.port.PortFailure;
 import io.capstan.server.port.SystemEntropy;
 import io.capstan.server.port.Transport;

@@ -1,19 +1,19 @@
 package io.capstan.server.port;
 
-import java.util.function.BiConsumer;
+import io.capstan.core.Bytes;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
-import io.capstan.core.Bytes;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOption;
-import java.util.concurrent.ConcurrentHashMap;
-import java.net.InetSocketAddress;
-import java.util.Map;
 import io.netty.channel.SimpleChannelInboundHandler;
+import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 
 /// Sends single frames to addresses, each over a connection of its own that ends with the first
 /// answer, or after [#TIMEOUT_MILLIS].

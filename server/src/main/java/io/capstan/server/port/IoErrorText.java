@@ -1,8 +1,7 @@
 package io.capstan.server.port;
 
-import java.nio.charset.CharacterCodingException;
 import java.io.UncheckedIOException;
-
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;

@@ -4,9 +4,11 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import org.rocksdb.RocksDB;
 import org.rocksdb.util.Environment;
@@ -43,13 +45,25 @@ final class RocksLibrary {
         Files.createDirectories(folder);
         // Earlier versions unpacked it here under a name that RocksDB does not find.
         Files.deleteIfExists(folder.resolve(PACKED_NAME));
-        Path draft = Files.createTempFile(folder, LOADED_NAME, ".new");
+        try (FileChannel lock =
+                        FileChannel.open(
+                                folder.resolve("LOCK"),
+                                StandardOpenOption.CREATE,
+                                StandardOpenOption.WRITE);
+                var _ = lock.lock()) {
+            if (!Files.exists(library)) unpack(library);
+        }
+        return folder;
+    }
+
+    /// The draft always has the same name, so it replaces one that a killed process has left.
+    private static void unpack(Path library) throws IOException {
+        Path draft = library.resolveSibling(LOADED_NAME + ".new");
         try (InputStream packed = RocksDB.class.getResourceAsStream("/" + PACKED_NAME)) {
             if (packed == null) throw new IOException("no " + PACKED_NAME + " in RocksDB's jar");
             Files.copy(packed, draft, StandardCopyOption.REPLACE_EXISTING);
         }
         Files.move(draft, library, StandardCopyOption.ATOMIC_MOVE);
-        return folder;
     }
 
     /// The jar's file name contains the version.

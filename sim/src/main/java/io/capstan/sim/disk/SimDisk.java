@@ -1,7 +1,5 @@
 package io.capstan.sim.disk;
 
-import java.util.SortedMap;
-
 import io.capstan.core.Bytes;
 import io.capstan.core.port.Disk;
 import io.capstan.core.random.Randomness;
@@ -9,6 +7,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /// An in-memory disk with random faults. Syncs take time. A crash keeps a random part of what was

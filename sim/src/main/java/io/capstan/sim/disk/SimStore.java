@@ -1,7 +1,5 @@
 package io.capstan.sim.disk;
 
-import java.util.SortedMap;
-
 import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
 import io.capstan.core.port.KvBatch;
@@ -12,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /// An in-memory key-value store without a write-ahead log. A batch is atomic and becomes durable

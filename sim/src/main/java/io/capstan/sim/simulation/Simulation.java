@@ -1,13 +1,12 @@
 package io.capstan.sim.simulation;
 
-import io.capstan.sim.fault.FaultKind;
-
 import io.capstan.client.ClientOptions;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.random.Randomness;
 import io.capstan.node.Protocols;
+import io.capstan.sim.fault.FaultKind;
 import io.capstan.sim.invariant.AllowedAnomalies;
 import io.capstan.sim.invariant.ConsistencyLevelCheck;
 import io.capstan.sim.invariant.LinearizabilityCheck;

@@ -1,8 +1,6 @@
 package io.capstan.sim.world;
 
 import io.capstan.core.Bytes;
-import java.util.TreeMap;
-
 import io.capstan.core.port.KvStore;
 import io.capstan.core.random.Randomness;
 import io.capstan.sim.disk.DeviceCompletions;
@@ -12,6 +10,7 @@ import io.capstan.sim.disk.SimStore;
 import io.capstan.sim.disk.StoreProfile;
 import io.capstan.sim.fault.FaultCounts;
 import io.capstan.sim.fault.FaultKind;
+import java.util.TreeMap;
 
 /// The disk and the store of one node, which outlive its process.
 public final class NodeDevices {

@@ -1,10 +1,5 @@
 package io.capstan.sim.world;
 
-import io.capstan.core.wire.FrameCodec;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-import io.capstan.node.handshake.StartOptions;
-
 import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
 import io.capstan.core.actor.ActorAddress;
@@ -13,7 +8,9 @@ import io.capstan.core.port.Clock;
 import io.capstan.core.port.Network;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.time.TimeInterval;
+import io.capstan.core.wire.FrameCodec;
 import io.capstan.node.actor.HostObserver;
+import io.capstan.node.handshake.StartOptions;
 import io.capstan.node.host.Host;
 import io.capstan.node.host.HostOptions;
 import io.capstan.node.host.NodeStatus;
@@ -21,7 +18,9 @@ import io.capstan.node.host.Ports;
 import io.capstan.node.version.ProgramVersions;
 import io.capstan.sim.clock.SimClock;
 import io.capstan.sim.fault.FaultKind;
+import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// A node at a place of the world: its devices, which outlive its process, its clocks, and its
 /// current process, if any.

@@ -1,7 +1,5 @@
 package io.capstan.sim.world;
 
-import io.capstan.node.version.ProgramVersions;
-
 import io.capstan.core.Invariant;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.id.ClusterId;
@@ -10,6 +8,7 @@ import io.capstan.core.random.Randomness;
 import io.capstan.membership.liveness.LivenessOptions;
 import io.capstan.node.host.HostOptions;
 import io.capstan.node.identity.InitialCluster;
+import io.capstan.node.version.ProgramVersions;
 import io.capstan.sim.clock.VirtualTime;
 import io.capstan.sim.fault.Fault;
 import io.capstan.sim.fault.FaultCounts;

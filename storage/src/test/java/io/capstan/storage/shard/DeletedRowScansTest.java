@@ -61,7 +61,7 @@ class DeletedRowScansTest {
     }
 
     private static String key(int number) {
-        return String.format("job%06d", number);
+        return "job" + Integer.toString(1_000_000 + number).substring(1);
     }
 
     private void write(int number, boolean deletes) {

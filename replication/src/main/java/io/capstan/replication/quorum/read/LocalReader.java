@@ -1,7 +1,5 @@
 package io.capstan.replication.quorum.read;
 
-import java.util.ArrayList;
-
 import io.capstan.core.actor.ActorAddress;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.log.FetchRequest;
@@ -16,6 +14,7 @@ import io.capstan.replication.quorum.state.ClosedTimestamps;
 import io.capstan.replication.quorum.state.MutationLog;
 import io.capstan.replication.quorum.state.QuorumState;
 import io.capstan.replication.quorum.state.StabilityTracker;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

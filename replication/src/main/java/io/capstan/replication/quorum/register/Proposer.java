@@ -1,8 +1,6 @@
 package io.capstan.replication.quorum.register;
 
 import io.capstan.core.Bytes;
-import java.util.function.Predicate;
-
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Outcome;
@@ -26,6 +24,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /// The proposer of a register: performs one attempt of an operation, which is a plain read or a
 /// ballot.

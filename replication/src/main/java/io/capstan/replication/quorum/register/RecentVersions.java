@@ -3,11 +3,11 @@ package io.capstan.replication.quorum.register;
 import io.capstan.core.Bytes;
 import io.capstan.core.request.Command;
 import io.capstan.core.time.HybridTime;
+import io.capstan.core.version.RowVersion;
+import io.capstan.core.version.VersionedRow;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Predicate;
-import io.capstan.core.version.RowVersion;
-import io.capstan.core.version.VersionedRow;
 
 /// The newest ballot of each register among the versions that a proposer's lookup may have missed,
 /// because they were not durable when it began. An entry stays until it is durable and its register

@@ -1,7 +1,5 @@
 package io.capstan.replication.quorum.register;
 
-import io.capstan.core.version.SeenRows;
-
 import io.capstan.core.Bytes;
 import io.capstan.core.consistency.ReadPosition;
 import io.capstan.core.request.ErrorCode;
@@ -16,6 +14,7 @@ import io.capstan.core.time.HybridTime;
 import io.capstan.core.time.VectorClock;
 import io.capstan.core.time.WriterIncarnation;
 import io.capstan.core.version.RowVersion;
+import io.capstan.core.version.SeenRows;
 import io.capstan.core.version.VersionedRow;
 import io.capstan.replication.quorum.message.ReadPage;
 import io.capstan.replication.quorum.state.QuorumState;

@@ -1,9 +1,9 @@
 package io.capstan.replication.quorum.state;
 
-import io.capstan.core.time.DotSet;
-import java.util.Optional;
-import io.capstan.replication.quorum.message.QuorumMessage;
 import io.capstan.core.id.ReplicaId;
+import io.capstan.core.time.DotSet;
+import io.capstan.replication.quorum.message.QuorumMessage;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 

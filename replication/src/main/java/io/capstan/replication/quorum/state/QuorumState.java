@@ -1,9 +1,5 @@
 package io.capstan.replication.quorum.state;
 
-import io.capstan.core.format.ClusterVersion;
-import io.capstan.core.consistency.Consistency;
-import io.capstan.core.request.Request;
-
 import io.capstan.core.Bytes;
 import io.capstan.core.actor.ActorAddress;
 import io.capstan.core.actor.ActorEvent;
@@ -11,7 +7,9 @@ import io.capstan.core.actor.Liveness;
 import io.capstan.core.actor.Outbox;
 import io.capstan.core.actor.ResourcePressure;
 import io.capstan.core.actor.Timer;
+import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.QuorumPolicy;
+import io.capstan.core.format.ClusterVersion;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.RequestId;
@@ -25,6 +23,7 @@ import io.capstan.core.random.Randomness;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.ReplicaEvidence;
+import io.capstan.core.request.Request;
 import io.capstan.core.request.Row;
 import io.capstan.core.shard.Member;
 import io.capstan.core.shard.ShardDescriptor;

@@ -1,9 +1,6 @@
 package io.capstan.replication.quorum.state;
 
 import io.capstan.core.format.Feature;
-import java.util.List;
-import java.util.Optional;
-
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.shard.Member;
 import io.capstan.core.time.DotSet;
@@ -12,7 +9,9 @@ import io.capstan.core.time.WriterIncarnation;
 import io.capstan.core.version.RowVersion;
 import io.capstan.core.version.VersionedRow;
 import io.capstan.replication.quorum.message.QuorumMessage;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 

@@ -1,15 +1,16 @@
 package io.capstan.replication.quorum.register;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.capstan.core.Bytes;
+import io.capstan.core.quorum.ReplicaCount;
+import io.capstan.core.request.Mutation;
+import io.capstan.replication.quorum.ReplicaHarness;
+import io.capstan.replication.quorum.message.QuorumMessage;
 import java.util.List;
 import java.util.Map;
-import io.capstan.core.request.Mutation;
 import org.junit.jupiter.params.ParameterizedTest;
-import io.capstan.replication.quorum.message.QuorumMessage;
-import io.capstan.core.quorum.ReplicaCount;
-import io.capstan.replication.quorum.ReplicaHarness;
 import org.junit.jupiter.params.provider.ValueSource;
-import static org.assertj.core.api.Assertions.assertThat;
 
 class ProposerTest {
     private final ReplicaHarness replica = new ReplicaHarness(2, Map.of("conditional", "on"));

@@ -1,14 +1,15 @@
 package io.capstan.replication.quorum.state;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.capstan.core.id.ReplicaId;
 import io.capstan.core.time.DotSet;
 import io.capstan.core.time.HybridTime;
-import io.capstan.replication.quorum.message.QuorumMessage;
-import io.capstan.core.id.ReplicaId;
-import org.junit.jupiter.api.Test;
 import io.capstan.core.time.VectorClock;
-import io.capstan.replication.quorum.message.Watermark;
 import io.capstan.core.time.WriterIncarnation;
-import static org.assertj.core.api.Assertions.assertThat;
+import io.capstan.replication.quorum.message.QuorumMessage;
+import io.capstan.replication.quorum.message.Watermark;
+import org.junit.jupiter.api.Test;
 
 class CoveredSummariesTest {
     private static final ReplicaId MEMBER = new ReplicaId(1);
