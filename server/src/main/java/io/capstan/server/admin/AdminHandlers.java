@@ -140,7 +140,8 @@ final class AdminHandlers {
 
     private AdminResponse readiness(NodeStatus now) {
         List<String> missing = stopping ? List.of("the node is stopping") : Readiness.missing(now);
-        if (!started) missing = List.of("the other nodes have not accepted this process yet");
+        if (!started && missing.isEmpty())
+            missing = List.of("the other nodes have not accepted this process yet");
         return checkResponse("ready", ErrorCode.NOT_READY, missing);
     }
 
