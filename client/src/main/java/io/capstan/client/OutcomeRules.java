@@ -7,7 +7,7 @@ import io.capstan.core.request.Query;
 /// Decides what a client can truthfully report about a request that did not succeed.
 ///
 /// An answer belongs to one attempt. A command that was sent several times may have taken effect
-/// through another attempt, so "refused" is reported only if it holds forevery attempt
+/// through another attempt, so "refused" is reported only if it holds for every attempt
 /// ([PendingRequest#mayHaveTakenEffect]), else "unknown".
 final class OutcomeRules {
     private OutcomeRules() {}

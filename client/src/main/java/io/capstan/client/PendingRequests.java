@@ -8,9 +8,10 @@ import io.capstan.core.request.Query;
 import io.capstan.core.request.Result;
 import io.capstan.core.time.HybridTime;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /// The unfinished requests of a session: sends each one, repeats it under the same id until it is
 /// answered or its deadline passes, follows redirects, falls back to weaker levels, and reports the
@@ -35,7 +36,7 @@ final class PendingRequests {
     private final Session session;
     private final ClusterClock clock;
     private final WriteOrder order = new WriteOrder();
-    private final TreeMap<Long, PendingRequest> unfinished = new TreeMap<>();
+    private final Map<Long, PendingRequest> unfinished = new LinkedHashMap<>();
     private final List<RequestResult> results = new ArrayList<>();
 
     PendingRequests(

@@ -23,8 +23,8 @@ import java.util.List;
 public final class TableLayout {
     private TableLayout() {}
 
-    /// The shards of a new table, ascending by key. The ring must have a node forevery replica; the
-    /// caller has already refused the table otherwise.
+    /// The shards of a new table, ascending by key. The ring must have a node for every replica;
+    /// the caller has already refused the table otherwise.
     public static List<ShardDescriptor> of(
             TableId table, TablePolicy policy, ShardId first, HashRing ring) {
         Invariant.check(

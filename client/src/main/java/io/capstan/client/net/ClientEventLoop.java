@@ -14,6 +14,7 @@ import io.capstan.core.id.NodeId;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Query;
 import io.capstan.core.time.HybridTime;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
@@ -30,7 +31,9 @@ import io.netty.util.concurrent.Future;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
@@ -53,6 +56,10 @@ final class ClientEventLoop implements NodeConnection.Listener, AutoCloseable {
     /// A request is not begun for less.
     private static final long MIN_NANOS = 1_000_000;
 
+    /// This many reads leave at once, so that the node works on them while the client prepares the
+    /// next ones. Writes gain more from large batches, which share a sync.
+    private static final int MAX_UNSENT_READS = 32;
+
     private final List<Address> contacts;
     private final EventLoopGroup group;
     private final io.netty.channel.EventLoop loop;
@@ -64,7 +71,8 @@ final class ClientEventLoop implements NodeConnection.Listener, AutoCloseable {
     // Used only on the loop:
     private final ClientCore core;
     private final TreeMap<NodeId, NodeConnection> connections = new TreeMap<>();
-    private final TreeMap<Long, CompletableFuture<RequestResult>> pending = new TreeMap<>();
+    private final Map<Long, CompletableFuture<RequestResult>> pending = new HashMap<>();
+    private int unsentReads;
     private boolean drainScheduled;
     private boolean closed;
     private long timerNanos = Long.MAX_VALUE;
@@ -128,6 +136,8 @@ final class ClientEventLoop implements NodeConnection.Listener, AutoCloseable {
                                 : request.within(Duration.ofNanos(endNanos - now));
                 long ticket = core.submit(now, System.currentTimeMillis(), bounded);
                 pending.put(ticket, future);
+                if (request.ask() instanceof Query && ++unsentReads >= MAX_UNSENT_READS)
+                    sendFrames();
                 drainSoon();
             });
         } catch (RejectedExecutionException e) {
@@ -219,10 +229,15 @@ final class ClientEventLoop implements NodeConnection.Listener, AutoCloseable {
 
     private void drain() {
         drainScheduled = false;
-        for (OutboundFrame outgoing : core.drainFrames())
-            connection(outgoing.to()).send(outgoing.frame());
+        sendFrames();
         completeFinished();
         setTimer(core.nextTimerNanos());
+    }
+
+    private void sendFrames() {
+        unsentReads = 0;
+        for (OutboundFrame outgoing : core.drainFrames())
+            connection(outgoing.to()).send(outgoing.frame());
     }
 
     private void completeFinished() {

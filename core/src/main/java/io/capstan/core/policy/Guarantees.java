@@ -15,7 +15,7 @@ import java.util.List;
 /// - `writeFaultTolerance`: how many replicas may be down while writes and linearizable reads still
 ///   succeed, once the others have elected a leader or spares have replaced them.
 /// - `readFaultTolerance`: how many replicas may be down while reads at `eventual` still succeed.
-/// - `levels`: the levels that the table supports, strongest first; `bounded` stands forevery
+/// - `levels`: the levels that the table supports, strongest first; `bounded` stands for every
 ///   bound.
 /// - `duringPartition`, `withoutPartition`: what a request that names no level keeps during a
 ///   partition, and without one.

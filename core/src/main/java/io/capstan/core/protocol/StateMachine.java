@@ -5,7 +5,7 @@ import io.capstan.core.request.Query;
 import io.capstan.core.request.Result;
 import io.capstan.core.time.HybridTime;
 
-/// Defines what commands and queries do, forevery protocol. Deterministic: the same state and
+/// Defines what commands and queries do, for every protocol. Deterministic: the same state and
 /// command give the same result and next state.
 public interface StateMachine {
     /// Applies the command at `stamp`. The caller has already handled retries, expiry and key

@@ -102,7 +102,7 @@ public final class DotSet {
         return intervals == null ? 0 : intervals.lastEntry().getValue();
     }
 
-    /// [#contiguous] forevery writer whose first event is known.
+    /// [#contiguous] for every writer whose first event is known.
     public VectorClock contiguous() {
         TreeMap<WriterIncarnation, Long> counts = new TreeMap<>();
         for (WriterIncarnation origin : known.keySet()) counts.put(origin, contiguous(origin));

@@ -84,7 +84,7 @@ public final class JoinCheck {
         return unlisted;
     }
 
-    /// The question forevery node.
+    /// The question for every node.
     public BootstrapMessage.Question question() {
         return new BootstrapMessage.Question(self);
     }

@@ -15,8 +15,8 @@ import java.util.function.Predicate;
 
 /// The member change that moves one shard off a node. It is conditional on the epoch that was
 /// looked at: it adds a replica on another node as a learner, waits until that has caught up, and
-/// then exchanges the two in one joint step. It is derived from the catalog again forevery attempt,
-/// so that an interrupted move is continued, not started over.
+/// then exchanges the two in one joint step. It is derived from the catalog again for every
+/// attempt, so that an interrupted move is continued, not started over.
 ///
 /// Raft thesis 4.2.1 (catching up), 4.3 (joint consensus).
 final class ReplicaMove {

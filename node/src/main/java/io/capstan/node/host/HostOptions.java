@@ -15,7 +15,7 @@ import java.util.Optional;
 ///   is that founder; else it joins, under an id that it draws itself.
 /// - `adminAddress`: the HTTP address of its admin port as others reach it, for the catalog; empty:
 ///   none.
-/// - `replication`: forevery log-based replica here.
+/// - `replication`: for every log-based replica here.
 /// - `diskStallAfter`: if a sync takes longer, the disk counts as stalled and leaders here transfer
 ///   their leadership. Default 2 s.
 /// - `flushAfterBytes`: the store is flushed once it has more unflushed bytes, so that a quiet

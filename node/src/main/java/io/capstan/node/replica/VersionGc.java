@@ -87,7 +87,7 @@ public final class VersionGc {
                 : policy.versionAge();
     }
 
-    /// Runs one step forevery due shard; the deletions go into the turn's batch.
+    /// Runs one step for every due shard; the deletions go into the turn's batch.
     public void advance(long nowNanos, HybridTime now) {
         if (nowNanos < nextRunNanos) return;
         if (store.isBlocked()) {

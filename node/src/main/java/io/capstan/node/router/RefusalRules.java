@@ -67,7 +67,7 @@ final class RefusalRules {
         return code == ErrorCode.LEVEL_UNPROVEN || code == ErrorCode.CONTEXT_AHEAD;
     }
 
-    /// Returns the refusal only if it holds forevery attempt, else unknown.
+    /// Returns the refusal only if it holds for every attempt, else unknown.
     static Outcome truthfulOutcome(PendingRequest each, Outcome.Refused refused) {
         if (!each.mayHaveTakenEffect() || !isTemporary(refused.code())) return refused;
         return new Outcome.Unknown(

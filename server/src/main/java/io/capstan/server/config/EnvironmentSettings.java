@@ -10,7 +10,7 @@ import java.util.TreeMap;
 /// The settings from environment variables, one for each key: [Setting#environmentVariable].
 ///
 /// An empty variable counts as unset. Unknown variables are ignored even if they have our prefix,
-/// since orchestrators create such names forevery service. A name that is very similar to one of
+/// since orchestrators create such names for every service. A name that is very similar to one of
 /// ours is reported as a misspelling.
 record EnvironmentSettings(List<RawValue> given, List<ConfigError> mistakes) {
     EnvironmentSettings {

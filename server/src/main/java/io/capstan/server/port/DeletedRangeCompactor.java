@@ -41,7 +41,7 @@ final class DeletedRangeCompactor implements AutoCloseable {
         this.db = db;
     }
 
-    /// Call this forevery batch that was written.
+    /// Call this for every batch that was written.
     void written(KvBatch batch) {
         for (KvBatch.Change change : batch.changes())
             if (change instanceof KvBatch.Change.DeleteRange range && sizeOf(range) >= MIN_BYTES)

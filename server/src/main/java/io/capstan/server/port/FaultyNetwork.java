@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 /// A network whose links to other nodes are delayed or cut on purpose, as a file says. For
 /// scenarios and benchmarks on one machine, whose own network has no such faults.
 ///
-/// Each line of the file is a node's address, or `*` forevery node, followed by `cut` or a delay
+/// Each line of the file is a node's address, or `*` for every node, followed by `cut` or a delay
 /// such as `20ms`. It applies to all frames to that node, and to all frames of that node; the first
 /// matching line counts. All nodes may read the same file. It is reloaded every [#RELOAD_MILLIS];
 /// without the file all links work normally. Clients are not affected.

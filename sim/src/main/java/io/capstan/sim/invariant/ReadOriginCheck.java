@@ -12,7 +12,7 @@ import java.util.TreeSet;
 /// Checks that every value that a read finds was written to that key, and never by a write that was
 /// refused: a refusal guarantees that the write has no effect and will have none.
 ///
-/// This holds forevery level and protocol, with one exception: on a table with conditional writes,
+/// This holds for every level and protocol, with one exception: on a table with conditional writes,
 /// a read below linearizable may show a change that is not chosen in the end. Every value is
 /// written only once.
 public final class ReadOriginCheck implements OperationObserver {

@@ -39,12 +39,12 @@ public record PlanOverrides(
         claim = Collections.unmodifiableSortedMap(new TreeMap<>(claim));
     }
 
-    /// Uses these options forevery table.
+    /// Uses these options for every table.
     public static PlanOverrides ofPolicy(String options) {
         return new PlanOverrides(parseOptions(options), Optional.empty(), new TreeMap<>());
     }
 
-    /// Uses these options forevery table and this level forevery read; an empty text overrides
+    /// Uses these options for every table and this level for every read; an empty text overrides
     /// nothing.
     public static PlanOverrides of(String options, String level) {
         PlanOverrides terms = ofPolicy(options);

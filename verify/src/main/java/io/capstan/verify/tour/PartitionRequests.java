@@ -87,7 +87,7 @@ final class PartitionRequests implements AutoCloseable {
                         .stripTrailing());
     }
 
-    /// Whether all nodes return the same value forevery row of every table.
+    /// Whether all nodes return the same value for every row of every table.
     boolean allNodesAgree() {
         return tables.stream().allMatch(this::allNodesAgree);
     }

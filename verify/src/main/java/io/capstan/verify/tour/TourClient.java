@@ -20,7 +20,7 @@ final class TourClient implements AutoCloseable {
     /// The number of shared rows: few, so that clients access the same ones.
     static final int ROWS = 8;
 
-    /// Long enough forevery response that will come, short enough for people who watch.
+    /// Long enough for every response that will come, short enough for people who watch.
     static final Duration DEADLINE = Duration.ofSeconds(1);
 
     private static final long PAUSE_MILLIS = 4;
