@@ -38,13 +38,22 @@ status=0
 tail -n 3 "$work/import.out" | cut -c1-300
 [ "$status" -ne 0 ] || { said "400 MiB went into $size"; exit 1; }
 grep -q 'CAP-1105\|full' "$work/import.out" || { said "the error does not speak of a full disk"; exit 1; }
+# A node with a full disk deletes the log that it no longer needs. Another file takes that space.
+for _ in 1 2 3; do
+    for n in 1 2 3; do
+        free=$(df --output=avail -B1 "$work/n$n" | tail -n 1)
+        [ "$free" -le $((8 << 20)) ] || head -c $((free - (8 << 20))) /dev/zero >>"$work/n$n/other-file"
+    done
+    sleep 2
+done
 df -h "$work"/n? | tail -n 3
 status=0
 "$capstan" kv put extra value --table rows --deadline 5 --server "$servers" >"$work/put.out" 2>&1 || status=$?
 cat "$work/put.out"
 [ "$status" -ne 0 ] || { said "a put was accepted on a full disk"; exit 1; }
 compare rows "$work/rows" "$work/acked"
-said "reads go on"
+"$capstan" kv delete extra --table rows --server "$servers"
+said "reads and deletions go on"
 for n in 1 2 3; do mount -o remount,size=640m "$work/n$n"; done
 said "there is room again"
 for i in $(seq 30); do
