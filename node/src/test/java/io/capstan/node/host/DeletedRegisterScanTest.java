@@ -72,4 +72,15 @@ class DeletedRegisterScanTest {
         cluster.run(Duration.ofSeconds(10));
         assertThat(firstPage()).containsExactly("last");
     }
+
+    @Test
+    void aPageEndsEarlyIfEveryRegisterNeedsABallot() {
+        for (int i = 0; i < ROWS; i++) client.put(n1, table, "job" + i, "v");
+        List.of("n1", "n2", "n3").forEach(cluster::kill);
+        List.of("n1", "n2", "n3").forEach(cluster::start);
+        cluster.run(Duration.ofSeconds(3));
+        assertThat(TestClient.rows(client.page(n1, table, ROWS, Bytes.EMPTY)))
+                .hasSizeBetween(1, ROWS - 1);
+        assertThat(client.scan(n1, table, ROWS)).hasSize(ROWS);
+    }
 }

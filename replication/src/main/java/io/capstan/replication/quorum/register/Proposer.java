@@ -1,5 +1,7 @@
 package io.capstan.replication.quorum.register;
 
+import io.capstan.core.Invariant;
+
 import io.capstan.core.Bytes;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.request.Command;
@@ -102,6 +104,7 @@ public final class Proposer {
             RegisterOperation operation, RegisterOperation.Phase phase, HybridTime ballot) {
         forget(operation);
         operation.beginAttempt(phase, ballot);
+        operation.epoch = state.epoch();
         acceptor.lookUpForOwnOperation(operation);
         long epoch = state.epoch();
         for (Member member : state.otherMembers) {
@@ -156,6 +159,12 @@ public final class Proposer {
     }
 
     private void decide(RegisterOperation operation) {
+        // A new member may have answered before it had caught up.
+        Invariant.check(
+                operation.epoch == state.epoch(),
+                "answers of epoch %s counted in epoch %s",
+                operation.epoch,
+                state.epoch());
         if (!isMajority(operation.heldByMember.keySet())) return;
         if (operation.phase == RegisterOperation.Phase.READING) {
             if (isQuorum(operation, operation.holdersOfNewest()))

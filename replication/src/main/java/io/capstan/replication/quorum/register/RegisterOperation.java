@@ -56,6 +56,9 @@ final class RegisterOperation {
     /// The number of attempts so far, with and without a ballot.
     int attempts;
 
+    /// The shard's epoch when the current attempt began.
+    long epoch;
+
     /// The current ballot; zero for an attempt without one.
     HybridTime ballot = HybridTime.ZERO;
 

@@ -33,6 +33,10 @@ public final class RegisterReads {
     /// The most deleted registers that one page of a scan reads; the next page continues there.
     private static final int MAX_DELETED = 256;
 
+    /// A page of a scan also ends after this time. After a restart every register needs a ballot,
+    /// and a full page would take longer than its client waits.
+    private static final long MAX_PAGE_NANOS = 500_000_000L;
+
     /// One read, and what it has found so far.
     static final class PendingRegisterRead {
         private final Request request;
@@ -49,6 +53,7 @@ public final class RegisterReads {
         private HybridTime coordinatorTime = HybridTime.ZERO;
         private HybridTime newest = HybridTime.ZERO;
         private ReplicaEvidence evidence = ReplicaEvidence.NONE;
+        private long startNanos;
         private long bytes;
         private int started;
         private int found;
@@ -75,12 +80,12 @@ public final class RegisterReads {
             bytes += version.weight();
         }
 
-        private boolean isDone() {
-            return started == keys.size()
-                    || bytes >= Query.MAX_BYTES
-                    || rows.size() >= limit
-                    || (request.operation() instanceof Query.Scan
-                            && started - rows.size() >= MAX_DELETED);
+        private boolean isDone(long nowNanos) {
+            if (started == keys.size() || bytes >= Query.MAX_BYTES || rows.size() >= limit)
+                return true;
+            return request.operation() instanceof Query.Scan
+                    && (started - rows.size() >= MAX_DELETED
+                            || nowNanos - startNanos >= MAX_PAGE_NANOS);
         }
 
         /// How many registers are read next: a scan for one row rarely needs more than one.
@@ -126,6 +131,7 @@ public final class RegisterReads {
     public void readScanned(Request request, ReadPage page, SeenRows skipped) {
         List<Bytes> keys = page.rows().stream().map(VersionedRow::key).toList();
         PendingRegisterRead collected = new PendingRegisterRead(request, keys, page.continuation());
+        collected.startNanos = state.nanos();
         collected.seen.putAll(skipped.events().counts());
         collected.coordinatorTime = skipped.coordinatorTime();
         if (keys.isEmpty()) finish(collected);
@@ -150,7 +156,7 @@ public final class RegisterReads {
         collected.evidence = collected.found == 0 ? evidence : collected.evidence.merge(evidence);
         version.ifPresent(its -> collected.addVersion(key, its));
         if (++collected.found < collected.started || collected.failed) return;
-        if (collected.isDone()) finish(collected);
+        if (collected.isDone(state.nanos())) finish(collected);
         else readNext(collected);
     }
 
