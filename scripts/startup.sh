@@ -11,7 +11,8 @@
 # again for this build. CAPSTAN_STARTUP_CACHE=off: none is used, none is made.
 
 # What every JVM that runs Capstan needs.
-jvm_common=(--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow)
+# Without a machine id Netty searches the network interfaces, and warns if there is only the loopback one.
+jvm_common=(--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dio.netty.machineId=02:00:00:00:00:01)
 
 startup_patience=300 # seconds; more than a slow machine takes
 

@@ -38,8 +38,8 @@ kill_node 3
 start_node 3
 said "n3 is back, killed twice on its way"
 await_readiness
+"$capstan" shard verify hot --wait 60 --server "$servers" >"$work/verify" || fail "$(cat "$work/verify")"
 said "n3 took in $(grep -c 'snapshot.*installed\|installed.*snapshot' "$work/n3.log" || true) snapshots"
-"$capstan" shard verify hot --server "$servers" | tail -n 1
 while [ $((SECONDS - last_write)) -lt 60 ]; do sleep 1; done
 for n in 1 2 3; do
     mib=$(du -sm "$work/n$n" | cut -f1)
@@ -53,4 +53,4 @@ millis=$((($(date +%s%N) - begun) / 1000000))
 said "n1 was ready $millis ms after its start"
 [ "$millis" -le $((most_seconds * 1000)) ]
 await_readiness
-"$capstan" shard verify hot --server "$servers" | tail -n 1
+"$capstan" shard verify hot --wait 60 --server "$servers" >"$work/verify" || fail "$(cat "$work/verify")"

@@ -100,7 +100,7 @@ final class FuzzClient {
     private String tooLarge(FuzzConnection line) throws IOException {
         boolean taken = line.send(frames.tooLarge());
         String heard = line.receive(taken ? ANSWER_MILLIS : 1);
-        if (taken && !heard.contains("the most are"))
+        if (taken && !heard.contains("the limit is"))
             throw new IOException(
                     "the refusal of a request over a limit does not name the limit: " + heard);
         return heard;

@@ -1,8 +1,7 @@
 package io.capstan.replication.quorum.register;
 
-import io.capstan.core.Invariant;
-
 import io.capstan.core.Bytes;
+import io.capstan.core.Invariant;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Outcome;
