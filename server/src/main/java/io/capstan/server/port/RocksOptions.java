@@ -24,6 +24,12 @@ final class RocksOptions implements AutoCloseable {
     static final long BLOCK_CACHE_BYTES = 32L << 20;
     static final long MEMORY_TABLE_BYTES = 32L << 20;
     static final int MEMORY_TABLES = 4;
+
+    /// Twice RocksDB's default. Hashed keys make every flushed file overlap the whole next level,
+    /// so each compaction rewrites all of it. The price is more files to search for a row that is
+    /// not cached.
+    private static final int LEVEL_0_FILES_PER_COMPACTION = 8;
+
     private static final int LEVEL_0_FILES = 36;
     private static final long COMPACTION_DEBT_BYTES = 256L << 30;
 
@@ -56,6 +62,7 @@ final class RocksOptions implements AutoCloseable {
                 .setTableFormatConfig(table)
                 .setWriteBufferSize(MEMORY_TABLE_BYTES)
                 .setMaxWriteBufferNumber(MEMORY_TABLES - 1) // and one that is being filled
+                .setLevel0FileNumCompactionTrigger(LEVEL_0_FILES_PER_COMPACTION)
                 .setLevel0SlowdownWritesTrigger(LEVEL_0_FILES)
                 .setLevel0StopWritesTrigger(LEVEL_0_FILES)
                 .setSoftPendingCompactionBytesLimit(COMPACTION_DEBT_BYTES)
