@@ -17,7 +17,7 @@ final class ColumnRows implements RowReader.Rows {
 
     private final FieldRows rows;
     private final InputOptions options;
-    private final RepeatedKeys repeated = new RepeatedKeys();
+    private final ImportDuplicateKeys repeated = new ImportDuplicateKeys();
     private final List<String> names;
     private final int key;
 

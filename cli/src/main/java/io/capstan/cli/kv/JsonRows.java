@@ -36,7 +36,7 @@ final class JsonRows implements RowReader.Rows {
 
     private final JsonParser in;
     private final InputOptions options;
-    private final RepeatedKeys repeated = new RepeatedKeys();
+    private final ImportDuplicateKeys repeated = new ImportDuplicateKeys();
     private boolean begun;
     private boolean inArray;
     private long line = 1;

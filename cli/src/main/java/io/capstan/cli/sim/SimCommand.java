@@ -47,7 +47,7 @@ import picocli.CommandLine.Spec;
         description = "Runs simulated clusters with faults, and checks what clients observed.",
         mixinStandardHelpOptions = true,
         exitCodeOnInvalidInput = ExitCode.USAGE,
-        subcommands = {SimLevelsCommand.class, SimMatrixCommand.class},
+        subcommands = {SimConsistencyLevelsCommand.class, SimMatrixCommand.class},
         footer = {
             "",
             "LIST contains kinds or groups of faults, separated by commas: network, process,",

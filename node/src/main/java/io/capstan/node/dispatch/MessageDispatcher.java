@@ -30,7 +30,7 @@ import io.capstan.node.message.MessageSender;
 import io.capstan.node.replica.ReplicaSlot;
 import io.capstan.node.replica.Replicas;
 import io.capstan.node.replica.RequestTracer;
-import io.capstan.node.version.VersionTracker;
+import io.capstan.node.version.ClusterVersionTracker;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -51,7 +51,7 @@ public final class MessageDispatcher implements IncomingFrames.Receiver {
     private final RequestTracer tracer;
     private final InitialCluster initialCluster;
     private final Catalog catalog;
-    private final VersionTracker versions;
+    private final ClusterVersionTracker versions;
     private final List<ReceivedMessage> received = new ArrayList<>();
     private final SortedMap<NodeId, String> refusals = new TreeMap<>();
 
@@ -65,7 +65,7 @@ public final class MessageDispatcher implements IncomingFrames.Receiver {
             RequestTracer tracer,
             InitialCluster initialCluster,
             Catalog catalog,
-            VersionTracker versions) {
+            ClusterVersionTracker versions) {
         this.self = self;
         this.replicas = replicas;
         this.actors = actors;

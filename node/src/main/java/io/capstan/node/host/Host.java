@@ -21,8 +21,8 @@ import io.capstan.node.identity.InitialCluster;
 import io.capstan.node.message.IncomingFrames;
 import io.capstan.node.replica.CorruptRecord;
 import io.capstan.node.replica.ReplicaSlot;
+import io.capstan.node.version.ClusterVersionTracker;
 import io.capstan.node.version.ProgramVersions;
-import io.capstan.node.version.VersionTracker;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -97,7 +97,7 @@ public final class Host {
     public void synced(long ticket) {
         if (ticket == HostComponents.IDENTITY_TICKET) identityDurable = true;
         else if (ticket == CatalogSync.TICKET) components.catalogSync.saved();
-        else if (ticket == VersionTracker.TICKET) versionRequired();
+        else if (ticket == ClusterVersionTracker.TICKET) versionRequired();
         else if (ticket == FolderHistory.TICKET) components.handshakes.historySynced();
         else if (ticket == PeerProcesses.TICKET) components.peers.synced();
         else syncs.add(ticket);

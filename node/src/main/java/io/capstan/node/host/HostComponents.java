@@ -47,8 +47,8 @@ import io.capstan.node.replica.RequestTracer;
 import io.capstan.node.replica.SnapshotTransfers;
 import io.capstan.node.replica.StoreWriter;
 import io.capstan.node.replica.VersionGc;
+import io.capstan.node.version.ClusterVersionTracker;
 import io.capstan.node.version.ProgramVersions;
-import io.capstan.node.version.VersionTracker;
 import io.capstan.storage.log.NodeLog;
 import io.capstan.storage.shard.RowCache;
 import java.util.Optional;
@@ -82,7 +82,7 @@ final class HostComponents {
     final OutboxExecutor outboxes;
     final ResourceMonitor resources;
     final CatalogSync catalogSync;
-    final VersionTracker versions;
+    final ClusterVersionTracker versions;
     final PeerProcesses peers;
     final Handshakes handshakes;
     final HandshakeEffects handshakeEffects;
@@ -132,7 +132,7 @@ final class HostComponents {
         file.load(catalog);
         MemberVersions members = new MemberVersions();
         versions =
-                new VersionTracker(
+                new ClusterVersionTracker(
                         self, program.supported(), catalog, members, ports.disk(), ports.store());
         replicas =
                 new Replicas(

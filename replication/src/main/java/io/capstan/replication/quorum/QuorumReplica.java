@@ -34,7 +34,7 @@ import io.capstan.replication.quorum.message.Watermark;
 import io.capstan.replication.quorum.read.LocalReader;
 import io.capstan.replication.quorum.read.ReadCoordinator;
 import io.capstan.replication.quorum.register.Acceptor;
-import io.capstan.replication.quorum.register.Promises;
+import io.capstan.replication.quorum.register.PromisedBallots;
 import io.capstan.replication.quorum.register.RegisterCoordinator;
 import io.capstan.replication.quorum.repair.AntiEntropy;
 import io.capstan.replication.quorum.repair.MerkleResponder;
@@ -61,7 +61,7 @@ final class QuorumReplica implements Replica<QuorumMessage> {
     private final TimestampQuery timestampQuery;
     private final SiblingWrites siblingWrites;
     private final WriteCoordinator writes;
-    private final Promises promises;
+    private final PromisedBallots promises;
     private final Acceptor acceptor;
     private final RegisterCoordinator registers;
     private final LocalReader localReader;
@@ -80,7 +80,7 @@ final class QuorumReplica implements Replica<QuorumMessage> {
         closedTimestamps = new ClosedTimestamps(state, log);
         hints = new CoordinatorHints(state, log, closedTimestamps);
         timestampQuery = new TimestampQuery(state, log);
-        promises = new Promises(log.promiseCeiling(), log::durable);
+        promises = new PromisedBallots(log.promiseCeiling(), log::durable);
         acceptor = new Acceptor(state, log, promises);
         registers =
                 new RegisterCoordinator(state, log, closedTimestamps, hints, promises, acceptor);

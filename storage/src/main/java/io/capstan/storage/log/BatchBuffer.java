@@ -53,7 +53,7 @@ final class BatchBuffer {
     }
 
     /// Adds a record; returns its offset in the segment.
-    long add(RecordKind kind, long shard, long replica, int count, Bytes body) {
+    long add(LogRecordKind kind, long shard, long replica, int count, Bytes body) {
         if (roomInBlock() <= Fragment.HEADER) pad();
         long offset = start + size;
         int done = 0;
@@ -102,7 +102,7 @@ final class BatchBuffer {
                 headerAt,
                 BatchHeader.LENGTH,
                 Fragment.WHOLE,
-                RecordKind.BATCH,
+                LogRecordKind.BATCH,
                 (int) number,
                 0,
                 0,

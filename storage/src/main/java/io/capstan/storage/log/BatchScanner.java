@@ -28,7 +28,7 @@ final class BatchScanner {
         SegmentScanner scanner =
                 new SegmentScanner(disk, RecordLocation.segmentFile(segment), 0, Fragment.BLOCK);
         return scanner.next() instanceof ScannedRecord.Valid first
-                        && first.kind() == RecordKind.BATCH
+                        && first.kind() == LogRecordKind.BATCH
                         && scanner.next() instanceof ScannedRecord.Valid second
                 ? segmentHeaderIn(second)
                 : Optional.empty();
@@ -105,7 +105,7 @@ final class BatchScanner {
     }
 
     private static Optional<BatchHeader> header(ScannedRecord met) {
-        if (!(met instanceof ScannedRecord.Valid record) || record.kind() != RecordKind.BATCH)
+        if (!(met instanceof ScannedRecord.Valid record) || record.kind() != LogRecordKind.BATCH)
             return Optional.empty();
         try {
             return Optional.of(BatchHeader.read(new WireReader(record.body())));

@@ -59,7 +59,7 @@ final class BatchWriter {
     }
 
     /// Adds a record of a replica to the batch and returns its location.
-    long put(ReplicaLog log, RecordKind kind, Bytes body) {
+    long put(ReplicaLog log, LogRecordKind kind, Bytes body) {
         begin();
         ticket++;
         ReplicaKey key = log.key();
@@ -68,7 +68,7 @@ final class BatchWriter {
     }
 
     /// Adds a record of the log itself to the batch.
-    void putLogRecord(RecordKind kind, Bytes body) {
+    void putLogRecord(LogRecordKind kind, Bytes body) {
         begin();
         ticket++;
         batch.add(kind, 0, 0, 0, body);
@@ -99,13 +99,13 @@ final class BatchWriter {
         scratch.clear();
         new SegmentHeader(segment, batchNumber, previousSegment, lostReplicas, replicas.size())
                 .write(scratch);
-        putLogRecord(RecordKind.SEGMENT, scratch.view(0));
+        putLogRecord(LogRecordKind.SEGMENT, scratch.view(0));
         for (ReplicaLog log : replicas.values()) {
             scratch.clear();
             log.checkpoint().write(scratch);
             ReplicaKey key = log.key();
             batch.add(
-                    RecordKind.CHECKPOINT,
+                    LogRecordKind.CHECKPOINT,
                     key.shard(),
                     key.replica(),
                     log.count(),

@@ -80,7 +80,8 @@ final class EntryReader {
     }
 
     private static @Nullable Entry decoded(ScannedRecord.Valid record, long index, long term) {
-        if (record.kind() != RecordKind.ENTRY && record.kind() != RecordKind.MOVED) return null;
+        if (record.kind() != LogRecordKind.ENTRY && record.kind() != LogRecordKind.MOVED)
+            return null;
         try {
             Entry entry = EntryCodec.INSTANCE.read(new WireReader(record.body()));
             return entry.index() == index && entry.term() == term ? entry : null;

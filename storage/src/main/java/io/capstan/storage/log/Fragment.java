@@ -16,7 +16,7 @@ import java.util.zip.CRC32C;
 /// | 4 | 4 | CRC32C of the body |
 /// | 8 | 2 | length of the body |
 /// | 10 | 1 | whole, first, middle or last |
-/// | 11 | 1 | [RecordKind] |
+/// | 11 | 1 | [LogRecordKind] |
 /// | 12 | 4 | the batch's number (low bits) |
 /// | 16 | 4 | the record's number among its replica's (low bits) |
 /// | 20 | 8 | shard |
@@ -41,7 +41,7 @@ final class Fragment {
             int at,
             int length,
             int part,
-            RecordKind kind,
+            LogRecordKind kind,
             int batch,
             int number,
             long shard,

@@ -134,19 +134,19 @@ public final class NodeLog {
         switch (record) {
             case LogRecord.Append append -> appendEntries(log, append);
             case LogRecord.HardState state -> {
-                writer.put(log, RecordKind.HARD_STATE, state.state());
+                writer.put(log, LogRecordKind.HARD_STATE, state.state());
                 log.hardState(state.state());
             }
             case LogRecord.TruncateSuffix truncate -> {
-                writer.put(log, RecordKind.TRUNCATE, number(truncate.from()));
+                writer.put(log, LogRecordKind.TRUNCATE, number(truncate.from()));
                 log.truncate(truncate.from());
             }
             case LogRecord.Compact compact -> {
-                writer.put(log, RecordKind.COMPACT, number(compact.upTo()));
+                writer.put(log, LogRecordKind.COMPACT, number(compact.upTo()));
                 log.compact(compact.upTo());
             }
             case LogRecord.Reset reset -> {
-                writer.put(log, RecordKind.RESET, numbers(reset.index(), reset.term()));
+                writer.put(log, LogRecordKind.RESET, numbers(reset.index(), reset.term()));
                 log.reset(reset.index(), reset.term());
             }
         }
@@ -160,7 +160,7 @@ public final class NodeLog {
                 replicas.computeIfAbsent(
                         ReplicaKey.of(shard, replica), key -> new ReplicaLog(key, segments));
         if (!log.isClosed()) {
-            writer.put(log, RecordKind.CLOSE, Bytes.EMPTY);
+            writer.put(log, LogRecordKind.CLOSE, Bytes.EMPTY);
             log.close();
         }
         return writer.lastTicket();
@@ -180,7 +180,7 @@ public final class NodeLog {
         for (Entry entry : append.entries()) {
             scratch.clear();
             EntryCodec.INSTANCE.write(entry, scratch);
-            long place = writer.put(log, RecordKind.ENTRY, scratch.view(0));
+            long place = writer.put(log, LogRecordKind.ENTRY, scratch.view(0));
             boolean configuration = entry.kind() == Entry.Kind.CONFIGURATION;
             log.append(entry.index(), entry.term(), configuration, place, entry);
             bytes += entry.weight();
@@ -312,7 +312,7 @@ public final class NodeLog {
         scratch.clear();
         Entry entry = found.entries().getFirst();
         EntryCodec.INSTANCE.write(entry, scratch);
-        log.move(index, writer.put(log, RecordKind.MOVED, scratch.view(0)), entry);
+        log.move(index, writer.put(log, LogRecordKind.MOVED, scratch.view(0)), entry);
         cache.add(log, index, index + 1, entry.weight());
         return true;
     }
@@ -323,10 +323,10 @@ public final class NodeLog {
         writer.begin();
         for (ReplicaLog log : replicas.values()) {
             if (log.isBaseWritten() || log.isClosed()) continue;
-            writer.put(log, RecordKind.BASE, numbers(log.previousIndex(), log.previousTerm()));
+            writer.put(log, LogRecordKind.BASE, numbers(log.previousIndex(), log.previousTerm()));
             log.baseWritten();
         }
-        writer.putLogRecord(RecordKind.TRIM, number(oldest));
+        writer.putLogRecord(LogRecordKind.TRIM, number(oldest));
         return writer.lastTicket();
     }
 

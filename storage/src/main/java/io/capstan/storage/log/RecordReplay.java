@@ -30,7 +30,7 @@ final class RecordReplay {
         if (record.shard() == 0) return;
         ReplicaLog log = log(record.shard(), record.replica());
         try {
-            if (record.kind() == RecordKind.CHECKPOINT)
+            if (record.kind() == LogRecordKind.CHECKPOINT)
                 log.restoreFrom(ReplicaCheckpoint.read(new WireReader(record.body())));
             else replayNext(log, record, segment);
             log.noGapBefore(batch);
@@ -54,7 +54,7 @@ final class RecordReplay {
             log.markCorrupt(
                     "records " + (log.count() + 1) + ".." + (record.count() - 1) + " are lost");
         log.setCount(record.count());
-        if (record.kind() == RecordKind.CLOSE) log.close();
+        if (record.kind() == LogRecordKind.CLOSE) log.close();
         if (log.isClosed() || log.corruption().isPresent()) return;
         long place = RecordLocation.of(segment, record.offset());
         WireReader in = new WireReader(record.body());

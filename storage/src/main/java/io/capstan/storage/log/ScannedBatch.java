@@ -104,7 +104,7 @@ final class ScannedBatch {
 
     /// The segment's header, if this is the first batch of a segment.
     Optional<SegmentHeader> segmentHeader() {
-        if (validRecords.isEmpty() || validRecords.getFirst().kind() != RecordKind.SEGMENT)
+        if (validRecords.isEmpty() || validRecords.getFirst().kind() != LogRecordKind.SEGMENT)
             return Optional.empty();
         try {
             return Optional.of(SegmentHeader.read(new WireReader(validRecords.getFirst().body())));

@@ -7,7 +7,7 @@ sealed interface ScannedRecord {
     /// A valid record. `count` is its number among its replica's records, `batch` the number of its
     /// batch; only the low bits of both.
     record Valid(
-            RecordKind kind,
+            LogRecordKind kind,
             int batch,
             int count,
             long shard,
@@ -17,7 +17,7 @@ sealed interface ScannedRecord {
             implements ScannedRecord {}
 
     /// A corrupt record that still shows whose it is.
-    record Corrupt(RecordKind kind, int batch, long shard, long replica, long offset)
+    record Corrupt(LogRecordKind kind, int batch, long shard, long replica, long offset)
             implements ScannedRecord {}
 
     /// An unreadable range up to the next valid header or the end of a block. It may belong to any

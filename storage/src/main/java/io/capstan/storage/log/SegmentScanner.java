@@ -108,7 +108,7 @@ final class SegmentScanner {
     private boolean isHeaderPlausible(int from) {
         int room = Fragment.BLOCK - (int) (at % Fragment.BLOCK) - Fragment.HEADER;
         return Fragment.length(bytes, from) <= room
-                && RecordKind.of(bytes[from + 11]) != null
+                && LogRecordKind.of(bytes[from + 11]) != null
                 && bytes[from + 10] >= Fragment.WHOLE
                 && bytes[from + 10] <= Fragment.LAST;
     }
@@ -217,7 +217,7 @@ final class SegmentScanner {
     }
 
     /// Only for a header that has been verified.
-    private RecordKind kind(int from) {
-        return Objects.requireNonNull(RecordKind.of(bytes[from + 11]));
+    private LogRecordKind kind(int from) {
+        return Objects.requireNonNull(LogRecordKind.of(bytes[from + 11]));
     }
 }

@@ -12,7 +12,7 @@ import io.capstan.core.request.Result;
 import io.capstan.sim.workload.ClientOperation;
 import io.capstan.sim.workload.ReadContexts;
 import io.capstan.verify.record.OperationGenerator;
-import io.capstan.verify.record.OperationMapper;
+import io.capstan.verify.record.WorkloadRequests;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -133,10 +133,10 @@ final class ClientLoop implements AutoCloseable {
     }
 
     private Operation ask(ClientOperation operation) {
-        if (operation.isRead()) return OperationMapper.toRequest(operation);
+        if (operation.isRead()) return WorkloadRequests.toRequest(operation);
         ReadContexts.ReadContext seen = contexts.contextFor(operation);
         operation.replacedValues(seen.values());
-        return OperationMapper.toRequest(operation, seen.context());
+        return WorkloadRequests.toRequest(operation, seen.context());
     }
 
     /// Switches to the next node, unless that cannot import the session; then nothing changes.

@@ -2,8 +2,8 @@ package io.capstan.verify.live;
 
 import io.capstan.core.request.Outcome;
 import io.capstan.sim.workload.ClientOperation;
-import io.capstan.verify.record.OperationMapper;
 import io.capstan.verify.record.RunHistory;
+import io.capstan.verify.record.WorkloadRequests;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 
@@ -58,7 +58,7 @@ public final class OperationRecorder {
     public void end(StartedOperation what, Outcome outcome, int attempts) {
         lock.lock();
         try {
-            String reason = OperationMapper.applyOutcome(what.operation, outcome, now());
+            String reason = WorkloadRequests.applyOutcome(what.operation, outcome, now());
             runHistory.end(what.number, reason, attempts);
             ended++;
             if (what.operation.result() == ClientOperation.Result.OK) succeeded++;

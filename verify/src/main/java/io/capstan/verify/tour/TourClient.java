@@ -7,7 +7,7 @@ import io.capstan.client.net.CapstanClient;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.sim.workload.ClientOperation;
 import io.capstan.verify.live.OperationRecorder;
-import io.capstan.verify.record.OperationMapper;
+import io.capstan.verify.record.WorkloadRequests;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -84,7 +84,7 @@ final class TourClient implements AutoCloseable {
                         Consistency.EVENTUAL,
                         begun);
         RequestResult finished = send(operation);
-        OperationMapper.applyOutcome(operation, finished.outcome(), table.recorder().now());
+        WorkloadRequests.applyOutcome(operation, finished.outcome(), table.recorder().now());
         return new ClientResult(operation, finished.outcome(), finished.elapsedNanos());
     }
 
@@ -114,7 +114,7 @@ final class TourClient implements AutoCloseable {
     }
 
     private RequestResult send(ClientOperation operation) {
-        return session.submit(table.id(), operation.level(), OperationMapper.toRequest(operation))
+        return session.submit(table.id(), operation.level(), WorkloadRequests.toRequest(operation))
                 .toCompletableFuture()
                 .join();
     }

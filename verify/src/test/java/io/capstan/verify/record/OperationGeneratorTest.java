@@ -88,13 +88,13 @@ class OperationGeneratorTest {
         ClientOperation refused = script.livenessProbe(process, 1);
         chronicle.begin(refused);
         String why =
-                OperationMapper.applyOutcome(
+                WorkloadRequests.applyOutcome(
                         refused, new Outcome.Refused(ErrorCode.NO_QUORUM, "no majority"), 2);
         chronicle.end(0, why, 3);
         ClientOperation lost = script.livenessProbe(process, 3);
         chronicle.begin(lost);
         chronicle.end(
-                1, OperationMapper.applyOutcome(lost, new Outcome.Unknown("no answer"), 4), 1);
+                1, WorkloadRequests.applyOutcome(lost, new Outcome.Unknown("no answer"), 4), 1);
 
         assertThat(chronicle.entries().getFirst().reason()).contains("no majority");
         var history =

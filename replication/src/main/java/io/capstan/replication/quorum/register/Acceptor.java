@@ -31,10 +31,10 @@ public final class Acceptor {
 
     private final QuorumState state;
     private final MutationLog log;
-    private final Promises promises;
+    private final PromisedBallots promises;
     private final Map<Long, Lookup> lookups = new LinkedHashMap<>();
 
-    public Acceptor(QuorumState state, MutationLog log, Promises promises) {
+    public Acceptor(QuorumState state, MutationLog log, PromisedBallots promises) {
         this.state = state;
         this.log = log;
         this.promises = promises;

@@ -38,7 +38,7 @@ import java.util.function.Predicate;
 /// [RegisterCoordinator] decides what follows after an attempt.
 ///
 /// A proposal is always in this replica's own log, and a hint for the other members, so that the
-/// numbers of mutations have no gaps. [Promises] explains why that is safe.
+/// numbers of mutations have no gaps. [PromisedBallots] explains why that is safe.
 ///
 /// Lamport, "Paxos Made Simple" (2001), section 2.2; Rystsov, "CASPaxos: Replicated State Machines
 /// without Logs" (2018).
@@ -50,7 +50,7 @@ public final class Proposer {
     private final MutationLog log;
     private final ClosedTimestamps closedTimestamps;
     private final CoordinatorHints hints;
-    private final Promises promises;
+    private final PromisedBallots promises;
     private final Acceptor acceptor;
     private final RegisterCoordinator registers;
     private final RegisterUpdate registerUpdate;
@@ -62,7 +62,7 @@ public final class Proposer {
             MutationLog log,
             ClosedTimestamps closedTimestamps,
             CoordinatorHints hints,
-            Promises promises,
+            PromisedBallots promises,
             Acceptor acceptor,
             RegisterCoordinator registers) {
         this.state = state;

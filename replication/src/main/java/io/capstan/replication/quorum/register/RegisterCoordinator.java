@@ -57,7 +57,7 @@ public final class RegisterCoordinator {
             MutationLog mutationLog,
             ClosedTimestamps closed,
             CoordinatorHints hints,
-            Promises promises,
+            PromisedBallots promises,
             Acceptor acceptor) {
         this.state = state;
         reads = new RegisterReads(state, this);

@@ -6,7 +6,7 @@
 /// | [RegisterReads] | linearizable reads of several registers | |
 /// | [Proposer] | one ballot: prepare, then accept | Lamport 2001 |
 /// | [RegisterUpdate], [ProposedValue], [ResultCache] | the next value, and the stored results | Rystsov 2018 |
-/// | [Acceptor], [Promises] | the replica's side of a ballot | Lamport 2001 |
+/// | [Acceptor], [PromisedBallots] | the replica's side of a ballot | Lamport 2001 |
 @NullMarked
 package io.capstan.replication.quorum.register;
 

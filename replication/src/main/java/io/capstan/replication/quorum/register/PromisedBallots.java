@@ -23,7 +23,7 @@ import java.util.function.LongSupplier;
 /// evicted beyond [#MAX_KEYS].
 ///
 /// Lamport, "Paxos Made Simple" (2001), section 2.2; Rystsov, "CASPaxos" (2018), section 2.
-public final class Promises {
+public final class PromisedBallots {
     /// The most registers with an entry of their own.
     static final int MAX_KEYS = 16_384;
 
@@ -45,7 +45,7 @@ public final class Promises {
     private HybridTime floor;
 
     /// `floor`: no promise of an earlier life is above it; `durable`: up to which index the log is.
-    public Promises(HybridTime floor, LongSupplier durable) {
+    public PromisedBallots(HybridTime floor, LongSupplier durable) {
         this.floor = floor;
         this.durable = durable;
     }

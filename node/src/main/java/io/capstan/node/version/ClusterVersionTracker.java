@@ -24,7 +24,7 @@ import java.util.Optional;
 /// 1. The active version is at most the one that the data folder durably requires, so an older
 ///    program never opens a folder that may hold a newer format.
 /// 2. The active version never falls while the node runs.
-public final class VersionTracker implements ClusterVersion {
+public final class ClusterVersionTracker implements ClusterVersion {
     /// The ticket of the requirement's sync; the log's tickets are positive.
     public static final long TICKET = -4;
 
@@ -48,7 +48,7 @@ public final class VersionTracker implements ClusterVersion {
     /// Asked by other threads too, such as those that serve a protocol.
     private volatile int active;
 
-    public VersionTracker(
+    public ClusterVersionTracker(
             NodeId self,
             SupportedVersions program,
             Catalog catalog,

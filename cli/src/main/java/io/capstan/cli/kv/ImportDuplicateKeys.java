@@ -9,7 +9,7 @@ import java.util.Arrays;
 ///
 /// It keeps a hash of 64 bits for each key, and not the key. Bound: [#MAX_KEYS]; later keys are
 /// compared with those before them.
-final class RepeatedKeys {
+final class ImportDuplicateKeys {
     /// Keys that are remembered, in 64 MiB.
     static final int MAX_KEYS = 1 << 22;
 

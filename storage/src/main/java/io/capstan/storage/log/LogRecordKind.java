@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The kind of a log record. The numbers are part of the format and never change; they follow the
 /// order of the constants.
-enum RecordKind {
+enum LogRecordKind {
     /// The first record of a batch: [BatchHeader].
     BATCH(1),
     /// The header of a segment: [SegmentHeader]. Only in a segment's first batch, followed by the
@@ -28,11 +28,11 @@ enum RecordKind {
     /// Segments below a number are about to be deleted.
     TRIM(12);
 
-    private static final List<RecordKind> ALL = List.of(values());
+    private static final List<LogRecordKind> ALL = List.of(values());
 
     private final int number;
 
-    RecordKind(int number) {
+    LogRecordKind(int number) {
         this.number = number;
     }
 
@@ -40,7 +40,7 @@ enum RecordKind {
         return number;
     }
 
-    static @Nullable RecordKind of(int number) {
+    static @Nullable LogRecordKind of(int number) {
         return number > 0 && number <= ALL.size() ? ALL.get(number - 1) : null;
     }
 }

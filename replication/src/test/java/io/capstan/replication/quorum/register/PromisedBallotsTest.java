@@ -6,11 +6,11 @@ import io.capstan.core.Bytes;
 import io.capstan.core.time.HybridTime;
 import org.junit.jupiter.api.Test;
 
-class PromisesTest {
+class PromisedBallotsTest {
     private static final Bytes KEY = Bytes.utf8("k");
 
     private long durable;
-    private final Promises promises = new Promises(at(10), () -> durable);
+    private final PromisedBallots promises = new PromisedBallots(at(10), () -> durable);
 
     @Test
     void aBallotIsPromisedOnce() {
@@ -38,7 +38,8 @@ class PromisesTest {
     @Test
     void anEvictedPromiseStillHolds() {
         promises.promise(KEY, at(500));
-        for (int i = 0; i < Promises.MAX_KEYS; i++) promises.promise(Bytes.utf8("o" + i), at(100));
+        for (int i = 0; i < PromisedBallots.MAX_KEYS; i++)
+            promises.promise(Bytes.utf8("o" + i), at(100));
         assertThat(promises.promised(KEY)).isEqualTo(at(500));
         assertThat(promises.promise(KEY, at(500))).isFalse();
     }
@@ -47,7 +48,8 @@ class PromisesTest {
     @Test
     void anAcceptedVersionIsNotEvictedBeforeItIsDurable() {
         promises.accepted(KEY, at(20), 7);
-        for (int i = 0; i < Promises.MAX_KEYS; i++) promises.promise(Bytes.utf8("o" + i), at(100));
+        for (int i = 0; i < PromisedBallots.MAX_KEYS; i++)
+            promises.promise(Bytes.utf8("o" + i), at(100));
         assertThat(promises.visibleFrom(KEY)).isEqualTo(7);
         assertThat(promises.hasAccepted(KEY, at(20))).isTrue();
     }

@@ -13,8 +13,8 @@ import java.util.Optional;
 
 /// Converts a client's operation to a request, and applies the outcome of the request to the
 /// operation.
-public final class OperationMapper {
-    private OperationMapper() {}
+public final class WorkloadRequests {
+    private WorkloadRequests() {}
 
     /// The request, without a context.
     public static Operation toRequest(ClientOperation operation) {

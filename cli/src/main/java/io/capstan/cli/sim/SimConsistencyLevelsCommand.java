@@ -27,7 +27,7 @@ import picocli.CommandLine.Spec;
                         + " the cost of reads.",
         mixinStandardHelpOptions = true,
         exitCodeOnInvalidInput = ExitCode.USAGE)
-final class SimLevelsCommand implements Callable<Integer> {
+final class SimConsistencyLevelsCommand implements Callable<Integer> {
     @Spec private @Nullable CommandSpec spec;
 
     @Option(
