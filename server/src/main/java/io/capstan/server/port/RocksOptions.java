@@ -9,6 +9,7 @@ import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
+import org.rocksdb.Priority;
 import org.rocksdb.TablePropertiesCollectorFactory;
 
 /// The RocksDB configuration: small enough that three nodes fit on one laptop.
@@ -58,7 +59,10 @@ final class RocksOptions implements AutoCloseable {
         table.setPinL0FilterAndIndexBlocksInCache(true);
         partition(table);
         options.setTablePropertiesCollectorFactory(List.of(deletions));
+        // Compactions use the time in which the node waits for its disk and its peers.
+        options.getEnv().lowerThreadPoolCPUPriority(Priority.LOW);
         return options.setCreateIfMissing(true)
+                .setAllowConcurrentMemtableWrite(false) // one thread writes
                 .setTableFormatConfig(table)
                 .setWriteBufferSize(MEMORY_TABLE_BYTES)
                 .setMaxWriteBufferNumber(MEMORY_TABLES - 1) // and one that is being filled

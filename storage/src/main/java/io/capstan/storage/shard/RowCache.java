@@ -114,7 +114,8 @@ public final class RowCache {
         void update(Map<Bytes, Optional<Row>> newest) {
             if (rows.isEmpty()) return;
             newest.forEach((routingKey, row) -> {
-                RowKey place = new RowKey(state, copy(routingKey));
+                // The map keeps its own key when a value is replaced, so this one needs no copy.
+                RowKey place = new RowKey(state, routingKey);
                 if (rows.containsKey(place)) put(place, new CachedRow(row.map(RowCache::copy)));
             });
         }
