@@ -17,6 +17,7 @@
     <module>membership</module>
     <module>storage</module>
     <module>replication</module>
+    <module>transaction</module>
     <module>node</module>
     <module>client</module>
     <module>checker</module>
@@ -67,6 +68,7 @@
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-membership</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-storage</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-replication</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.capstan</groupId><artifactId>capstan-transaction</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-node</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-client</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-checker</artifactId><version>${project.version}</version></dependency>

@@ -15,6 +15,7 @@
     <dependency><groupId>io.capstan</groupId><artifactId>capstan-placement</artifactId></dependency>
     <dependency><groupId>io.capstan</groupId><artifactId>capstan-membership</artifactId></dependency>
     <dependency><groupId>io.capstan</groupId><artifactId>capstan-storage</artifactId></dependency>
+    <dependency><groupId>io.capstan</groupId><artifactId>capstan-transaction</artifactId></dependency>
     <dependency><groupId>io.capstan</groupId><artifactId>capstan-replication</artifactId></dependency>
   </dependencies>
 </project>

@@ -41,10 +41,18 @@ class ArchitectureTest {
         ALLOWED_IMPORTS.put("placement", List.of("core"));
         ALLOWED_IMPORTS.put("membership", List.of("core"));
         ALLOWED_IMPORTS.put("storage", List.of("core"));
+        ALLOWED_IMPORTS.put("transaction", List.of("core", "storage"));
         ALLOWED_IMPORTS.put("checker", List.of("core"));
         ALLOWED_IMPORTS.put("client", List.of("core"));
         ALLOWED_IMPORTS.put(
-                "node", List.of("core", "replication", "placement", "membership", "storage"));
+                "node",
+                List.of(
+                        "core",
+                        "replication",
+                        "placement",
+                        "membership",
+                        "storage",
+                        "transaction"));
         ALLOWED_IMPORTS.put("sim", withTransitiveImports("node", "client", "checker"));
         ALLOWED_IMPORTS.put("server", withTransitiveImports("node", "client"));
         ALLOWED_IMPORTS.put("bench", withTransitiveImports("sim"));
@@ -60,6 +68,7 @@ class ArchitectureTest {
                             "io.capstan.membership..",
                             "io.capstan.storage..",
                             "io.capstan.replication..",
+                            "io.capstan.transaction..",
                             "io.capstan.node..",
                             "io.capstan.client..",
                             "io.capstan.checker..",

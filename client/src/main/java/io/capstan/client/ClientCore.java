@@ -91,6 +91,11 @@ public final class ClientCore {
         return clock.at(monotonicNanos, wallMillis);
     }
 
+    /// Whether a node has reported the cluster's time.
+    public boolean hasHeardFromNode() {
+        return !clock.newest().equals(HybridTime.ZERO);
+    }
+
     /// Ends every request that is not finished: one that may have taken effect as unknown, any
     /// other as refused.
     public void close(long monotonicNanos) {

@@ -18,9 +18,12 @@ import io.capstan.core.trace.TraceContext;
 import io.capstan.core.wire.RequestCodec;
 import io.capstan.core.wire.WireWriter;
 import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /// A session's requests in the order of their numbers: those in flight, and behind them those that
 /// wait for a number.
@@ -28,6 +31,9 @@ import java.util.TreeMap;
 /// Invariants
 /// 1. A number is used for one request only; numbers begin at 1 and have no gaps.
 /// 2. The newest number in flight is less than [ClientOptions#WINDOW] above the lowest.
+///
+/// Requests of transactions leave no dedup records, and pass the window. Otherwise a request that
+/// waits for a lock could hold back the commit that releases it.
 final class InFlightWindow {
     private static final Query TIME_QUERY = Requests.get(Bytes.utf8("time"));
 
@@ -37,6 +43,8 @@ final class InFlightWindow {
     private final TimestampSource stamps = new TimestampSource();
     private final ArrayDeque<PendingRequest> waiting = new ArrayDeque<>();
     private final TreeMap<Long, PendingRequest> inFlight = new TreeMap<>();
+    private final ArrayDeque<PendingRequest> waitingOutside = new ArrayDeque<>();
+    private final Map<Long, PendingRequest> inFlightOutside = new LinkedHashMap<>();
     private long lastNumber;
 
     InFlightWindow(NodeId endpoint, ClientId id, ClientOptions options) {
@@ -48,8 +56,8 @@ final class InFlightWindow {
     /// Why no further request can wait; empty if one can. `blocked`: how many wait for an earlier
     /// command on their row, and not here.
     Optional<Outcome.Refused> overload(int blocked) {
-        int queued = waiting.size() + blocked;
-        boolean room = hasRoom() && blocked < ClientOptions.WINDOW;
+        int queued = waiting.size() + blocked + inFlightOutside.size();
+        boolean room = hasRoom() && blocked + inFlightOutside.size() < ClientOptions.WINDOW;
         if (queued < options.maxQueued() || room) return Optional.empty();
         String message = queued + " requests wait in this session already; submit fewer at once";
         return Optional.of(new Outcome.Refused(ErrorCode.OVERLOADED, message));
@@ -57,27 +65,36 @@ final class InFlightWindow {
 
     /// The request waits behind all others.
     void enqueue(PendingRequest pending) {
-        waiting.addLast(pending);
+        queueOf(pending).addLast(pending);
     }
 
     /// The request waits ahead of all others, to be sent as a new request.
     void enqueueFirst(PendingRequest pending) {
-        waiting.addFirst(pending);
+        queueOf(pending).addFirst(pending);
     }
 
     /// The request is finished, or is about to become a new request.
     void remove(PendingRequest pending) {
-        if (pending.number == 0) waiting.remove(pending);
-        else inFlight.remove(pending.number);
+        if (pending.number == 0) queueOf(pending).remove(pending);
+        else sentLike(pending).remove(pending.number);
+    }
+
+    private ArrayDeque<PendingRequest> queueOf(PendingRequest pending) {
+        return pending.operation().isTransactional() ? waitingOutside : waiting;
+    }
+
+    private Map<Long, PendingRequest> sentLike(PendingRequest pending) {
+        return pending.operation().isTransactional() ? inFlightOutside : inFlight;
     }
 
     /// The next request that can be sent, with its number and the encoded form that its attempts
     /// repeat; empty if none waits or the window is full.
     Optional<PendingRequest> next(SessionToken seen) {
-        if (waiting.isEmpty() || !hasRoom()) return Optional.empty();
-        PendingRequest pending = waiting.removeFirst();
+        PendingRequest pending =
+                !waiting.isEmpty() && hasRoom() ? waiting.poll() : waitingOutside.poll();
+        if (pending == null) return Optional.empty();
         pending.number = ++lastNumber;
-        inFlight.put(pending.number, pending);
+        sentLike(pending).put(pending.number, pending);
         pending.encoded = encoded(pending, seen);
         return Optional.of(pending);
     }
@@ -101,8 +118,7 @@ final class InFlightWindow {
     /// time.
     private Bytes encodedTimeQuery(PendingRequest pending) {
         RequestTag tag =
-                new RequestTag(
-                        new RequestId(id, pending.number), inFlight.firstKey(), HybridTime.ZERO);
+                new RequestTag(new RequestId(id, pending.number), lowestAwaited(), HybridTime.ZERO);
         return encode(
                 new Request(
                         tag,
@@ -125,7 +141,7 @@ final class InFlightWindow {
         RequestTag tag =
                 new RequestTag(
                         new RequestId(id, pending.number),
-                        inFlight.firstKey(),
+                        lowestAwaited(),
                         startTime,
                         pending.isStartTimeConfirmed(),
                         pending.expiry());
@@ -154,12 +170,13 @@ final class InFlightWindow {
     Optional<PendingRequest> of(RequestId request) {
         return request.client().equals(id)
                 ? Optional.ofNullable(inFlight.get(request.number()))
+                        .or(() -> Optional.ofNullable(inFlightOutside.get(request.number())))
                 : Optional.empty();
     }
 
-    /// The requests that wait for an answer from this contact, by number.
+    /// The requests that wait for an answer from this contact.
     List<PendingRequest> awaiting(NodeId contact) {
-        return inFlight.values().stream()
+        return Stream.concat(inFlight.values().stream(), inFlightOutside.values().stream())
                 .filter(pending -> pending.awaiting && pending.contact.equals(contact))
                 .toList();
     }

@@ -3,6 +3,7 @@ package io.capstan.client;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.RefusalCertainty;
 
 /// Decides what a client can truthfully report about a request that did not succeed.
 ///
@@ -16,13 +17,8 @@ final class OutcomeRules {
     static Outcome afterRefusal(PendingRequest pending, Outcome.Refused refusal) {
         if (pending.operation() instanceof Query)
             return new Outcome.Refused(refusal.code(), refusal.message() + fallbackReason(pending));
-        if (isPermanent(refusal.code())) return refusal;
-        boolean whole = pending.levelAttempts == 1 || !pending.mayHaveTakenEffect();
-        if (whole && !isResultForgotten(refusal.code())) return refusal;
-        return new Outcome.Unknown(
-                "an attempt was refused ("
-                        + refusal.message()
-                        + "), but another one may have taken effect");
+        boolean uncertain = pending.levelAttempts != 1 && pending.mayHaveTakenEffect();
+        return RefusalCertainty.outcome(refusal, uncertain || isResultForgotten(refusal.code()));
     }
 
     /// The deadline passed, and no answer says that the request was carried out.
@@ -91,15 +87,6 @@ final class OutcomeRules {
                         .map(r -> ": " + r.message())
                         .orElse(" within half of the time")
                 + ")";
-    }
-
-    /// Whether the refusal follows from the request itself, so that every attempt of it is refused.
-    private static boolean isPermanent(ErrorCode code) {
-        return code == ErrorCode.KEY_TOO_LARGE
-                || code == ErrorCode.VALUE_TOO_LARGE
-                || code == ErrorCode.TOO_MANY_PARTS
-                || code == ErrorCode.CONTEXT_REFUSED
-                || code == ErrorCode.MALFORMED;
     }
 
     /// Whether the shard no longer knows if it carried the command out: a copy of the frame, made

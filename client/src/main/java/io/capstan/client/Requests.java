@@ -5,11 +5,14 @@ import io.capstan.core.id.ClientId;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Command;
+import io.capstan.core.request.CommitRequest;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.RequestTag;
+import io.capstan.core.request.TransactionCommand;
+import io.capstan.core.request.TransactionQuery;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.version.VersionedRow;
 import java.util.List;
@@ -67,8 +70,9 @@ public final class Requests {
             case Command.EvaluatedWrite effects ->
                     new Command.EvaluatedWrite(tag, effects.mutations());
             case Command.Merge merge -> new Command.Merge(tag, merge.mutations(), merge.rows());
-            case Query query -> query;
-            case AdminOperation action -> action;
+            case TransactionCommand.Abort abort ->
+                    new TransactionCommand.Abort(tag, abort.attempt(), abort.reason());
+            case Query _, AdminOperation _, CommitRequest _, TransactionCommand _ -> ask;
         };
     }
 
@@ -83,7 +87,8 @@ public final class Requests {
             case Query.Scan scan ->
                     scan.from().length() + scan.until().length() + scan.after().length();
             case Query.Digest digest -> digest.after().length();
-            case AdminOperation _ -> 0;
+            case CommitRequest commit -> commit.bytes();
+            case AdminOperation _, TransactionQuery _, TransactionCommand _ -> 0;
         };
     }
 

@@ -5,8 +5,10 @@ import io.capstan.core.id.ClusterId;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Result;
+import io.capstan.core.request.TransactionResult;
 import io.capstan.core.time.HybridTime;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /// What a session has seen so far, as the token that its next requests carry. It only grows.
@@ -76,6 +78,14 @@ public final class Session {
             if (rows.earlierPositions().size() >= SessionToken.MAX_POSITIONS)
                 token = token.coveringAll(told);
         }
+        for (TransactionResult.ShardPosition other : otherPositions(done.result()))
+            token = token.advance(other.shard(), other.position(), HybridTime.ZERO);
         token = token.advance(done.shard(), done.position(), done.stamp());
+    }
+
+    private static List<TransactionResult.ShardPosition> otherPositions(Result result) {
+        if (result instanceof TransactionResult.Committed committed) return committed.positions();
+        if (result instanceof TransactionResult.Prepared prepared) return prepared.positions();
+        return result instanceof TransactionResult.RowsRead read ? read.positions() : List.of();
     }
 }

@@ -8,6 +8,7 @@ import io.capstan.client.RequestResult;
 import io.capstan.client.Requests;
 import io.capstan.client.SessionTokenText;
 import io.capstan.client.Wish;
+import io.capstan.client.transaction.TransactionOptions;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.JobEntry;
@@ -42,6 +43,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// The Java client: one session to a cluster, for any number of threads.
 ///
@@ -57,6 +60,7 @@ public final class CapstanClient implements AutoCloseable {
     private final ClientEventLoop connection;
     private final Duration deadline;
     private final Optional<Consistency> level;
+    private final Transactions transactions;
     private final NodeNames names = new NodeNames(this);
 
     /// Creates a client, which connects at its first request. `contacts`: some of the cluster's
@@ -85,6 +89,48 @@ public final class CapstanClient implements AutoCloseable {
         this.connection = new ClientEventLoop(contacts, options, total);
         this.deadline = deadline;
         this.level = level;
+        transactions = new Transactions(this, connection, deadline);
+    }
+
+    /// Runs the program in a serializable transaction and commits it. After a conflict or a
+    /// deadlock the program runs again, so it should have no other effects. It never runs again
+    /// after an unknown outcome. An exception of the program rolls the transaction back.
+    public <T extends @Nullable Object> T transact(Function<Transaction, T> program) {
+        return transact(TransactionOptions.DEFAULT, program);
+    }
+
+    public <T extends @Nullable Object> T transact(
+            TransactionOptions options, Function<Transaction, T> program) {
+        return transactions.run(options, program);
+    }
+
+    /// Like [#transact], for a program that does not block.
+    public <T> CompletionStage<T> transactAsync(
+            TransactionOptions options, Function<Transaction, CompletionStage<T>> program) {
+        return Transactions.retrying(
+                begin(options),
+                transaction ->
+                        program.apply(transaction)
+                                .thenCompose(result ->
+                                        transaction.commitAsync().thenApply(_ -> result)));
+    }
+
+    /// Begins a serializable transaction that the caller commits, and repeats after a conflict.
+    public Transaction begin() {
+        return begin(TransactionOptions.DEFAULT);
+    }
+
+    public Transaction begin(TransactionOptions options) {
+        return transactions.begin(options);
+    }
+
+    public WriteBatch batch() {
+        return new WriteBatch(transactions);
+    }
+
+    /// Lists the cluster's transactions and resolves unknown outcomes.
+    public Transactions transactions() {
+        return transactions;
     }
 
     /// The level of a read that names none. System tables are read at their own level.

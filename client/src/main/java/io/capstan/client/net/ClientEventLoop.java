@@ -175,6 +175,11 @@ final class ClientEventLoop implements NodeConnection.Listener, AutoCloseable {
         return onLoop(() -> core.clusterTime(now(), System.currentTimeMillis()));
     }
 
+    /// From any thread.
+    boolean hasHeardFromNode() {
+        return onLoop(core::hasHeardFromNode);
+    }
+
     private <T> T onLoop(Callable<T> question) {
         try {
             return loop.inEventLoop()

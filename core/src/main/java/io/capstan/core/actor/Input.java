@@ -7,6 +7,7 @@ import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Request;
 import io.capstan.core.shard.Position;
 import io.capstan.core.shard.ShardDescriptor;
+import java.util.List;
 
 /// Everything that an actor can receive.
 public sealed interface Input<M extends Message> {
@@ -25,8 +26,14 @@ public sealed interface Input<M extends Message> {
     record RecordsDurable<M extends Message>(long ticket) implements Input<M> {}
 
     /// The state machine has applied everything up to this position. Also reports that a snapshot
-    /// has been installed.
-    record EntriesApplied<M extends Message>(Position upTo) implements Input<M> {}
+    /// has been installed. `results` are those of the commands since the last report, in order.
+    record EntriesApplied<M extends Message>(Position upTo, List<CommandResult> results)
+            implements Input<M> {
+        /// A report without commands.
+        public EntriesApplied(Position upTo) {
+            this(upTo, List.of());
+        }
+    }
 
     record FetchCompleted<M extends Message>(long ticket, FetchResult answer) implements Input<M> {}
 

@@ -16,7 +16,10 @@ public enum Feature {
 
     /// A summary promises that its sender will propose no value of a register that ignores the
     /// reported mutations. So linearizable scans can skip deleted registers.
-    FINAL_DELETIONS(3);
+    FINAL_DELETIONS(3),
+
+    /// The requests, log entries and stored records of transactions.
+    TRANSACTIONS(4);
 
     private final int since;
 

@@ -3,16 +3,36 @@ package io.capstan.core.request;
 import io.capstan.core.Bytes;
 import io.capstan.core.time.Dot;
 import io.capstan.core.time.DotSet;
+import io.capstan.core.time.HybridTime;
 import io.capstan.core.version.VersionedRow;
 import java.util.ArrayList;
 import java.util.List;
 
 /// A change of a shard's state, as it is stored in the log. All keys belong to one shard.
-public sealed interface Command extends Operation {
+public sealed interface Command extends Operation
+        permits Command.ConditionalWrite,
+                Command.EvaluatedWrite,
+                Command.Merge,
+                TransactionCommand {
     /// The most mutations and conditions together in one command; more are refused with `CAP-1404`.
     int MAX_PARTS = 1024;
 
     RequestTag tag();
+
+    /// The protocol must give the command a later timestamp than this one.
+    default HybridTime after() {
+        return HybridTime.ZERO;
+    }
+
+    /// The puts and deletes that the command carries.
+    default List<Mutation> writes() {
+        return switch (this) {
+            case ConditionalWrite write -> write.mutations();
+            case EvaluatedWrite write -> write.mutations();
+            case TransactionCommand step -> step.rows().writes();
+            case Merge _ -> List.of();
+        };
+    }
 
     /// The keys that the command names, in their order; a key may occur twice.
     default List<Bytes> keys() {
@@ -25,6 +45,10 @@ public sealed interface Command extends Operation {
             case EvaluatedWrite effects ->
                     effects.mutations().forEach(each -> keys.add(each.key()));
             case Merge merge -> merge.rows().forEach(row -> keys.add(row.key()));
+            case TransactionCommand step -> {
+                step.rows().keyReads().forEach(read -> keys.add(read.key()));
+                step.writes().forEach(write -> keys.add(write.key()));
+            }
         }
         return keys;
     }
@@ -34,6 +58,8 @@ public sealed interface Command extends Operation {
         return switch (this) {
             case ConditionalWrite operation -> onlyDeletes(operation.mutations());
             case EvaluatedWrite effects -> onlyDeletes(effects.mutations());
+            // A transaction that is prepared must be able to end.
+            case TransactionCommand step -> step.writes().isEmpty() || onlyDeletes(step.writes());
             case Merge merge ->
                     !merge.rows().isEmpty()
                             && merge.rows().stream()

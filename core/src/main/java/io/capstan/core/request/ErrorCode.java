@@ -223,7 +223,42 @@ public enum ErrorCode {
             1705,
             Retry.SAFE,
             "The process runs, but the node in it does not respond.",
-            "Wait. If the error persists, read the node's log and restart the node.");
+            "Wait. If the error persists, read the node's log and restart the node."),
+    TRANSACTION_CONFLICT(
+            1801,
+            Retry.NEVER,
+            "Another transaction changed rows that this one depends on. Nothing was written.",
+            "Run the transaction again; `transact` does so automatically."),
+    DEADLOCK(
+            1802,
+            Retry.NEVER,
+            "Transactions waited for each other's locks, and the youngest was rolled back.",
+            "Run the transaction again, and lock rows in the same order everywhere."),
+    ROW_LOCKED(
+            1803,
+            Retry.AFTER_CHECK,
+            "Another transaction holds the row, and this one did not wait, or not long enough.",
+            "Retry later. `capstan txn list` shows who holds the row."),
+    TRANSACTION_TOO_LARGE(
+            1804,
+            Retry.NEVER,
+            "The transaction exceeds the limit in the message. Nothing was written.",
+            "Split it into several transactions."),
+    TRANSACTION_ENDED(
+            1805,
+            Retry.NEVER,
+            "The transaction has already committed or was rolled back.",
+            "Begin a new transaction."),
+    NOT_TRANSACTIONAL(
+            1806,
+            Retry.NEVER,
+            "The table has no single order of writes, so it cannot take part in a transaction.",
+            "Use a table with replication=raft, or access the table outside the transaction."),
+    COMMIT_INTERRUPTED(
+            1807,
+            Retry.SAFE,
+            "A shard or the coordinator did not answer in time. Nothing was written.",
+            "Run the transaction again. If the error persists, check `capstan status`.");
 
     /// Whether the same request may be sent again.
     public enum Retry {

@@ -12,7 +12,11 @@ public enum OperationKind {
     SCAN,
     DIGEST,
     /// An administrative operation on a shard or the cluster: tables, members, leaders.
-    ADMINISTER;
+    ADMINISTER,
+    /// A read or lock request of a transaction.
+    TRANSACTION_READ,
+    /// The commit of a transaction, or a step of it.
+    COMMIT;
 
     public static OperationKind of(Operation ask) {
         return switch (ask) {
@@ -20,6 +24,8 @@ public enum OperationKind {
                     operation.conditions().isEmpty() ? WRITE : CAS;
             case Command.EvaluatedWrite _, Command.Merge _ -> WRITE;
             case Query.Get _ -> GET;
+            case TransactionQuery _ -> TRANSACTION_READ;
+            case CommitRequest _, TransactionCommand _ -> COMMIT;
             case Query.Scan _ -> SCAN;
             case Query.Digest _ -> DIGEST;
             case AdminOperation _ -> ADMINISTER;

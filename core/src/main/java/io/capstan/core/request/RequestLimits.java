@@ -1,7 +1,12 @@
 package io.capstan.core.request;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.transaction.KeyRead;
+import io.capstan.core.transaction.PageRead;
+import io.capstan.core.transaction.ReadTarget;
+import io.capstan.core.transaction.TransactionLimits;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -49,8 +54,56 @@ public final class RequestLimits {
             case Query.Get(List<Bytes> keys) -> get(keys);
             case Query.Scan scan -> scan(scan);
             case Query.Digest digest -> digest(digest);
-            case AdminOperation _ -> Optional.empty();
+            case TransactionQuery.Read read -> read(read);
+            case CommitRequest commit -> commit(commit);
+            case AdminOperation _, TransactionQuery _, TransactionCommand.Abort _ ->
+                    Optional.empty();
+            case TransactionCommand _ ->
+                    refused(ErrorCode.MALFORMED, "only coordinators send the steps of a commit");
         };
+    }
+
+    /// Why the put or delete is refused; empty if it is acceptable.
+    public static Optional<Outcome.Refused> writeRefusal(Mutation write) {
+        return command(List.of(), List.of(write));
+    }
+
+    private static Optional<Outcome.Refused> read(TransactionQuery.Read read) {
+        return switch (read.target()) {
+            case ReadTarget.Keys keys -> get(keys.keys());
+            case ReadTarget.Page page ->
+                    scan(
+                            new Query.Scan(
+                                    page.keys().from(),
+                                    page.keys().until(),
+                                    page.limit(),
+                                    page.start()));
+            case ReadTarget.Recheck recheck ->
+                    part(List.of(new ReadWriteSet(recheck.keys(), recheck.pages(), List.of())));
+        };
+    }
+
+    private static Optional<Outcome.Refused> commit(CommitRequest commit) {
+        List<ReadWriteSet> sets = new ArrayList<>();
+        for (CommitRequest.TablePart each : commit.tables()) sets.add(each.rows());
+        return part(sets);
+    }
+
+    private static Optional<Outcome.Refused> part(List<ReadWriteSet> sets) {
+        SizeCheck counts = new SizeCheck();
+        long rows = 0;
+        for (ReadWriteSet set : sets) {
+            rows += set.rows();
+            for (KeyRead read : set.keyReads()) counts.checkKey(read.key());
+            for (PageRead page : set.pageReads()) counts.bytes += ReadWriteSet.bytes(page);
+            set.writes().forEach(counts::checkWrite);
+        }
+        if (rows <= TransactionLimits.MAX_PART_ROWS) return counts.refusal();
+        return refused(
+                ErrorCode.TOO_MANY_PARTS,
+                "one part of a transaction has %d rows, the limit is %d; send more parts",
+                rows,
+                TransactionLimits.MAX_PART_ROWS);
     }
 
     private static Optional<Outcome.Refused> command(
@@ -63,11 +116,7 @@ public final class RequestLimits {
             counts.checkKey(condition.key());
             if (condition instanceof Condition.ValueIs is) counts.checkValue(is.key(), is.value());
         }
-        for (Mutation mutation : mutations) {
-            counts.checkKey(mutation.key());
-            counts.checkContext(mutation.key(), mutation.context());
-            if (mutation instanceof Mutation.Put put) counts.checkValue(put.key(), put.value());
-        }
+        mutations.forEach(counts::checkWrite);
         return counts.refusal();
     }
 
@@ -131,6 +180,12 @@ public final class RequestLimits {
     private static final class SizeCheck {
         private long bytes;
         private Optional<Outcome.Refused> refusal = Optional.empty();
+
+        void checkWrite(Mutation write) {
+            checkKey(write.key());
+            checkContext(write.key(), write.context());
+            if (write instanceof Mutation.Put put) checkValue(put.key(), put.value());
+        }
 
         void checkKey(Bytes key) {
             if (key.isEmpty()) {

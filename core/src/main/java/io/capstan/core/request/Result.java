@@ -10,7 +10,14 @@ import java.util.TreeMap;
 
 /// The result that the state machine returns.
 @SuppressWarnings("deprecation") // first names are interfaces of some
-public sealed interface Result {
+public sealed interface Result
+        permits Result.Written,
+                Result.NewestTimestamp,
+                Result.ConditionFailed,
+                Result.Rows,
+                Result.RowsDigest,
+                Result.AdminCompleted,
+                TransactionResult {
     /// The command took effect.
     record Written() implements Result {}
 

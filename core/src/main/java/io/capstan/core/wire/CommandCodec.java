@@ -1,6 +1,7 @@
 package io.capstan.core.wire;
 
 import io.capstan.core.request.Command;
+import io.capstan.core.request.TransactionCommand;
 
 /// Encodes commands, both in requests and as the body of log entries.
 ///
@@ -16,9 +17,13 @@ public enum CommandCodec implements Codec<Command> {
     /// A merge that also covers mutations received row by row.
     private static final int TAKEN = 4;
 
+    private static final int TRANSACTION = 5;
+
     @Override
     public void write(Command value, WireWriter out) {
         switch (value) {
+            case TransactionCommand step ->
+                    TransactionCommandCodec.INSTANCE.write(step, out.u8(TRANSACTION));
             case Command.ConditionalWrite operation -> {
                 out.u8(OPERATION);
                 RequestTagCodec.INSTANCE.write(operation.tag(), out);
@@ -65,6 +70,7 @@ public enum CommandCodec implements Codec<Command> {
                             ListCodec.read(in, DotCodec.INSTANCE),
                             ListCodec.read(in, VersionedRowCodec.INSTANCE),
                             DotSetCodec.INSTANCE.read(in));
+            case TRANSACTION -> TransactionCommandCodec.INSTANCE.read(in);
             default -> throw new MalformedDataException("unknown kind of command: " + kind);
         };
     }

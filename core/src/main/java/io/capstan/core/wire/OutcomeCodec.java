@@ -57,7 +57,7 @@ public enum OutcomeCodec implements Codec<Outcome> {
         return new Outcome.Done(ResultCodec.INSTANCE.read(in), shard, reached, stamp, evidence);
     }
 
-    private static ErrorCode code(int number) {
+    static ErrorCode code(int number) {
         for (ErrorCode code : ErrorCode.values()) if (code.number() == number) return code;
         throw new MalformedDataException("unknown error number: " + number);
     }

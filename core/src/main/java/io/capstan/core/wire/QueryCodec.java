@@ -2,6 +2,7 @@ package io.capstan.core.wire;
 
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.TransactionQuery;
 
 /// Encodes queries.
 public enum QueryCodec implements Codec<Query> {
@@ -10,10 +11,13 @@ public enum QueryCodec implements Codec<Query> {
     private static final int GET = 1;
     private static final int SCAN = 2;
     private static final int DIGEST = 3;
+    private static final int TRANSACTION = 4;
 
     @Override
     public void write(Query value, WireWriter out) {
         switch (value) {
+            case TransactionQuery query ->
+                    TransactionQueryCodec.INSTANCE.write(query, out.u8(TRANSACTION));
             case Query.Get get -> {
                 out.u8(GET);
                 ListCodec.write(get.keys(), BytesCodec.INSTANCE, out);
@@ -44,6 +48,7 @@ public enum QueryCodec implements Codec<Query> {
                             HybridTimeCodec.INSTANCE.read(in),
                             in.bytes(),
                             in.varintAsInt());
+            case TRANSACTION -> TransactionQueryCodec.INSTANCE.read(in);
             default -> throw new MalformedDataException("unknown kind of query: " + kind);
         };
     }

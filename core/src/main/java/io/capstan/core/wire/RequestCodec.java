@@ -5,6 +5,7 @@ import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Command;
+import io.capstan.core.request.CommitRequest;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Request;
@@ -16,6 +17,7 @@ public enum RequestCodec implements Codec<Request> {
     private static final int COMMAND = 1;
     private static final int QUERY = 2;
     private static final int ADMINISTER = 3;
+    private static final int TRANSACTION = 4;
 
     @Override
     public void write(Request value, WireWriter out) {
@@ -46,6 +48,8 @@ public enum RequestCodec implements Codec<Request> {
 
     private static void writeAsk(Operation operation, WireWriter out) {
         switch (operation) {
+            case CommitRequest commit ->
+                    CommitRequestCodec.INSTANCE.write(commit, out.u8(TRANSACTION));
             case Command command -> CommandCodec.INSTANCE.write(command, out.u8(COMMAND));
             case Query query -> QueryCodec.INSTANCE.write(query, out.u8(QUERY));
             case AdminOperation action ->
@@ -59,6 +63,7 @@ public enum RequestCodec implements Codec<Request> {
             case COMMAND -> CommandCodec.INSTANCE.read(in);
             case QUERY -> QueryCodec.INSTANCE.read(in);
             case ADMINISTER -> AdminOperationCodec.INSTANCE.read(in);
+            case TRANSACTION -> CommitRequestCodec.INSTANCE.read(in);
             default -> throw new MalformedDataException("unknown kind of operation: " + kind);
         };
     }

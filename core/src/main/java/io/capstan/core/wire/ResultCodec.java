@@ -1,6 +1,7 @@
 package io.capstan.core.wire;
 
 import io.capstan.core.request.Result;
+import io.capstan.core.request.TransactionResult;
 
 /// Encodes the results of the state machine.
 public enum ResultCodec implements Codec<Result> {
@@ -12,10 +13,13 @@ public enum ResultCodec implements Codec<Result> {
     private static final int ADMINISTERED = 4;
     private static final int DIGESTED = 5;
     private static final int PRECEDED = 6;
+    private static final int TRANSACTION = 7;
 
     @Override
     public void write(Result value, WireWriter out) {
         switch (value) {
+            case TransactionResult result ->
+                    TransactionResultCodec.INSTANCE.write(result, out.u8(TRANSACTION));
             case Result.Written() -> out.u8(WRITTEN);
             case Result.NewestTimestamp() -> out.u8(PRECEDED);
             case Result.ConditionFailed failed -> {
@@ -52,6 +56,7 @@ public enum ResultCodec implements Codec<Result> {
                             ShardPositionsCodec.INSTANCE.read(in));
             case ADMINISTERED -> new Result.AdminCompleted(in.varint());
             case DIGESTED -> new Result.RowsDigest(in.varint(), in.bytes(), in.bytes());
+            case TRANSACTION -> TransactionResultCodec.INSTANCE.read(in);
             default -> throw new MalformedDataException("unknown kind of result: " + kind);
         };
     }

@@ -27,15 +27,18 @@ import io.capstan.node.catalog.ClusterOperations;
 import io.capstan.node.catalog.JobRunner;
 import io.capstan.node.catalog.NoMessage;
 import io.capstan.node.catalog.ReplicaReplacer;
+import io.capstan.transaction.coordinator.TransactionCoordinator;
 import java.util.List;
 
 /// The node's own actors: one for liveness, and those that maintain the catalog, run cluster
-/// operations and jobs, and replace lost replicas.
+/// operations and jobs, replace lost replicas, and coordinate transactions.
 public final class NodeActors {
     public final LivenessActor liveness;
     public final CatalogPublisher catalogPublisher;
     public final CatalogFetcher catalogFetcher;
     public final JobRunner jobRunner;
+    final TransactionCoordinator<NoMessage> coordinator;
+    final ActorSlot<NoMessage> coordinatorSlot;
     public final ActorSlot<LivenessMessage> livenessSlot;
     final ActorSlot<NoMessage> catalogPublisherSlot;
     public final ActorSlot<NoMessage> catalogFetcherSlot;
@@ -51,6 +54,7 @@ public final class NodeActors {
             ClusterOperations operations,
             JobRunner jobRunner,
             ReplicaReplacer replicaReplacer,
+            TransactionCoordinator<NoMessage> coordinator,
             TicketSequence tickets,
             Timers timers,
             RunQueue ready) {
@@ -72,6 +76,8 @@ public final class NodeActors {
         operationsSlot = localActor(self, 3, operations, tickets, timers, ready);
         jobRunnerSlot = localActor(self, 4, jobRunner, tickets, timers, ready);
         replicaReplacerSlot = localActor(self, 5, replicaReplacer, tickets, timers, ready);
+        this.coordinator = coordinator;
+        coordinatorSlot = localActor(self, 6, coordinator, tickets, timers, ready);
     }
 
     private static ActorSlot<NoMessage> localActor(
@@ -97,7 +103,8 @@ public final class NodeActors {
                 catalogFetcherSlot,
                 operationsSlot,
                 jobRunnerSlot,
-                replicaReplacerSlot);
+                replicaReplacerSlot,
+                coordinatorSlot);
     }
 
     /// Sends the first input to each actor with timers, so that it can set them.
@@ -115,6 +122,7 @@ public final class NodeActors {
             case 3 -> operationsSlot;
             case 4 -> jobRunnerSlot;
             case 5 -> replicaReplacerSlot;
+            case 6 -> coordinatorSlot;
             default -> livenessSlot;
         };
     }

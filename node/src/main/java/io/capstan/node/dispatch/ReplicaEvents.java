@@ -62,6 +62,7 @@ public final class ReplicaEvents implements ReplicaSlot.ApplyListener, SnapshotT
         switch (event) {
             case ActorEvent.LeaderKnown leadership -> {
                 requests.router().leaderChanged(slot.shard(), leadership.node());
+                slot.participant().leadershipChanged(leadership.leader().equals(slot.replica()));
                 publishCatalog(
                         actors.catalogPublisher.leadership(
                                 slot.shard(), leadership.node(), leadership.term()));
@@ -114,6 +115,7 @@ public final class ReplicaEvents implements ReplicaSlot.ApplyListener, SnapshotT
 
     /// A replica was opened.
     public void opened(ReplicaSlot<?> slot) {
+        requests.participants().attachTo(slot);
         stateReplaced(slot);
         actors.liveness
                 .allLiveness()

@@ -28,6 +28,8 @@ import io.capstan.node.router.NodeNameRewriter;
 import io.capstan.node.router.RequestValidator;
 import io.capstan.node.router.Router;
 import io.capstan.node.router.RouterContext;
+import io.capstan.node.router.TransactionValidator;
+import io.capstan.transaction.coordinator.TransactionCoordinator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -49,9 +51,10 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
     private final HostObserver observer;
     private final RequestTracer tracer;
     private final Router router;
+    private final Participants participants;
     private final Map<RequestId, ActorSlot<?>> callers = new LinkedHashMap<>();
     private final FullDisks fullDisks = new FullDisks();
-    private final WaitingRequests clusterRequests = new WaitingRequests();
+    private final WaitingRequests actorRequests = new WaitingRequests();
     private CurrentTime now;
     private boolean stopping;
 
@@ -76,6 +79,15 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
         this.tracer = tracer;
         this.now = now;
         router = new Router(this, catalog, random);
+        participants = new Participants(this, actors, replicas, catalog);
+    }
+
+    public Participants participants() {
+        return participants;
+    }
+
+    CurrentTime now() {
+        return now;
     }
 
     public Router router() {
@@ -95,17 +107,32 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
         if (stopping && request.origin().isClient()) {
             refuse(request, nodeStopping());
         } else if (request.operation() instanceof AdminOperation.ClusterAdminOperation) {
-            if (clusterRequests.add(request, now.monotonicNanos(), Long.MAX_VALUE))
+            if (actorRequests.add(request, now.monotonicNanos(), Long.MAX_VALUE))
                 actors.operationsSlot.offer(new Input.RequestReceived<>(request));
         } else if (request.origin().isClient()) {
             Optional<Outcome.Refused> refused =
                     RequestValidator.refusal(request, catalog)
                             .or(() -> RequestValidator.expiryRefusal(request, now.hybrid()));
             if (refused.isPresent()) refuse(request, refused.get());
+            else if (TransactionCoordinator.coordinates(request)) toCoordinator(request);
             else router.requested(now, tracer.requestRouted(request), remainingMillis);
         } else {
             toReplica(request);
         }
+    }
+
+    private void toCoordinator(Request request) {
+        if (actorRequests.isFull())
+            refuse(
+                    request,
+                    new Outcome.Refused(
+                            ErrorCode.OVERLOADED,
+                            self
+                                    + " coordinates "
+                                    + actorRequests.size()
+                                    + " requests; try again later"));
+        else if (actorRequests.add(request, now.monotonicNanos(), Long.MAX_VALUE))
+            actors.coordinatorSlot.offer(new Input.RequestReceived<>(request));
     }
 
     private void refuse(Request request, Outcome.Refused why) {
@@ -146,7 +173,7 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
         long remaining = (request.tag().expiry().millis() - now.hybrid().millis()) * 1_000_000L;
         tracer.replicaReceived(request, slot.actor.address);
         if (slot.waiting.add(request, now.monotonicNanos(), remaining))
-            slot.actor.offer(new Input.RequestReceived<>(request));
+            slot.participant().requested(request);
     }
 
     /// A replica's message says whether its node's disk is full.
@@ -168,6 +195,9 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
                             + " requests wait at "
                             + slot.actor.address
                             + "; try again later");
+        if (request.operation().isTransactional()
+                && (slot.store.mergesConcurrentWrites() || slot.shard().equals(ShardId.SYSTEM)))
+            return TransactionValidator.notTransactional(slot.shard());
         // Replicas that merge concurrent writes need no majority; each refuses for itself.
         if (slot.store.mergesConcurrentWrites()) return null;
         return fullDisks
@@ -240,7 +270,7 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
 
     /// An actor of the node itself answers a request that it was given.
     public void nodeActorAnswered(ActorOutbox.Reply reply) {
-        WaitingRequests.WaitingRequest entry = clusterRequests.remove(reply.id());
+        WaitingRequests.WaitingRequest entry = actorRequests.remove(reply.id());
         if (entry == null) return;
         finished(entry.request, entry.startNanos, reply.outcome());
         for (NodeId origin : entry.origins) deliver(origin, reply.id(), reply.outcome());
@@ -278,8 +308,8 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
     /// Removes expired requests that wait at replicas; returns whether any still wait.
     public boolean sweepWaiting() {
         boolean any = false;
-        clusterRequests.forgetExpired(now.monotonicNanos());
+        actorRequests.forgetExpired(now.monotonicNanos());
         for (ReplicaSlot<?> slot : replicas.all()) any |= slot.sweepWaiting(now.monotonicNanos());
-        return any || !clusterRequests.isEmpty();
+        return any || !actorRequests.isEmpty();
     }
 }

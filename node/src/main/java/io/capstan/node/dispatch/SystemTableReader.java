@@ -40,12 +40,7 @@ final class SystemTableReader {
     /// A command was applied: reads the rows that it names again. (A repeated command changes
     /// nothing, so its mutations alone prove nothing.)
     void applied(ShardStore system, Command command) {
-        List<Mutation> mutations =
-                switch (command) {
-                    case Command.ConditionalWrite operation -> operation.mutations();
-                    case Command.EvaluatedWrite effects -> effects.mutations();
-                    case Command.Merge _ -> List.of();
-                };
+        List<Mutation> mutations = command.writes();
         for (Mutation mutation : mutations) reload(system, mutation.key());
     }
 

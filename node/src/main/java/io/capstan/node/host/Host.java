@@ -206,6 +206,7 @@ public final class Host {
         components.requests.startTurn(now);
         components.messages.deliver();
         components.requests.router().elapsed(now);
+        components.requests.participants().elapsed(now.monotonicNanos());
         fire(now.monotonicNanos());
         components.resources.check(now.monotonicNanos());
         forgetExpired(now.monotonicNanos());
@@ -328,6 +329,7 @@ public final class Host {
         if (!components.handshakes.isServing()) return next;
         next = Math.min(next, components.timers.nextDeadline());
         next = Math.min(next, components.requests.router().nextCheckNanos());
+        next = Math.min(next, components.requests.participants().nextTickNanos());
         next = Math.min(next, components.log.nextStallNanos());
         next = Math.min(next, components.store.nextRetryNanos());
         next = Math.min(next, components.catalogSync.nextSaveNanos());

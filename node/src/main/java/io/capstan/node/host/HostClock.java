@@ -12,11 +12,11 @@ final class HostClock {
     private long monotonicNanos;
     private TimeInterval wall;
 
-    /// `maxErrorMillis`: how far a wall clock may be off. Two clocks can then differ by twice that;
-    /// a time further ahead is refused.
+    /// `maxErrorMillis`: how far a wall clock may be off. Two clocks can then differ by twice that,
+    /// and new leaders and commit wait add it once more. A time further ahead is refused.
     HostClock(Clock clock, long maxErrorMillis) {
         this.clock = clock;
-        hybrid = new HybridClock(2 * maxErrorMillis);
+        hybrid = new HybridClock(3 * maxErrorMillis);
         monotonicNanos = clock.monotonicNanos();
         wall = clock.wall();
     }

@@ -25,6 +25,7 @@ import io.capstan.node.catalog.MemberVersions;
 import io.capstan.node.catalog.ReplicaReplacer;
 import io.capstan.node.catalog.RequiredVersion;
 import io.capstan.node.catalog.SystemTableRequests;
+import io.capstan.node.dispatch.CatalogShardDirectory;
 import io.capstan.node.dispatch.MessageDispatcher;
 import io.capstan.node.dispatch.NodeActors;
 import io.capstan.node.dispatch.ReplicaEvents;
@@ -51,6 +52,7 @@ import io.capstan.node.version.ClusterVersionTracker;
 import io.capstan.node.version.ProgramVersions;
 import io.capstan.storage.log.NodeLog;
 import io.capstan.storage.shard.RowCache;
+import io.capstan.transaction.coordinator.TransactionCoordinator;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -187,6 +189,10 @@ final class HostComponents {
                                 members),
                         new JobRunner(catalog, moves, self, liveness::liveness, members),
                         new ReplicaReplacer(catalog, replacementCalls, self, replicas),
+                        new TransactionCoordinator<>(
+                                self,
+                                new ClientId(random.stream("coordinator").nextLong()),
+                                new CatalogShardDirectory(catalog, this::fetchCatalog)),
                         tickets,
                         timers,
                         runQueue);
@@ -256,6 +262,10 @@ final class HostComponents {
         actors.start();
         Invariant.check(!self.isNone() && !self.isClient(), "node %s has no id", options.name());
         ports.disk().sync(start.toSync(), IDENTITY_TICKET);
+    }
+
+    private void fetchCatalog() {
+        requests.catalogIsStale();
     }
 
     /// The actor that a timer belongs to; null if its replica is gone.

@@ -1,6 +1,7 @@
 package io.capstan.node.replica;
 
 import io.capstan.core.Invariant;
+import io.capstan.core.actor.CommandResult;
 import io.capstan.core.actor.Input;
 import io.capstan.core.actor.Message;
 import io.capstan.core.id.NodeId;
@@ -15,6 +16,7 @@ import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.ReplicaEvidence;
+import io.capstan.core.request.TransactionResult;
 import io.capstan.core.shard.Position;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.HybridTime;
@@ -24,9 +26,11 @@ import io.capstan.node.actor.ActorOutbox;
 import io.capstan.node.actor.ActorOutbox.Step;
 import io.capstan.node.actor.ActorSlot;
 import io.capstan.storage.shard.ShardStore;
+import io.capstan.transaction.participant.Participant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// One replica that runs here: its actor, its applied state, the requests that wait for it, and the
@@ -61,7 +65,7 @@ public final class ReplicaSlot<M extends Message> {
     /// The newest descriptor that the replica uses, committed or not.
     public ShardDescriptor activeDescriptor;
 
-    /// Digests are available only for later times: of earlier ones old versions may be gone.
+    /// Of times before this one, old versions may be gone.
     private HybridTime versionsSince;
 
     private final ArrayDeque<Step> steps = new ArrayDeque<>();
@@ -72,12 +76,26 @@ public final class ReplicaSlot<M extends Message> {
     private VectorClock stableMutations = VectorClock.EMPTY;
     private VectorClock forgottenKeys = VectorClock.EMPTY;
     private @Nullable Throwable failure;
+    private @Nullable Participant participant;
 
     ReplicaSlot(ActorSlot<M> actor, ShardStore store) {
         this.actor = actor;
         this.store = store;
         activeDescriptor = store.descriptor();
         versionsSince = store.appliedStamp();
+    }
+
+    /// Called once, before the replica gets its first input.
+    public void attach(Participant its) {
+        participant = its;
+    }
+
+    public Participant participant() {
+        return Objects.requireNonNull(participant);
+    }
+
+    public HybridTime versionsSince() {
+        return versionsSince;
     }
 
     public ShardId shard() {
@@ -144,6 +162,7 @@ public final class ReplicaSlot<M extends Message> {
     /// state.
     int applySteps(int limit, OutcomeReceiver outcomes, ApplyListener listener) {
         int done = 0;
+        List<CommandResult> results = new ArrayList<>();
         for (Step step = steps.poll(); step != null; step = steps.poll()) {
             Outcome outcome;
             try {
@@ -153,16 +172,29 @@ public final class ReplicaSlot<M extends Message> {
                 return done;
             }
             listener.stepApplied(this, step, outcome);
-            if (outcome != null
-                    && step instanceof Step.Apply apply
-                    && isAnsweredHere(apply.command()))
-                answer(apply.command().tag().id(), outcome, apply.holders(), outcomes);
+            if (outcome != null && step instanceof Step.Apply apply) {
+                results.add(new CommandResult(apply.command(), outcome));
+                commandApplied(apply, outcome, outcomes);
+            }
             changed = true;
             if (++done >= limit) break;
         }
         if (done > 0)
-            actor.offer(new Input.EntriesApplied<>(new Position.LogIndex(store.appliedIndex())));
+            actor.offer(
+                    new Input.EntriesApplied<>(
+                            new Position.LogIndex(store.appliedIndex()), results));
+        participant().applied(results);
         return done;
+    }
+
+    private void commandApplied(Step.Apply apply, Outcome outcome, OutcomeReceiver outcomes) {
+        RequestId id = apply.command().tag().id();
+        WaitingRequests.WaitingRequest entry = waiting.get(id);
+        if (entry == null || !isAnsweredHere(apply.command())) return;
+        if (outcome instanceof Outcome.Done done
+                && done.result() instanceof TransactionResult.Blocked blocked)
+            participant().blocked(entry.request, blocked.by());
+        else answer(id, outcome, apply.holders(), outcomes);
     }
 
     /// A merge is one replica's part of a write; the coordinator answers once enough replicas have
@@ -202,7 +234,8 @@ public final class ReplicaSlot<M extends Message> {
         versionsSince = HybridTime.max(versionsSince, horizon);
     }
 
-    private Outcome read(Query query) {
+    /// Answers a plain query from the current state.
+    public Outcome read(Query query) {
         if (!(query instanceof Query.Digest digest)) return store.read(query);
         if (digest.at().compareTo(versionsSince) < 0)
             return new Outcome.Refused(
@@ -221,7 +254,7 @@ public final class ReplicaSlot<M extends Message> {
 
     private void answer(
             RequestId id, Outcome outcome, ReplicaEvidence evidence, OutcomeReceiver outcomes) {
-        if (waiting.get(id) == null) return;
+
         answer(
                 id,
                 outcome instanceof Outcome.Done done ? done.withEvidence(evidence) : outcome,
@@ -251,6 +284,11 @@ public final class ReplicaSlot<M extends Message> {
     public void answerDueReads(OutcomeReceiver outcomes) {
         long applied = store.appliedIndex();
         if (!rowReads.isEmpty()) answerRowReads(applied);
+        try {
+            participant().stateChanged();
+        } catch (Invariant.Violation | MalformedDataException e) {
+            failure = e;
+        }
         if (queries.isEmpty()) return;
         queries.removeIf(serve -> {
             if (serve.notBefore().index() > applied) return false;
@@ -285,6 +323,7 @@ public final class ReplicaSlot<M extends Message> {
         if (entry == null || !(entry.request.operation() instanceof Query query)) return;
         Outcome outcome;
         try {
+            if (participant().takesQuery(entry.request, query, evidence)) return;
             outcome = read(query);
         } catch (Invariant.Violation | MalformedDataException e) {
             failure = e;

@@ -66,6 +66,10 @@ public final class WaitingRequests {
         return false;
     }
 
+    public boolean contains(RequestId id) {
+        return byId.containsKey(id);
+    }
+
     @Nullable WaitingRequest get(RequestId id) {
         return byId.get(id);
     }

@@ -8,6 +8,7 @@ import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Request;
+import io.capstan.core.request.TransactionCommand;
 import io.capstan.core.shard.ShardDescriptor;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,6 +55,7 @@ final class PendingRequest {
     }
 
     private static long bytes(Operation operation) {
+        if (operation instanceof TransactionCommand step) return step.rows().bytes();
         long bytes = 0;
         if (operation instanceof Command.ConditionalWrite(var _, var conditions, var mutations)) {
             for (Condition each : conditions)

@@ -4,6 +4,7 @@ import io.capstan.core.consistency.Consistency;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.RefusalCertainty;
 import io.capstan.core.request.Request;
 
 /// Decides how the router reacts to a refusal, and what it may truthfully tell the client.
@@ -57,7 +58,14 @@ final class RefusalRules {
                     WRONG_METHOD,
                     NOT_READY,
                     NOT_SAFE_TO_STOP,
-                    NODE_SILENT ->
+                    NODE_SILENT,
+                    TRANSACTION_CONFLICT,
+                    DEADLOCK,
+                    ROW_LOCKED,
+                    TRANSACTION_TOO_LARGE,
+                    TRANSACTION_ENDED,
+                    NOT_TRANSACTIONAL,
+                    COMMIT_INTERRUPTED ->
                     false;
         };
     }
@@ -69,12 +77,7 @@ final class RefusalRules {
 
     /// Returns the refusal only if it holds for every attempt, else unknown.
     static Outcome truthfulOutcome(PendingRequest each, Outcome.Refused refused) {
-        if (!each.mayHaveTakenEffect() || !isTemporary(refused.code())) return refused;
-        return new Outcome.Unknown(
-                "an attempt at "
-                        + each.askedNodes
-                        + " may have taken effect; the last answer was: "
-                        + refused.message());
+        return RefusalCertainty.outcome(refused, each.mayHaveTakenEffect());
     }
 
     /// The outcome of a request whose deadline has passed.
@@ -109,12 +112,5 @@ final class RefusalRules {
                         + " in time, asked "
                         + each.askedNodes
                         + "; try again, use a longer deadline, or read at a weaker level");
-    }
-
-    /// Whether the refusal depends on the moment (the 11xx codes, and a full row, which an earlier
-    /// attempt may have filled) and not on the request itself. An invalid request cannot have taken
-    /// effect in any attempt.
-    private static boolean isTemporary(ErrorCode code) {
-        return code.number() / 100 == 11 || code == ErrorCode.TOO_MANY_SIBLINGS;
     }
 }

@@ -31,6 +31,10 @@ public final class RequestValidator {
     public static Optional<Outcome.Refused> refusal(Request request, Catalog catalog) {
         Optional<Outcome.Refused> tooLarge = RequestLimits.refusal(request.operation());
         if (tooLarge.isPresent()) return tooLarge;
+        if (request.operation().isTransactional()) {
+            Optional<Outcome.Refused> unsupported = TransactionValidator.refusal(request, catalog);
+            if (unsupported.isPresent()) return unsupported;
+        }
         if (request.operation() instanceof Command && writesSystemTable(request))
             return Optional.of(
                     new Outcome.Refused(

@@ -6,10 +6,12 @@ import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Command;
+import io.capstan.core.request.CommitRequest;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Request;
+import io.capstan.core.request.TransactionQuery;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.node.catalog.Catalog;
@@ -40,7 +42,7 @@ sealed interface RouteResolution {
                     new Invalid(
                             new Outcome.Refused(
                                     ErrorCode.MALFORMED, "a digest request must name its shard"));
-            case AdminOperation ignored ->
+            case AdminOperation _, TransactionQuery _, CommitRequest _ ->
                     new Invalid(
                             new Outcome.Refused(
                                     ErrorCode.MALFORMED,

@@ -16,11 +16,14 @@ import io.capstan.core.log.RecoveredState;
 import io.capstan.core.protocol.ReplicaContext;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Command;
+import io.capstan.core.request.CommitRequest;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.ReplicaEvidence;
 import io.capstan.core.request.Request;
+import io.capstan.core.request.TransactionCommand;
+import io.capstan.core.request.TransactionQuery;
 import io.capstan.core.shard.Member;
 import io.capstan.core.shard.Position;
 import io.capstan.core.shard.ShardDescriptor;
@@ -133,7 +136,7 @@ final class QuorumReplica implements Replica<QuorumMessage> {
             case Input.RequestReceived<QuorumMessage>(Request request) -> requested(request);
             case Input.TimerFired<QuorumMessage>(Timer timer) -> fired(timer);
             case Input.RecordsDurable<QuorumMessage>(long ticket) -> persisted(ticket);
-            case Input.EntriesApplied<QuorumMessage>(Position upTo) -> {
+            case Input.EntriesApplied<QuorumMessage>(Position upTo, var _) -> {
                 log.applied(upTo.index());
                 siblingWrites.applied();
             }
@@ -284,7 +287,11 @@ final class QuorumReplica implements Replica<QuorumMessage> {
                 writes.write(request, operation);
                 mutationsAdded();
             }
-            case Command.EvaluatedWrite _, Command.Merge _ ->
+            case Command.EvaluatedWrite _,
+                    Command.Merge _,
+                    TransactionCommand _,
+                    TransactionQuery _,
+                    CommitRequest _ ->
                     state.refuse(
                             request.id(),
                             ErrorCode.LEVEL_UNAVAILABLE,

@@ -11,6 +11,7 @@ import io.capstan.core.request.Command;
 import io.capstan.core.request.ReplicaEvidence;
 import io.capstan.core.shard.Position;
 import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.core.time.HybridTime;
 import io.capstan.core.wire.CommandCodec;
 import io.capstan.core.wire.WireReader;
 import java.util.List;
@@ -35,6 +36,7 @@ final class Applier {
     private final RaftReplica replica;
     private final RaftState state;
     private long fetching;
+    private HybridTime submittedStamp = HybridTime.ZERO;
 
     Applier(RaftReplica replica, RaftState state) {
         this.replica = replica;
@@ -89,6 +91,12 @@ final class Applier {
                             state.configurations.at(entry.index()));
         }
         state.submitted = entry.index();
+        submittedStamp = entry.stamp();
+    }
+
+    /// The timestamp of the last entry that was submitted since the replica started.
+    HybridTime submittedStamp() {
+        return submittedStamp;
     }
 
     private static Command decoded(Bytes body) {

@@ -18,6 +18,9 @@ final class Leader implements Role {
     long uncommittedBytes;
     HybridTime closed = HybridTime.ZERO;
 
+    /// The latest time that a command or read has named; further entries get later timestamps.
+    HybridTime latestNamedTime = HybridTime.ZERO;
+
     /// When the last request or entry arrived; for quiescence.
     long lastActivityNanos;
 

@@ -79,6 +79,15 @@ final class Lease {
                 && now.wall().millis() < untilWallMillis;
     }
 
+    /// The least true time for which a lease that holds will go on holding.
+    long remainingMillis(CurrentTime now, double drift) {
+        long millis =
+                Math.min(
+                        (untilNanos - now.monotonicNanos()) / NANOS_PER_MILLI,
+                        untilWallMillis - now.wall().millis());
+        return (long) (millis / (1 + drift));
+    }
+
     boolean wasHeld() {
         return held;
     }

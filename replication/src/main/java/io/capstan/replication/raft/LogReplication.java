@@ -78,7 +78,14 @@ final class LogReplication {
         }
         writer.clear();
         CommandCodec.INSTANCE.write(command, writer);
+        leader.latestNamedTime = HybridTime.max(leader.latestNamedTime, command.after());
         append(leader, Entry.Kind.COMMAND, writer.bytes(), command);
+    }
+
+    /// Appends an empty entry with a timestamp after `time`.
+    void appendNoopAfter(Leader leader, HybridTime time) {
+        leader.latestNamedTime = HybridTime.max(leader.latestNamedTime, time);
+        append(leader, Entry.Kind.NOOP, Bytes.EMPTY, null);
     }
 
     /// The system table is exempt: it is small, and dropping a table writes to it.
@@ -123,6 +130,7 @@ final class LogReplication {
     /// could be now.
     private HybridTime stamp(Leader leader, long index) {
         HybridTime floor = HybridTime.max(state.log.lastStamp(), leader.closed).next();
+        floor = HybridTime.max(floor, leader.latestNamedTime.next());
         HybridTime stamp = HybridTime.max(state.now.hybrid(), floor);
         if (index > leader.firstIndex) return stamp;
         return HybridTime.max(stamp, HybridTime.ofMillis(state.now.wall().latestMillis() + 1));

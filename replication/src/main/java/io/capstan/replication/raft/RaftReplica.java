@@ -15,6 +15,7 @@ import io.capstan.core.log.RecoveredState;
 import io.capstan.core.protocol.ReplicaContext;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Command;
+import io.capstan.core.request.CommitRequest;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Request;
@@ -77,7 +78,7 @@ final class RaftReplica implements Replica<RaftMessage> {
             case Input.RequestReceived<RaftMessage>(Request request) -> requested(request);
             case Input.TimerFired<RaftMessage>(Timer timer) -> fired(timer);
             case Input.RecordsDurable<RaftMessage>(long ticket) -> persisted(ticket);
-            case Input.EntriesApplied<RaftMessage>(Position upTo) -> applied(upTo.index());
+            case Input.EntriesApplied<RaftMessage>(Position upTo, var _) -> applied(upTo.index());
             case Input.FetchCompleted<RaftMessage>(long ticket, FetchResult answer) ->
                     fetched(ticket, answer);
             case Input.PeerLivenessChanged<RaftMessage> peer ->
@@ -173,7 +174,7 @@ final class RaftReplica implements Replica<RaftMessage> {
             case AdminOperation.ChangeMembers change -> reconfiguration.request(request, change);
             case AdminOperation.TransferLeadership readOptions ->
                     transfer.request(request, readOptions);
-            case AdminOperation.ClusterAdminOperation _ ->
+            case AdminOperation.ClusterAdminOperation _, CommitRequest _ ->
                     state.refuse(
                             request.id(),
                             ErrorCode.MALFORMED,

@@ -10,6 +10,7 @@ import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.ReplicaEvidence;
 import io.capstan.core.request.Request;
+import io.capstan.core.request.TransactionQuery;
 import io.capstan.core.shard.Position;
 import io.capstan.core.time.HybridTime;
 import java.util.List;
@@ -24,6 +25,7 @@ import java.util.List;
 ///   linearizable.
 /// - Eventual: here, immediately.
 /// - A digest: here, once its time is closed here ([DigestReads]).
+/// - A read that names its time: see [TimestampReads].
 ///
 /// The position in a session token proves what the session itself did in this shard. It proves
 /// causality only if the session knows no other shard: a value that it read elsewhere may depend on
@@ -42,6 +44,7 @@ final class Reads {
     private final ReadIndex readIndex;
     private final ForwardedReadIndex forwardedReadIndex;
     private final DigestReads digests;
+    private final TimestampReads timestampReads;
     private boolean timerSet;
 
     Reads(RaftReplica replica, RaftState state) {
@@ -50,6 +53,7 @@ final class Reads {
         readIndex = new ReadIndex(replica, state, this);
         forwardedReadIndex = new ForwardedReadIndex(replica, state, this);
         digests = new DigestReads(state, this);
+        timestampReads = new TimestampReads(replica, state, this);
     }
 
     ReadIndex readIndex() {
@@ -61,7 +65,10 @@ final class Reads {
     }
 
     int pending() {
-        return readIndex.pending() + forwardedReadIndex.pending() + digests.pending();
+        return readIndex.pending()
+                + forwardedReadIndex.pending()
+                + digests.pending()
+                + timestampReads.pending();
     }
 
     /// The closed timestamp of this replica: it has every write up to then.
@@ -82,6 +89,15 @@ final class Reads {
             return;
         }
         if (state.uninitialized) {
+            state.redirect(request.id());
+            return;
+        }
+        if (request.operation() instanceof TransactionQuery.Read read) {
+            timestampReads.read(request, read);
+            return;
+        }
+        // Only the leader knows the locks.
+        if (request.operation() instanceof TransactionQuery && !(state.role instanceof Leader)) {
             state.redirect(request.id());
             return;
         }
@@ -222,6 +238,7 @@ final class Reads {
 
     /// The leader has changed. Reads that waited for the old one start again.
     void leaderChanged() {
+        timestampReads.leaderChanged();
         List<PendingRead> open = readIndex.takePending();
         open.addAll(forwardedReadIndex.takePending());
         for (PendingRead read : open) awaitIndex(read);
@@ -230,6 +247,7 @@ final class Reads {
     void applied() {
         closed.applied(state.applied);
         forwardedReadIndex.applied();
+        timestampReads.serveComplete();
         digests.answerClosed();
     }
 
@@ -244,7 +262,9 @@ final class Reads {
         timerSet = false;
         forwardedReadIndex.timerFired();
         digests.timerFired();
-        if (forwardedReadIndex.pending() + digests.pending() > 0) scheduleTimer();
+        timestampReads.timerFired();
+        if (forwardedReadIndex.pending() + digests.pending() + timestampReads.pending() > 0)
+            scheduleTimer();
     }
 
     long timeoutNanos() {

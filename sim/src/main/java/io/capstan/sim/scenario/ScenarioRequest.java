@@ -2,12 +2,14 @@ package io.capstan.sim.scenario;
 
 import io.capstan.client.Requests;
 import io.capstan.core.Bytes;
+import io.capstan.core.Invariant;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.quorum.ReplicaCount;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Result;
+import io.capstan.core.request.TransactionResult;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -107,6 +109,8 @@ public record ScenarioRequest(
                     switch (done.result()) {
                         case Result.Written _ -> "ok";
                         case Result.NewestTimestamp _ -> "not written yet";
+                        case TransactionResult other ->
+                                throw Invariant.violation("%s answers a plain request", other);
                         case Result.ConditionFailed(var key, var actual) ->
                                 "mismatch: " + (actual.isEmpty() ? "-" : actual.getFirst().value());
                         case Result.Rows(var rows, var more, var passed) ->

@@ -41,7 +41,7 @@ public final class TraceDigest {
             case Input.CallAnswered<?>(var id, var outcome) -> combine(of(id), of(outcome));
             case Input.TimerFired<?>(var timer) -> timer.toString().hashCode();
             case Input.RecordsDurable<?>(long ticket) -> ticket;
-            case Input.EntriesApplied<?>(var upTo) -> of(upTo);
+            case Input.EntriesApplied<?>(var upTo, var _) -> of(upTo);
             case Input.FetchCompleted<?>(long ticket, var answer) -> combine(ticket, of(answer));
             case Input.PeerLivenessChanged<?>(var node, var liveness) ->
                     combine(node.value(), of(liveness));

@@ -75,7 +75,7 @@ public final class TraceFormatter {
             case Input.CallAnswered<?>(var id, var outcome) -> "answered " + id + " " + outcome;
             case Input.TimerFired<?>(var timer) -> "timer " + timer;
             case Input.RecordsDurable<?>(long ticket) -> "durable up to ticket " + ticket;
-            case Input.EntriesApplied<?>(var upTo) -> "applied up to " + upTo;
+            case Input.EntriesApplied<?>(var upTo, var _) -> "applied up to " + upTo;
             case Input.FetchCompleted<?>(long ticket, var answer) ->
                     "fetched " + ticket + " " + answer.getClass().getSimpleName();
             case Input.PeerLivenessChanged<?>(var node, var liveness) -> node + " is " + liveness;

@@ -3,6 +3,7 @@ package io.capstan.sim.workload;
 import io.capstan.client.ClientRequest;
 import io.capstan.client.Requests;
 import io.capstan.core.Bytes;
+import io.capstan.core.Invariant;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
@@ -13,6 +14,7 @@ import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.Row;
+import io.capstan.core.request.TransactionResult;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.trace.TraceContext;
 import io.capstan.sim.world.World;
@@ -271,6 +273,8 @@ public final class OperationRunner {
                 operation.stamp = stamp;
                 lastKnownValues.put(operation.tableAndKey(), operation.value);
             }
+            case TransactionResult other ->
+                    throw Invariant.violation("%s answers a plain request", other);
             case Result.ConditionFailed(var key, List<Row> actual) -> {
                 operation.result = ClientOperation.Result.MISMATCH;
                 operation.readValue = first(actual).map(row -> word(row.value()));

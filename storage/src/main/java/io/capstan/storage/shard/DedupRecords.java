@@ -111,7 +111,7 @@ final class DedupRecords {
             digest.add(each.getKey().value()).add(each.getValue().encode());
     }
 
-    private static Outcome expired(RequestTag tag, HybridTime stamp) {
+    static Outcome expired(RequestTag tag, HybridTime stamp) {
         return new Outcome.Refused(
                 ErrorCode.EXPIRED,
                 tag.id()

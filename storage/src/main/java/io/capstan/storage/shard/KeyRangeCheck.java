@@ -6,6 +6,7 @@ import io.capstan.core.request.Condition;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.TransactionCommand;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.version.VersionedRow;
 import java.util.List;
@@ -24,6 +25,7 @@ final class KeyRangeCheck {
                             .or(() -> first(shard, operation.mutations(), Mutation::key));
             case Command.EvaluatedWrite effects -> first(shard, effects.mutations(), Mutation::key);
             case Command.Merge merge -> first(shard, merge.rows(), VersionedRow::key);
+            case TransactionCommand step -> refusal(shard, step.keys());
         };
     }
 

@@ -12,6 +12,8 @@ import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.Row;
+import io.capstan.core.request.TransactionCommand;
+import io.capstan.core.request.TransactionQuery;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.time.HybridTime;
 import java.util.ArrayList;
@@ -48,12 +50,12 @@ public final class KvStateMachine implements StateMachine {
                 yield write(operation.mutations(), out);
             }
             case Command.EvaluatedWrite effects -> write(effects.mutations(), out);
-            case Command.Merge merge ->
-                    throw Invariant.violation("merge %s in a table with a log", merge.tag().id());
+            case Command.Merge _, TransactionCommand _ ->
+                    throw Invariant.violation("%s is not a plain write", command.tag().id());
         };
     }
 
-    private static Result write(List<Mutation> mutations, RowWrites out) {
+    static Result write(List<Mutation> mutations, RowWrites out) {
         for (Mutation mutation : mutations)
             switch (mutation) {
                 case Mutation.Put put -> out.put(put.key(), put.value());
@@ -68,6 +70,7 @@ public final class KvStateMachine implements StateMachine {
             case Query.Get get -> get(get, state);
             case Query.Scan scan -> scan(scan, state);
             case Query.Digest digest -> new RowDigest(partitioning, digest).of(state);
+            case TransactionQuery _ -> throw Invariant.violation("%s is not a plain read", query);
         };
     }
 

@@ -15,8 +15,8 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /// A view of a shard's rows as of one time: the newest version of each row that is not later. It
-/// can include an overlay of changes that the store does not contain yet, and a cache of stored
-/// rows; both only for the newest state.
+/// uses the cache of stored rows and, only for the newest state, an overlay of changes that the
+/// store does not contain yet.
 final class PointInTimeView implements RowView {
     /// After skipping this many older versions of a row, a scan seeks to the next row instead of
     /// continuing.
@@ -70,16 +70,23 @@ final class PointInTimeView implements RowView {
     public Optional<Row> get(Bytes key) {
         Bytes routingKey = partitioning.routingKey(key);
         if (overlay.containsKey(routingKey)) return overlay.get(routingKey);
-        if (!asOf.equals(HybridTime.MAX)) return lookUp(routingKey);
+        Optional<Row> newest = newest(routingKey);
+        boolean isVisible =
+                asOf.equals(HybridTime.MAX)
+                        || (newest.isPresent() && !newest.get().version().isAfter(asOf));
+        return isVisible ? newest : lookUp(routingKey, asOf);
+    }
+
+    private Optional<Row> newest(Bytes routingKey) {
         RowCache.CachedRow known = cache.find(routingKey);
         if (known != null) return known.row();
-        Optional<Row> newest = lookUp(routingKey);
+        Optional<Row> newest = lookUp(routingKey, HybridTime.MAX);
         cache.add(routingKey, newest);
         return newest;
     }
 
-    private Optional<Row> lookUp(Bytes routingKey) {
-        Bytes from = StoreKeys.version(section, routingKey, asOf);
+    private Optional<Row> lookUp(Bytes routingKey, HybridTime time) {
+        Bytes from = StoreKeys.version(section, routingKey, time);
         Bytes until = StoreKeys.afterVersions(section, routingKey);
         try (KvStore.Cursor cursor = store.scan(from, until)) {
             return cursor.next() ? row(routingKey, cursor) : Optional.empty();
@@ -92,7 +99,8 @@ final class PointInTimeView implements RowView {
         scanFrom(after.isEmpty() ? after : DeletedRanges.after(after), visitor);
     }
 
-    private void scanFrom(Bytes from, RowVisitor visitor) {
+    /// Like [#scan], from this routing key on.
+    void scanFrom(Bytes from, RowVisitor visitor) {
         boolean isNewest = asOf.equals(HybridTime.MAX);
         DeletedRanges.Run run = deletedRanges.newRun();
         try (RowCursor walk = new RowCursor()) {

@@ -94,6 +94,16 @@ public final class ShardRows {
         return mergesConcurrentWrites ? mergedAt(asOf) : changes.viewOver(store.latest(), asOf);
     }
 
+    /// Like [#at], for transactions; [HybridTime#MAX] reads the newest rows, also within a batch.
+    TransactionReader readerAt(HybridTime asOf) {
+        return new TransactionReader(changes.viewOver(store.latest(), asOf), partitioning);
+    }
+
+    /// A section of records beside the rows.
+    RecordSection records(byte kind) {
+        return new RecordSection(store, section(kind));
+    }
+
     private RowView mergedAt(HybridTime now) {
         return new MergedRowView(merged, partitioning, now);
     }

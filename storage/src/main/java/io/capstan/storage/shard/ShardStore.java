@@ -15,8 +15,11 @@ import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.Row;
+import io.capstan.core.request.TransactionCommand;
+import io.capstan.core.request.TransactionResult;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.HybridTime;
+import io.capstan.core.transaction.Attempt;
 import io.capstan.core.version.ConflictRule;
 import io.capstan.core.wire.ShardDescriptorCodec;
 import io.capstan.core.wire.WireReader;
@@ -42,6 +45,7 @@ public final class ShardStore {
     private final StateMachine machine;
     private final DedupRecords dedup = new DedupRecords();
     private final ShardRows rows;
+    private final TransactionStateMachine transactions;
     private ShardDescriptor descriptor;
     private boolean descriptorChanged;
     private AppliedState applied;
@@ -63,6 +67,7 @@ public final class ShardStore {
         this.inStore = applied;
         machine = new KvStateMachine(descriptor.partitioning());
         rows = new ShardRows(store, shard, pointer.generation(), descriptor.partitioning(), cache);
+        transactions = new TransactionStateMachine(rows, descriptor.partitioning());
     }
 
     /// Opens this replica's state in the store; empty if there is none, or if it belongs to another
@@ -112,6 +117,7 @@ public final class ShardStore {
                 loaded.dedup.load(
                         new ClientId(cursor.key().longAt(StoreKeys.PREFIX)), cursor.value());
         }
+        loaded.transactions.load(applied.stamp());
         return loaded;
     }
 
@@ -193,12 +199,17 @@ public final class ShardStore {
         RunningDigest history = next(index);
         if (command instanceof Command.Merge merge) return merge(index, term, stamp, merge);
         Outcome outcome =
-                dedup.answerWithoutApplying(command.tag(), stamp)
-                        .map(known -> withPresentRow(known, index, stamp))
+                answerWithoutApplying(index, stamp, command)
                         .or(() -> KeyRangeCheck.refusal(descriptor, command))
                         .orElseGet(() -> execute(index, stamp, command, history));
         advance(index, term, stamp, history.add(digestOf(outcome)));
         return outcome;
+    }
+
+    private Optional<Outcome> answerWithoutApplying(long index, HybridTime stamp, Command command) {
+        if (command instanceof TransactionCommand step) return transactions.refusal(step, stamp);
+        return dedup.answerWithoutApplying(command.tag(), stamp)
+                .map(known -> withPresentRow(known, index, stamp));
     }
 
     /// The answer to a retry whose condition had failed shows the row as it now stands.
@@ -206,17 +217,17 @@ public final class ShardStore {
         if (!(known instanceof Outcome.Done done)
                 || !(done.result() instanceof Result.ConditionFailed failed)) return known;
         List<Row> present = newest().get(failed.key()).stream().toList();
-        return new Outcome.Done(
-                new Result.ConditionFailed(failed.key(), present),
-                shard,
-                ReadPosition.atIndex(index, stamp),
-                stamp);
+        return done(new Result.ConditionFailed(failed.key(), present), index, stamp);
     }
 
     private Outcome merge(long index, long term, HybridTime stamp, Command.Merge merge) {
         rows.merge(merge);
         advance(index, term, stamp, next(index));
-        return new Outcome.Done(Result.WRITTEN, shard, ReadPosition.atIndex(index, stamp), stamp);
+        return done(Result.WRITTEN, index, stamp);
+    }
+
+    private Outcome done(Result result, long index, HybridTime stamp) {
+        return new Outcome.Done(result, shard, ReadPosition.atIndex(index, stamp), stamp);
     }
 
     /// Advances the applied position past an entry without a command.
@@ -255,9 +266,17 @@ public final class ShardStore {
     }
 
     private Outcome execute(long index, HybridTime stamp, Command command, RunningDigest history) {
-        Result result = machine.apply(stamp, command, newest(), rows.writes(stamp, history));
+        if (command instanceof TransactionCommand step)
+            return done(transactions.apply(step, stamp, history), index, stamp);
+        // A blocked command leaves no dedup record, because it is proposed again.
+        Optional<Attempt> blocker = transactions.blockerOf(command);
+        if (blocker.isPresent())
+            return done(new TransactionResult.Blocked(blocker.get()), index, stamp);
         Outcome outcome =
-                new Outcome.Done(result, shard, ReadPosition.atIndex(index, stamp), stamp);
+                done(
+                        machine.apply(stamp, command, newest(), rows.writes(stamp, history)),
+                        index,
+                        stamp);
         dedup.record(command.tag(), outcome);
         return outcome;
     }
@@ -267,6 +286,17 @@ public final class ShardStore {
     /// The rows themselves, for synchronisation between replicas and for garbage collection.
     public ShardRows rows() {
         return rows;
+    }
+
+    public TransactionStateMachine transactions() {
+        return transactions;
+    }
+
+    /// The rows as of a time, under the conditions of [#readAt]. Nothing may be
+    /// [pending][#hasPending].
+    public TransactionReader readerAt(HybridTime asOf) {
+        Invariant.check(!hasPending(), "%s is read within a batch", shard);
+        return rows.readerAt(applied.stamp().isAfter(asOf) ? asOf : HybridTime.MAX);
     }
 
     /// The newest rows, including everything applied so far.
@@ -331,6 +361,7 @@ public final class ShardStore {
         long incarnation = pointer.generation();
         if (inStore.index() < 0) StateGenerations.switchTo(store.latest(), shard, pointer, batch);
         rows.addTo(batch);
+        transactions.drainTo(batch);
         dedup.drainChanges((client, row) -> putOrDelete(batch, client, row));
         if (descriptorChanged) {
             WireWriter encoded = new WireWriter();
@@ -350,6 +381,7 @@ public final class ShardStore {
         Invariant.check(draining, "the changes of %s were not collected", shard);
         draining = false;
         rows.written();
+        transactions.written();
         descriptorChanged = false;
         inStore = applied;
     }

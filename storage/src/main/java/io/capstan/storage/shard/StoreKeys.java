@@ -21,6 +21,9 @@ import java.nio.ByteBuffer;
 /// | `w` | n | routing key | a row with all its versions, in leaderless tables |
 /// | `m` | n | writer's replica, epoch, number | the keys that a mutation wrote |
 /// | `h` | n | | the mutations held |
+/// | `x` | n | attempt, part | a prepared part of a transaction |
+/// | `t` | n | transaction: start, nonce | its outcome |
+/// | `u` | n | transaction | a commit that other shards have yet to finish |
 ///
 /// A zero byte in a routing key is written as `00 ff`, and its end as `00 01`, so that keys of
 /// different lengths keep their order. The time is inverted, so that the newest version comes
@@ -36,6 +39,9 @@ final class StoreKeys {
     static final byte MERGED = 'w';
     static final byte MUTATIONS = 'm';
     static final byte HELD = 'h';
+    static final byte PREPARED = 'x';
+    static final byte OUTCOMES = 't';
+    static final byte UNFINISHED = 'u';
 
     /// The generation number for data that outlives the generations.
     static final long NO_GENERATION = 0;

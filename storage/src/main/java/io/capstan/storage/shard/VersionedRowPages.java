@@ -1,8 +1,10 @@
 package io.capstan.storage.shard;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.Invariant;
 import io.capstan.core.log.FetchResult;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.TransactionQuery;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.version.VersionedRow;
 import java.util.ArrayList;
@@ -23,6 +25,7 @@ final class VersionedRowPages {
         return switch (query) {
             case Query.Get get -> get(get);
             case Query.Scan scan -> new ScanPage(scan).read();
+            case TransactionQuery _ -> throw Invariant.violation("%s in a leaderless table", query);
             case Query.Digest digest ->
                     new ScanPage(
                                     new Query.Scan(

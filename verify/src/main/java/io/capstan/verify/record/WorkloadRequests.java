@@ -2,10 +2,12 @@ package io.capstan.verify.record;
 
 import io.capstan.client.Requests;
 import io.capstan.core.Bytes;
+import io.capstan.core.Invariant;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.Row;
+import io.capstan.core.request.TransactionResult;
 import io.capstan.core.time.HybridTime;
 import io.capstan.sim.workload.ClientOperation;
 import java.util.List;
@@ -63,6 +65,8 @@ public final class WorkloadRequests {
         switch (result) {
             case Result.Written _ ->
                     operation.complete(ClientOperation.Result.OK, Optional.empty(), stamp, nanos);
+            case TransactionResult other ->
+                    throw Invariant.violation("%s answers a plain request", other);
             case Result.ConditionFailed(var _, List<Row> actual) ->
                     operation.complete(
                             ClientOperation.Result.MISMATCH, value(actual), HybridTime.ZERO, nanos);

@@ -60,7 +60,7 @@ public final class SpareReplica implements Replica<QuorumMessage> {
                 if (timer.equals(QuorumState.HINTS)) hintReplay.timerFired();
             }
             case Input.RecordsDurable<QuorumMessage>(long ticket) -> hintLog.persisted(ticket);
-            case Input.EntriesApplied<QuorumMessage>(Position upTo) ->
+            case Input.EntriesApplied<QuorumMessage>(Position upTo, var _) ->
                     hintLog.applied(upTo.index());
             case Input.FetchCompleted<QuorumMessage>(long ticket, FetchResult answer) ->
                     fetched(ticket, answer);

@@ -1,0 +1,77 @@
+package io.capstan.client.net;
+
+import io.capstan.client.ClientRequest;
+import io.capstan.client.transaction.AsyncResult;
+import io.capstan.client.transaction.TransactionFailure;
+import io.capstan.client.transaction.TransactionPort;
+import io.capstan.core.request.Outcome;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/// Connects one transaction to its client's event loop. The program's thread and the loop take
+/// turns under this object's lock, which nobody holds while waiting.
+final class EventLoopPort implements TransactionPort {
+    private final ClientEventLoop connection;
+    private final Duration requestDeadline;
+
+    EventLoopPort(ClientEventLoop connection, Duration requestDeadline) {
+        this.connection = connection;
+        this.requestDeadline = requestDeadline;
+    }
+
+    @Override
+    public long monotonicNanos() {
+        return System.nanoTime();
+    }
+
+    @Override
+    public Duration requestDeadline() {
+        return requestDeadline;
+    }
+
+    @Override
+    public void submit(ClientRequest request, Consumer<Outcome> then) {
+        var _ =
+                connection
+                        .submit(request)
+                        .thenAccept(result -> run(() -> then.accept(result.outcome())));
+    }
+
+    /// Not on the event loop: a task must also run after the client is closed, to end its step.
+    @Override
+    public void schedule(Duration delay, Runnable task) {
+        CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, Runnable::run)
+                .execute(() -> run(task));
+    }
+
+    synchronized void run(Runnable step) {
+        try {
+            step.run();
+        } catch (TransactionFailure e) {
+            throw CapstanException.of(e.outcome());
+        }
+    }
+
+    synchronized <T> T call(Supplier<T> step) {
+        try {
+            return step.get();
+        } catch (TransactionFailure e) {
+            throw CapstanException.of(e.outcome());
+        }
+    }
+
+    synchronized <T> CompletionStage<T> start(Supplier<AsyncResult<T>> step) {
+        CompletableFuture<T> future = new CompletableFuture<>();
+        AsyncResult.from(step)
+                .whenDone(
+                        future::complete,
+                        failure ->
+                                future.completeExceptionally(
+                                        CapstanException.of(failure.outcome())));
+        return future;
+    }
+}

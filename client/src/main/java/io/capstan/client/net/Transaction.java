@@ -1,0 +1,185 @@
+package io.capstan.client.net;
+
+import static io.capstan.client.net.CapstanClient.await;
+
+import io.capstan.client.transaction.LockedRows;
+import io.capstan.client.transaction.Savepoint;
+import io.capstan.client.transaction.ScanPage;
+import io.capstan.client.transaction.TransactionCore;
+import io.capstan.core.Bytes;
+import io.capstan.core.request.Mutation;
+import io.capstan.core.request.Query;
+import io.capstan.core.request.Row;
+import io.capstan.core.time.HybridTime;
+import io.capstan.core.transaction.LockMode;
+import io.capstan.core.transaction.TransactionId;
+import io.capstan.core.transaction.WaitPolicy;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/// An open transaction over any tables with `replication=raft`. It sees its own writes; others see
+/// all of them at its commit, or none. Closing it without a commit rolls it back.
+///
+/// Run one step at a time. A step that fails throws a [CapstanException]. A conflict, a deadlock,
+/// an exceeded limit or deadline, and any failure of the commit end the transaction. After other
+/// failures, such as that of a `NOWAIT` lock, it can go on.
+public final class Transaction implements AutoCloseable {
+    private final EventLoopPort port;
+    private final TransactionCore core;
+
+    Transaction(EventLoopPort port, TransactionCore core) {
+        this.port = port;
+        this.core = core;
+    }
+
+    /// The id for `capstan txn show`. It stays the same through automatic retries.
+    public TransactionId id() {
+        return port.call(core::id);
+    }
+
+    public Optional<Row> get(Table table, Bytes key) {
+        return Optional.ofNullable(getAll(table, List.of(key)).get(key));
+    }
+
+    /// The rows of those keys that have one, read from all their shards at once.
+    public Map<Bytes, Row> getAll(Table table, Collection<Bytes> keys) {
+        return await(getAllAsync(table, keys));
+    }
+
+    public CompletionStage<Map<Bytes, Row>> getAllAsync(Table table, Collection<Bytes> keys) {
+        List<Bytes> copy = List.copyOf(keys);
+        return port.start(() -> core.get(table.entry(), copy));
+    }
+
+    /// Locks the key exclusively, waiting for it if necessary, and returns its newest row.
+    public Optional<Row> getForUpdate(Table table, Bytes key) {
+        return Optional.ofNullable(
+                lock(table, List.of(key), LockMode.EXCLUSIVE, WaitPolicy.WAIT).rows().get(key));
+    }
+
+    /// Locks the keys until the transaction ends, whether they have rows or not.
+    public LockedRows lock(Table table, Collection<Bytes> keys, LockMode mode, WaitPolicy policy) {
+        return await(lockAsync(table, keys, mode, policy));
+    }
+
+    public CompletionStage<LockedRows> lockAsync(
+            Table table, Collection<Bytes> keys, LockMode mode, WaitPolicy policy) {
+        List<Bytes> copy = List.copyOf(keys);
+        return port.start(() -> core.lock(table.entry(), copy, mode, policy));
+    }
+
+    /// Passes every row in [from, until) to `seen`; an empty `until` means no bound. Hash tables
+    /// return rows in the order of their keys' hashes.
+    public void scan(Table table, Bytes from, Bytes until, Consumer<Row> seen) {
+        Bytes more = Bytes.EMPTY;
+        do {
+            ScanPage page = page(table, from, until, Query.MAX_ROWS, more);
+            page.rows().forEach(seen);
+            more = page.more();
+        } while (!more.isEmpty());
+    }
+
+    /// All rows whose keys start with `prefix`.
+    public List<Row> scanPrefix(Table table, Bytes prefix) {
+        List<Row> rows = new ArrayList<>();
+        scan(table, prefix, prefix.prefixEnd(), rows::add);
+        return rows;
+    }
+
+    /// At most `limit` rows of a scan. `more` is that of the previous page, or empty for the first.
+    public ScanPage page(Table table, Bytes from, Bytes until, int limit, Bytes more) {
+        return await(pageAsync(table, from, until, limit, more));
+    }
+
+    public CompletionStage<ScanPage> pageAsync(
+            Table table, Bytes from, Bytes until, int limit, Bytes more) {
+        return port.start(() -> core.scan(table.entry(), from, until, limit, more, false));
+    }
+
+    /// Like [#page], and a commit that writes fails if the page has changed, at every isolation
+    /// level.
+    public ScanPage checkedPage(Table table, Bytes from, Bytes until, int limit, Bytes more) {
+        return await(port.start(() -> core.scan(table.entry(), from, until, limit, more, true)));
+    }
+
+    /// Makes a commit that writes fail unless the key has this version, without reading it.
+    /// [HybridTime#ZERO] stands for no row.
+    public void requireVersion(Table table, Bytes key, HybridTime version) {
+        port.run(() -> core.requireVersion(table.entry(), key, version));
+    }
+
+    /// Writes stay in the client until the commit.
+    public void put(Table table, Bytes key, Bytes value) {
+        write(table, new Mutation.Put(key, value));
+    }
+
+    public void delete(Table table, Bytes key) {
+        write(table, new Mutation.Delete(key));
+    }
+
+    void write(Table table, Mutation write) {
+        port.run(() -> core.write(table.entry(), write));
+    }
+
+    public Savepoint savepoint() {
+        return port.call(core::savepoint);
+    }
+
+    /// Undoes the writes since the savepoint. Locks are kept.
+    public void rollbackTo(Savepoint savepoint) {
+        port.run(() -> core.rollbackTo(savepoint));
+    }
+
+    /// Under READ COMMITTED, the reads up to the next call share a new snapshot. Without such
+    /// calls, each read has its own.
+    public void beginStatement() {
+        port.run(core::beginStatement);
+    }
+
+    /// A wait for a lock fails with `CAP-1803` within 200 ms after the condition becomes true. It
+    /// is evaluated on the client's thread.
+    public void stopWaitingIf(BooleanSupplier condition) {
+        port.run(() -> core.stopWaitingIf(condition));
+    }
+
+    /// Returns the commit timestamp. If the exception [is unknown][CapstanException#isUnknown], the
+    /// transaction may have committed; [Transactions#resolve] finds out.
+    public HybridTime commit() {
+        return await(commitAsync());
+    }
+
+    public CompletionStage<HybridTime> commitAsync() {
+        return port.start(core::commit);
+    }
+
+    /// Discards the writes and releases the locks; does nothing after a commit.
+    public void rollback() {
+        await(rollbackAsync());
+    }
+
+    public CompletionStage<?> rollbackAsync() {
+        return port.start(() -> {
+            core.rollback();
+            return core.locksReleased();
+        });
+    }
+
+    @Override
+    public void close() {
+        rollback();
+    }
+
+    /// The next run after a conflict or a deadlock; empty if the transaction must not run again.
+    Optional<CompletionStage<Transaction>> nextRun() {
+        return port.call(core::canRunAgain)
+                ? Optional.of(
+                        port.start(core::nextRun).thenApply(next -> new Transaction(port, next)))
+                : Optional.empty();
+    }
+}

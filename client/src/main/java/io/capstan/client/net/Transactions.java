@@ -1,0 +1,190 @@
+package io.capstan.client.net;
+
+import io.capstan.client.ReadOptions;
+import io.capstan.client.Requests;
+import io.capstan.client.transaction.TransactionCore;
+import io.capstan.client.transaction.TransactionOptions;
+import io.capstan.core.catalog.CatalogKeys;
+import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.catalog.TransactionalTables;
+import io.capstan.core.consistency.Consistency;
+import io.capstan.core.id.ShardId;
+import io.capstan.core.id.TableId;
+import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Operation;
+import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Result;
+import io.capstan.core.request.TransactionCommand;
+import io.capstan.core.request.TransactionQuery;
+import io.capstan.core.request.TransactionResult;
+import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.core.time.HybridTime;
+import io.capstan.core.transaction.Attempt;
+import io.capstan.core.transaction.TransactionActivity;
+import io.capstan.core.transaction.TransactionId;
+import io.capstan.core.transaction.TransactionLimits;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Begins and retries the transactions of a client, and inspects those of the whole cluster.
+public final class Transactions {
+    /// What a transaction does in one shard.
+    public record ShardActivity(TableEntry table, ShardId shard, TransactionActivity activity) {}
+
+    /// The activities, the oldest transaction first, and the shards that did not answer.
+    public record ActivityReport(List<ShardActivity> activities, List<ShardId> silentShards) {}
+
+    private record ShardAnswer(TableEntry table, ShardId shard, Outcome outcome) {
+        @Nullable Result result() {
+            return outcome instanceof Outcome.Done done ? done.result() : null;
+        }
+    }
+
+    private static final TransactionResult.Aborted RESOLVED =
+            new TransactionResult.Aborted(
+                    ErrorCode.TRANSACTION_ENDED,
+                    "the transaction was aborted by a request to resolve its outcome; begin a new one");
+
+    private final CapstanClient client;
+    private final ClientEventLoop connection;
+    private final Duration requestDeadline;
+    private volatile boolean hasClusterTime;
+    private final AtomicLong nonces = new AtomicLong(new SecureRandom().nextLong());
+
+    Transactions(CapstanClient client, ClientEventLoop connection, Duration requestDeadline) {
+        this.client = client;
+        this.connection = connection;
+        this.requestDeadline = requestDeadline;
+    }
+
+    Transaction begin(TransactionOptions options) {
+        EventLoopPort port = new EventLoopPort(connection, requestDeadline);
+        TransactionId id = new TransactionId(clusterMillis(), nonces.incrementAndGet());
+        return new Transaction(
+                port,
+                port.call(() ->
+                        TransactionCore.begin(port, id, options, TransactionLimits.MAX_PART_ROWS)));
+    }
+
+    /// The id needs the cluster's time, which a client learns from its first answer.
+    private long clusterMillis() {
+        if (!hasClusterTime && !connection.hasHeardFromNode())
+            client.systemTable()
+                    .get(CatalogKeys.table("system"), ReadOptions.at(Consistency.EVENTUAL));
+        hasClusterTime = true;
+        return connection.clusterTime().millis();
+    }
+
+    <T extends @Nullable Object> T run(
+            TransactionOptions options, Function<Transaction, T> program) {
+        Transaction next = begin(options);
+        while (true) {
+            try (Transaction transaction = next) {
+                T result = program.apply(transaction);
+                transaction.commit();
+                return result;
+            } catch (CapstanException e) {
+                next = CapstanClient.await(next.nextRun().orElseThrow(() -> e));
+            }
+        }
+    }
+
+    /// Runs a program that ends with the commit, again after each conflict or deadlock.
+    static <T> CompletionStage<T> retrying(
+            Transaction transaction, Function<Transaction, CompletionStage<T>> program) {
+        return CompletableFuture.completedFuture(transaction)
+                .thenCompose(program)
+                .exceptionallyCompose(failure ->
+                        transaction
+                                .rollbackAsync()
+                                .thenCompose(_ ->
+                                        transaction
+                                                .nextRun()
+                                                .map(next ->
+                                                        next.thenCompose(
+                                                                run -> retrying(run, program)))
+                                                .orElseGet(() ->
+                                                        CompletableFuture.failedStage(failure))));
+    }
+
+    /// The transactions that hold locks, wait, or are committing. Others exist only in their
+    /// clients.
+    public ActivityReport list() {
+        List<ShardActivity> activities = new ArrayList<>();
+        List<ShardId> silent = new ArrayList<>();
+        for (ShardAnswer answer : askAllShards(new TransactionQuery.ListActivity())) {
+            if (answer.result() instanceof TransactionResult.Activities found)
+                found.activities()
+                        .forEach(each ->
+                                activities.add(
+                                        new ShardActivity(answer.table(), answer.shard(), each)));
+            else if (answer.outcome() instanceof Outcome.Refused refused
+                    && refused.code() == ErrorCode.INCOMPATIBLE_VERSION)
+                throw CapstanException.of(refused);
+            else silent.add(answer.shard());
+        }
+        activities.sort(Comparator.comparing(each -> each.activity().transaction()));
+        return new ActivityReport(activities, silent);
+    }
+
+    /// The commit timestamp of a transaction that wrote; empty if it has not committed so far.
+    /// Changes nothing. Fails if a shard that may know does not answer.
+    public Optional<HybridTime> findCommit(TransactionId id) {
+        return commitTime(askAllShards(new TransactionQuery.FindOutcome(Attempt.all(id))));
+    }
+
+    /// Settles an unknown outcome: like [#findCommit], but if the result is empty, the transaction
+    /// can never commit any more.
+    public Optional<HybridTime> resolve(TransactionId id) {
+        return findCommit(id)
+                .or(() ->
+                        commitTime(
+                                askAllShards(
+                                        new TransactionCommand.Abort(
+                                                Requests.UNNUMBERED, Attempt.all(id), RESOLVED))));
+    }
+
+    private static Optional<HybridTime> commitTime(List<ShardAnswer> answers) {
+        for (ShardAnswer answer : answers)
+            if (answer.result() instanceof TransactionResult.Committed committed)
+                return Optional.of(committed.time());
+        for (ShardAnswer answer : answers) {
+            if (answer.result() == null) throw CapstanException.of(answer.outcome());
+            if (answer.result() instanceof TransactionResult.Aborted aborted
+                    && aborted.code() == ErrorCode.FORGOTTEN)
+                throw CapstanException.of(aborted.asRefusal());
+        }
+        return Optional.empty();
+    }
+
+    private List<ShardAnswer> askAllShards(Operation operation) {
+        Map<TableId, TableEntry> tables = new TreeMap<>();
+        for (TableEntry table : client.tables())
+            if (TransactionalTables.refusal(table).isEmpty()) tables.put(table.id(), table);
+        List<CompletionStage<ShardAnswer>> answers = new ArrayList<>();
+        for (ShardDescriptor shard : client.shards()) {
+            TableEntry table = tables.get(shard.table());
+            if (table != null)
+                answers.add(
+                        client.submit(
+                                        table.id(),
+                                        shard.shard(),
+                                        Consistency.LINEARIZABLE,
+                                        operation)
+                                .thenApply(result ->
+                                        new ShardAnswer(table, shard.shard(), result.outcome())));
+        }
+        return answers.stream().map(CapstanClient::await).toList();
+    }
+}

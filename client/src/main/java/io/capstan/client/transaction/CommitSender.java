@@ -1,0 +1,167 @@
+package io.capstan.client.transaction;
+
+import io.capstan.client.transaction.AsyncResult.Nothing;
+import io.capstan.core.id.ShardId;
+import io.capstan.core.request.CommitRequest;
+import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Mutation;
+import io.capstan.core.request.Outcome;
+import io.capstan.core.request.TransactionResult;
+import io.capstan.core.time.HybridTime;
+import io.capstan.core.transaction.Isolation;
+import io.capstan.core.transaction.TransactionLimits;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// Sends the commit of one run of a transaction, part by part.
+///
+/// If an attempt is aborted although its reads may still be current, the next attempt sends the
+/// same rows again; the program does not run again. Before that it queues for rows that others
+/// hold.
+///
+/// Invariant: a new attempt starts only after a recorded abort.
+final class CommitSender {
+    private final TransactionRequests requests;
+    private final TransactionBuffer buffer;
+    private final TransactionLocks locks;
+    private final TransactionReads reads;
+    private final List<ShardId> shards = new ArrayList<>(1);
+    private List<List<CommitRequest.TablePart>> parts = List.of();
+    private HybridTime after = HybridTime.ZERO;
+    private int nextPart;
+    private int failures;
+    private long giveUpNanos = Long.MAX_VALUE;
+
+    CommitSender(
+            TransactionRequests requests,
+            TransactionBuffer buffer,
+            TransactionLocks locks,
+            TransactionReads reads) {
+        this.requests = requests;
+        this.buffer = buffer;
+        this.locks = locks;
+        this.reads = reads;
+    }
+
+    /// Gives the commit timestamp; that of its snapshot for a transaction that needs no check.
+    AsyncResult<HybridTime> commit() {
+        TransactionOptions options = requests.options;
+        if (!buffer.writesOrLocks() && !(options.linearizable() && buffer.hasReads()))
+            return endWithoutCheck();
+        if (options.isolation() != Isolation.SNAPSHOT || !reads.hasSnapshot()) return send();
+        return AsyncResult.forEach(buffer.tables(), this::readBlindlyWrittenRows).then(_ -> send());
+    }
+
+    private AsyncResult<HybridTime> endWithoutCheck() {
+        locks.release(List.of());
+        if (!reads.usesCommitWait() || reads.latestRead().equals(HybridTime.ZERO))
+            return AsyncResult.of(reads.snapshot());
+        // It may have read a commit that is still waiting, which a later reader must see too.
+        parts = List.of(List.of());
+        return AsyncResult.repeat(this::sendPart);
+    }
+
+    /// Of two concurrent writers only the first may commit, even if neither has read the row.
+    private AsyncResult<LockedRows> readBlindlyWrittenRows(TableBuffer table) {
+        return reads.fetch(
+                table,
+                table.writtenKeys().stream()
+                        .filter(key -> !table.versions.containsKey(key))
+                        .toList(),
+                Optional.empty());
+    }
+
+    private AsyncResult<HybridTime> send() {
+        if (!buffer.remembersAllReads())
+            throw TransactionBuffer.tooLarge(
+                    "depends on more than " + TransactionLimits.MAX_ROWS + " keys and pages");
+        boolean checksAllReads =
+                requests.options.isolation() == Isolation.SERIALIZABLE
+                        || requests.options.linearizable();
+        List<CommitRequest.TablePart> tables = new ArrayList<>();
+        for (TableBuffer table : buffer.tables())
+            tables.add(
+                    new CommitRequest.TablePart(table.table.id(), table.toCommit(checksAllReads)));
+        parts = PartSplitter.split(tables, requests.partRows);
+        return AsyncResult.repeat(this::sendPart);
+    }
+
+    private boolean isLastPart() {
+        return nextPart == parts.size() - 1;
+    }
+
+    private AsyncResult<Optional<HybridTime>> sendPart() {
+        after = HybridTime.max(after, reads.latestRead());
+        return requests.commit(
+                        new CommitRequest(
+                                requests.attempt(),
+                                nextPart,
+                                isLastPart(),
+                                parts.get(nextPart),
+                                shards,
+                                after,
+                                reads.usesCommitWait()))
+                .then(this::answered);
+    }
+
+    private AsyncResult<Optional<HybridTime>> answered(Outcome outcome) {
+        if (!(outcome instanceof Outcome.Done done)) throw failure(outcome);
+        if (done.result() instanceof TransactionResult.Aborted aborted)
+            return prepareNextAttempt(aborted).map(_ -> Optional.empty());
+        if (done.result() instanceof TransactionResult.Committed committed) {
+            addShards(committed.positions());
+            shards.add(done.shard());
+            locks.release(shards);
+            return AsyncResult.of(Optional.of(committed.time()));
+        }
+        addShards(((TransactionResult.Prepared) done.result()).positions());
+        after = HybridTime.max(after, done.stamp());
+        if (nextPart++ == 0) locks.announceParts(shards.getFirst());
+        return AsyncResult.of(Optional.empty());
+    }
+
+    private void addShards(List<TransactionResult.ShardPosition> positions) {
+        for (TransactionResult.ShardPosition each : positions)
+            if (!shards.contains(each.shard())) shards.add(each.shard());
+    }
+
+    private TransactionFailure failure(Outcome outcome) {
+        if (!(outcome instanceof Outcome.Unknown unknown)) return new TransactionFailure(outcome);
+        if (!isLastPart() || !buffer.writesOrLocks())
+            return new TransactionFailure(
+                    ErrorCode.COMMIT_INTERRUPTED,
+                    "the transaction did not commit: " + unknown.reason());
+        return new TransactionFailure(
+                new Outcome.Unknown(
+                        unknown.reason()
+                                + ". Find out whether it committed: capstan txn show "
+                                + requests.attempt().transaction()));
+    }
+
+    /// Waits for locks until the transaction's deadline, for anything else as long as one request
+    /// may.
+    private AsyncResult<Nothing> prepareNextAttempt(TransactionResult.Aborted aborted) {
+        boolean isLocked = aborted.code() == ErrorCode.ROW_LOCKED;
+        long now = requests.port.monotonicNanos();
+        if (!isLocked)
+            giveUpNanos = Math.min(giveUpNanos, now + requests.port.requestDeadline().toNanos());
+        if (!isLocked && (aborted.code().retry() != ErrorCode.Retry.SAFE || now >= giveUpNanos))
+            throw new TransactionFailure(aborted.asRefusal());
+        requests.startNextAttempt();
+        shards.clear();
+        nextPart = 0;
+        AsyncResult<Nothing> pause = requests.backOff(failures++);
+        return isLocked
+                ? pause.then(_ ->
+                        AsyncResult.forEach(
+                                buffer.tables(),
+                                table ->
+                                        reads.reserve(
+                                                table.table,
+                                                table.toCommit(false).writes().stream()
+                                                        .map(Mutation::key)
+                                                        .toList())))
+                : pause;
+    }
+}

@@ -1,0 +1,135 @@
+package io.capstan.client.transaction;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.request.Mutation;
+import io.capstan.core.request.ReadWriteSet;
+import io.capstan.core.request.Row;
+import io.capstan.core.shard.Partitioning;
+import io.capstan.core.time.HybridTime;
+import io.capstan.core.transaction.KeyRead;
+import io.capstan.core.transaction.LockMode;
+import io.capstan.core.transaction.PageRead;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// What a transaction has read, locked and written in one table.
+final class TableBuffer {
+    /// A row as it was when it was locked.
+    record LockedRow(LockMode mode, Optional<Row> row) {}
+
+    final TableEntry table;
+
+    /// By routing key, which is the order of scans.
+    final TreeMap<Bytes, Mutation> writes = new TreeMap<>();
+
+    final Map<Bytes, HybridTime> versions = new LinkedHashMap<>();
+    final Set<PageRead> pages = new LinkedHashSet<>();
+    final Map<Bytes, LockedRow> locked = new LinkedHashMap<>();
+
+    /// What the commit checks at every isolation level, because the program asked for it.
+    final Set<KeyRead> requiredKeys = new LinkedHashSet<>();
+
+    final Set<PageRead> requiredPages = new LinkedHashSet<>();
+
+    TableBuffer(TableEntry table) {
+        this.table = table;
+    }
+
+    Bytes routingKey(Bytes key) {
+        return table.policy().partitioning().routingKey(key);
+    }
+
+    @Nullable Mutation writeOf(Bytes key) {
+        return writes.isEmpty() ? null : writes.get(routingKey(key));
+    }
+
+    /// Whether the transaction has written or locked the key, and so knows its row.
+    boolean knows(Bytes key) {
+        return writeOf(key) != null || locked.containsKey(key);
+    }
+
+    /// The row of a key that it [knows][#knows].
+    Optional<Row> rowOf(Bytes key) {
+        Mutation write = writeOf(key);
+        return write != null ? rowOf(write) : Objects.requireNonNull(locked.get(key)).row();
+    }
+
+    /// A row that is not committed has no version yet.
+    private static Optional<Row> rowOf(Mutation write) {
+        return write instanceof Mutation.Put put
+                ? Optional.of(new Row(put.key(), put.value(), HybridTime.ZERO))
+                : Optional.empty();
+    }
+
+    boolean isLocked(Bytes key, LockMode mode) {
+        LockedRow held = locked.get(key);
+        return held != null && (held.mode() == mode || held.mode() == LockMode.EXCLUSIVE);
+    }
+
+    List<Bytes> writtenKeys() {
+        return writes.values().stream().map(Mutation::key).toList();
+    }
+
+    /// The page with the transaction's own writes, cut to `limit` rows.
+    ScanPage withWrites(List<Row> stored, PageRead page, int limit) {
+        Bytes end = page.routingKeys().until();
+        boolean isLast =
+                table.policy().partitioning() == Partitioning.RANGE && !page.keys().contains(end);
+        Bytes more = isLast ? Bytes.EMPTY : end;
+        SortedMap<Bytes, Mutation> own =
+                end.isEmpty()
+                        ? writes.tailMap(page.routingKeys().from())
+                        : writes.subMap(page.routingKeys().from(), end);
+        if (own.isEmpty()) return new ScanPage(stored, more);
+        TreeMap<Bytes, Row> merged = new TreeMap<>();
+        for (Row row : stored)
+            if (writeOf(row.key()) == null) merged.put(routingKey(row.key()), row);
+        own.values().stream()
+                .filter(write -> page.keys().contains(write.key()))
+                .flatMap(write -> rowOf(write).stream())
+                .limit(limit + 1L)
+                .forEach(row -> merged.put(routingKey(row.key()), row));
+        while (merged.size() > limit) more = merged.pollLastEntry().getKey();
+        return new ScanPage(List.copyOf(merged.values()), more);
+    }
+
+    /// Everything that was read.
+    ReadWriteSet reads() {
+        ReadWriteSet.Builder set = new ReadWriteSet.Builder();
+        versions.forEach((key, version) -> set.add(new KeyRead(key, version)));
+        pages.forEach(set::add);
+        return set.build();
+    }
+
+    /// What the commit checks and writes. Leaders can lose their locks, so a shared lock is checked
+    /// like a read, and an exclusive lock writes the row's value again.
+    ReadWriteSet toCommit(boolean checksAllReads) {
+        ReadWriteSet.Builder set = new ReadWriteSet.Builder();
+        writes.values().forEach(set::add);
+        locked.forEach((key, held) -> {
+            if (held.mode() == LockMode.EXCLUSIVE && writeOf(key) == null)
+                set.add(rewrite(key, held.row()));
+        });
+        versions.forEach((key, version) -> {
+            if (checksAllReads || knows(key)) set.add(new KeyRead(key, version));
+        });
+        requiredKeys.forEach(set::add);
+        (checksAllReads ? pages : requiredPages).forEach(set::add);
+        return set.build();
+    }
+
+    private static Mutation rewrite(Bytes key, Optional<Row> row) {
+        return row.isPresent()
+                ? new Mutation.Put(key, row.get().value())
+                : new Mutation.Delete(key);
+    }
+}

@@ -1,0 +1,130 @@
+package io.capstan.client.transaction;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.catalog.TransactionalTables;
+import io.capstan.core.id.TableId;
+import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Mutation;
+import io.capstan.core.request.ReadWriteSet;
+import io.capstan.core.request.RequestLimits;
+import io.capstan.core.transaction.TransactionLimits;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// What a transaction has read and written in all tables, within its limits, and its savepoints.
+final class TransactionBuffer {
+    private record UndoRecord(TableBuffer table, Bytes routingKey, @Nullable Mutation before) {}
+
+    private final Map<TableId, TableBuffer> tables = new LinkedHashMap<>();
+    private final List<UndoRecord> undoLog = new ArrayList<>();
+    private boolean hasSavepoint;
+    private int writtenRows;
+    private int lockedRows;
+    private long writtenBytes;
+    private long lockedBytes;
+    private int reads;
+
+    TableBuffer of(TableEntry table) {
+        return tables.computeIfAbsent(
+                table.id(),
+                _ -> {
+                    TransactionalTables.refusal(table)
+                            .ifPresent(why -> {
+                                throw new TransactionFailure(why);
+                            });
+                    return new TableBuffer(table);
+                });
+    }
+
+    /// By id, so that all transactions lock tables in the same order.
+    List<TableBuffer> tables() {
+        List<TableBuffer> sorted = new ArrayList<>(tables.values());
+        sorted.sort(Comparator.comparing(each -> each.table.id()));
+        return sorted;
+    }
+
+    boolean writesOrLocks() {
+        return writtenRows + lockedRows > 0;
+    }
+
+    boolean hasReads() {
+        return reads > 0;
+    }
+
+    /// Counts a read, and returns whether it can still be remembered. Reading on is allowed, but
+    /// what was read can then no longer be checked.
+    boolean countRead() {
+        if (remembersAllReads()) reads++;
+        return remembersAllReads();
+    }
+
+    boolean remembersAllReads() {
+        return reads <= TransactionLimits.MAX_ROWS;
+    }
+
+    void write(TableBuffer table, Mutation write) {
+        RequestLimits.writeRefusal(write)
+                .ifPresent(why -> {
+                    throw new TransactionFailure(why);
+                });
+        Bytes routingKey = table.routingKey(write.key());
+        Mutation before = table.writes.put(routingKey, write);
+        writtenBytes += ReadWriteSet.bytes(write);
+        if (before == null) writtenRows++;
+        // A replaced value that a savepoint keeps still takes memory.
+        if (hasSavepoint) undoLog.add(new UndoRecord(table, routingKey, before));
+        else if (before != null) writtenBytes -= ReadWriteSet.bytes(before);
+        requireWithinLimits("writes", writtenRows, writtenBytes);
+    }
+
+    void lock(TableBuffer table, Bytes key, TableBuffer.LockedRow row) {
+        if (table.locked.put(key, row) != null) return;
+        lockedBytes += key.length() + row.row().map(found -> found.value().length()).orElse(0);
+        requireWithinLimits("locks", ++lockedRows, lockedBytes);
+    }
+
+    private static void requireWithinLimits(String verb, int rows, long bytes) {
+        if (rows > TransactionLimits.MAX_ROWS)
+            throw tooLarge(verb + " more than " + TransactionLimits.MAX_ROWS + " rows");
+        if (bytes > TransactionLimits.MAX_BYTES)
+            throw tooLarge(verb + " more than " + (TransactionLimits.MAX_BYTES >> 20) + " MiB");
+    }
+
+    static TransactionFailure tooLarge(String what) {
+        return new TransactionFailure(
+                ErrorCode.TRANSACTION_TOO_LARGE,
+                "the transaction "
+                        + what
+                        + " and was rolled back; split it into several transactions");
+    }
+
+    /// The number of writes to keep when rolling back to this point.
+    int mark() {
+        hasSavepoint = true;
+        return undoLog.size();
+    }
+
+    /// The last write before a mark, by which a savepoint notices that it was itself undone.
+    Object writeBefore(int mark) {
+        return mark == 0 || mark > undoLog.size() ? this : undoLog.get(mark - 1);
+    }
+
+    void undoTo(int mark) {
+        while (undoLog.size() > mark) {
+            UndoRecord undo = undoLog.removeLast();
+            Mutation before = undo.before();
+            Mutation undone =
+                    before == null
+                            ? undo.table().writes.remove(undo.routingKey())
+                            : undo.table().writes.put(undo.routingKey(), before);
+            writtenBytes -= ReadWriteSet.bytes(Objects.requireNonNull(undone));
+            if (before == null) writtenRows--;
+        }
+    }
+}

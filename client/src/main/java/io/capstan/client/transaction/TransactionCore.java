@@ -1,0 +1,325 @@
+package io.capstan.client.transaction;
+
+import io.capstan.client.transaction.AsyncResult.Nothing;
+import io.capstan.client.transaction.TransactionReads.Locking;
+import io.capstan.core.Bytes;
+import io.capstan.core.Invariant;
+import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Mutation;
+import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Row;
+import io.capstan.core.shard.KeyRange;
+import io.capstan.core.shard.Partitioning;
+import io.capstan.core.time.HybridTime;
+import io.capstan.core.transaction.KeyRead;
+import io.capstan.core.transaction.LockMode;
+import io.capstan.core.transaction.ReadTarget;
+import io.capstan.core.transaction.TransactionId;
+import io.capstan.core.transaction.WaitPolicy;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// One run of a transaction's program, from its first read to its commit. One step at a time.
+///
+/// A run that fails with a conflict can be followed by [another][#nextRun] with the same id, and so
+/// the same age. Each run locks more than the one before, and the oldest transaction loses no
+/// deadlock. So no transaction starves.
+///
+/// | run | locks, besides those that the program asks for |
+/// | --- | --- |
+/// | 2 | before its first read, the rows that the previous run wrote |
+/// | 3 | also each key that it reads |
+/// | 4 | also each shard that it scans |
+public final class TransactionCore {
+    private static final int RUN_THAT_LOCKS_KEYS = 3;
+    private static final int RUN_THAT_LOCKS_SCANS = 4;
+
+    private final TransactionRequests requests;
+    private final int run;
+    private final TransactionBuffer buffer = new TransactionBuffer();
+    private final TransactionLocks locks;
+    private final TransactionReads reads;
+    private List<TableBuffer> previousRun;
+    private boolean hasStatements;
+    private boolean busy;
+    private boolean committing;
+    private AsyncResult<Nothing> released = AsyncResult.done();
+
+    /// What further steps fail with; null while the transaction is open.
+    private @Nullable TransactionFailure ended;
+
+    private TransactionCore(TransactionRequests requests, int run, List<TableBuffer> previousRun) {
+        this.requests = requests;
+        this.run = run;
+        this.previousRun = previousRun;
+        locks = new TransactionLocks(requests);
+        reads = new TransactionReads(requests, buffer, locks);
+    }
+
+    /// Sends nothing yet. `partRows`: at most [TransactionLimits#MAX_PART_ROWS].
+    public static TransactionCore begin(
+            TransactionPort port, TransactionId id, TransactionOptions options, int partRows) {
+        options.problem()
+                .ifPresent(problem -> {
+                    throw new TransactionFailure(ErrorCode.MALFORMED, problem);
+                });
+        return new TransactionCore(
+                new TransactionRequests(port, id, options, partRows), 1, List.of());
+    }
+
+    public TransactionId id() {
+        return requests.attempt().transaction();
+    }
+
+    /// Whether this run has ended in a conflict or a deadlock, and there is time for another.
+    public boolean canRunAgain() {
+        return ended != null && ended.isRetryable() && !requests.isExpired();
+    }
+
+    /// Begins the next run once this one has released its locks.
+    public AsyncResult<TransactionCore> nextRun() {
+        Invariant.check(
+                ended != null && ended.isRetryable(), "transaction %s cannot run again", id());
+        return released.map(_ -> {
+            requests.startNextAttempt();
+            return new TransactionCore(requests, run + 1, buffer.tables());
+        });
+    }
+
+    /// Under READ COMMITTED, the reads up to the next call share a new snapshot. Without such
+    /// calls, each read is a statement of its own.
+    public void beginStatement() {
+        hasStatements = true;
+        reads.beginStatement();
+    }
+
+    /// A wait for a lock fails with `CAP-1803` soon after the condition becomes true.
+    public void stopWaitingIf(BooleanSupplier condition) {
+        locks.stopWaitingIf(condition);
+    }
+
+    /// The rows of those keys that have one.
+    public AsyncResult<Map<Bytes, Row>> get(TableEntry entry, Collection<Bytes> keys) {
+        return readStep(
+                true,
+                () -> {
+                    TableBuffer table = buffer.of(entry);
+                    List<Bytes> unknown = keys.stream().filter(key -> !table.knows(key)).toList();
+                    return reads.fetch(table, unknown, lockingFrom(RUN_THAT_LOCKS_KEYS))
+                            .map(found -> rowsOf(table, keys, found.rows()));
+                });
+    }
+
+    /// Locks the keys, whether they have rows or not, until the transaction ends.
+    public AsyncResult<LockedRows> lock(
+            TableEntry entry, Collection<Bytes> keys, LockMode mode, WaitPolicy policy) {
+        return readStep(
+                true,
+                () -> {
+                    requireWritable();
+                    TableBuffer table = buffer.of(entry);
+                    Set<Bytes> wanted = new LinkedHashSet<>(keys);
+                    List<Bytes> missing =
+                            wanted.stream().filter(key -> !table.isLocked(key, mode)).toList();
+                    return reads.fetch(table, missing, Optional.of(new Locking(mode, policy)))
+                            .map(found -> {
+                                found.skipped().forEach(wanted::remove);
+                                for (Bytes key : missing)
+                                    if (wanted.contains(key))
+                                        buffer.lock(
+                                                table,
+                                                key,
+                                                new TableBuffer.LockedRow(
+                                                        mode,
+                                                        Optional.ofNullable(
+                                                                found.rows().get(key))));
+                                return new LockedRows(
+                                        rowsOf(table, wanted, found.rows()), found.skipped());
+                            });
+                });
+    }
+
+    private static Map<Bytes, Row> rowsOf(
+            TableBuffer table, Collection<Bytes> keys, Map<Bytes, Row> stored) {
+        Map<Bytes, Row> rows = new LinkedHashMap<>();
+        for (Bytes key : keys)
+            (table.knows(key) ? table.rowOf(key) : Optional.ofNullable(stored.get(key)))
+                    .ifPresent(row -> rows.put(key, row));
+        return rows;
+    }
+
+    /// At most `limit` rows in [from, until), from the `more` of the previous page on. A page is
+    /// empty only at the end. `isRequired`: the commit checks the page at every isolation level.
+    public AsyncResult<ScanPage> scan(
+            TableEntry entry, Bytes from, Bytes until, int limit, Bytes more, boolean isRequired) {
+        return readStep(
+                more.isEmpty(),
+                () -> {
+                    TableBuffer table = buffer.of(entry);
+                    if (limit < 1)
+                        throw new TransactionFailure(
+                                ErrorCode.MALFORMED,
+                                "the limit of a scan must be at least 1, not " + limit);
+                    if (!until.isEmpty() && from.compareTo(until) >= 0)
+                        return AsyncResult.of(new ScanPage(List.of(), Bytes.EMPTY));
+                    ArrayDeque<Bytes> starts =
+                            new ArrayDeque<>(
+                                    List.of(
+                                            more.isEmpty()
+                                                            && entry.policy().partitioning()
+                                                                    == Partitioning.RANGE
+                                                    ? from
+                                                    : more));
+                    return AsyncResult.repeat(() ->
+                            reads.page(
+                                            table,
+                                            new ReadTarget.Page(
+                                                    new KeyRange(from, until),
+                                                    starts.remove(),
+                                                    limit),
+                                            lockingFrom(RUN_THAT_LOCKS_SCANS),
+                                            isRequired)
+                                    .map(page -> {
+                                        starts.add(page.more());
+                                        return page.rows().isEmpty() && !page.more().isEmpty()
+                                                ? Optional.empty()
+                                                : Optional.of(page);
+                                    }));
+                });
+    }
+
+    private Optional<Locking> lockingFrom(int firstRun) {
+        return run >= firstRun ? Locking.SHARED : Optional.empty();
+    }
+
+    /// Buffers a put or a delete.
+    public void write(TableEntry entry, Mutation write) {
+        requireReady();
+        requireWritable();
+        try {
+            buffer.write(buffer.of(entry), write);
+        } catch (TransactionFailure e) {
+            throw failed(e);
+        }
+    }
+
+    /// Makes a commit that writes fail unless the key has this version; zero means no row.
+    public void requireVersion(TableEntry entry, Bytes key, HybridTime version) {
+        requireReady();
+        TableBuffer table = buffer.of(entry);
+        if (buffer.remembersAllReads() && table.requiredKeys.add(new KeyRead(key, version)))
+            buffer.countRead();
+    }
+
+    public Savepoint savepoint() {
+        requireReady();
+        return new Savepoint(buffer);
+    }
+
+    /// Undoes the later writes. Later reads and locks stay, since the program has seen their
+    /// results.
+    public void rollbackTo(Savepoint savepoint) {
+        requireReady();
+        savepoint.restore(buffer);
+    }
+
+    /// Ends the transaction, whatever the result. Gives the commit timestamp.
+    public AsyncResult<HybridTime> commit() {
+        return step(() -> {
+            committing = true;
+            return new CommitSender(requests, buffer, locks, reads)
+                    .commit()
+                    .map(time -> {
+                        end(alreadyEnded("has committed"));
+                        return time;
+                    });
+        });
+    }
+
+    /// Discards the writes and releases the locks. Does nothing once a commit has begun.
+    public void rollback() {
+        if (!committing && ended == null) end(alreadyEnded("was rolled back"));
+    }
+
+    /// Completes when the leaders have released the locks of a transaction that has ended.
+    public AsyncResult<Nothing> locksReleased() {
+        return released;
+    }
+
+    private static TransactionFailure alreadyEnded(String how) {
+        return new TransactionFailure(
+                ErrorCode.TRANSACTION_ENDED, "the transaction " + how + "; begin a new one");
+    }
+
+    private void end(TransactionFailure why) {
+        if (ended != null) return;
+        ended = why;
+        released = locks.release(List.of());
+    }
+
+    private <T> AsyncResult<T> readStep(boolean startsStatement, Supplier<AsyncResult<T>> read) {
+        return step(() -> {
+            if (startsStatement && !hasStatements) reads.beginStatement();
+            if (previousRun.isEmpty()) return read.get();
+            List<TableBuffer> toReserve = previousRun;
+            previousRun = List.of();
+            return AsyncResult.forEach(
+                            toReserve, table -> reads.reserve(table.table, table.writtenKeys()))
+                    .then(_ -> read.get());
+        });
+    }
+
+    private <T> AsyncResult<T> step(Supplier<AsyncResult<T>> step) {
+        return AsyncResult.from(() -> {
+            requireReady();
+            busy = true;
+            AsyncResult<T> result = new AsyncResult<>();
+            AsyncResult.from(step)
+                    .whenDone(
+                            value -> {
+                                busy = false;
+                                result.complete(value);
+                            },
+                            failure -> {
+                                busy = false;
+                                result.fail(failed(failure));
+                            });
+            return result;
+        });
+    }
+
+    /// Ends the transaction if it cannot go on after this failure.
+    private TransactionFailure failed(TransactionFailure failure) {
+        boolean isTooLarge =
+                failure.outcome() instanceof Outcome.Refused refused
+                        && refused.code() == ErrorCode.TRANSACTION_TOO_LARGE;
+        if (committing || isTooLarge || failure.isRetryable() || requests.isExpired()) end(failure);
+        return failure;
+    }
+
+    private void requireReady() {
+        if (busy)
+            throw new TransactionFailure(
+                    ErrorCode.MALFORMED,
+                    "another step of the transaction is still running; wait for its result");
+        if (ended == null && requests.isExpired()) end(requests.expired());
+        if (ended != null) throw ended;
+    }
+
+    private void requireWritable() {
+        if (requests.options.readOnly())
+            throw new TransactionFailure(
+                    ErrorCode.MALFORMED,
+                    "a read-only transaction cannot write or lock; begin it without that option");
+    }
+}

@@ -1,0 +1,18 @@
+package io.capstan.client.transaction;
+
+import io.capstan.client.ClientRequest;
+import io.capstan.core.request.Outcome;
+import java.time.Duration;
+import java.util.function.Consumer;
+
+/// What a transaction needs from its client. Callbacks run one at a time.
+public interface TransactionPort {
+    long monotonicNanos();
+
+    /// The longest that one request may take.
+    Duration requestDeadline();
+
+    void submit(ClientRequest request, Consumer<Outcome> then);
+
+    void schedule(Duration delay, Runnable task);
+}

@@ -1,0 +1,256 @@
+package io.capstan.client.transaction;
+
+import io.capstan.client.transaction.AsyncResult.Nothing;
+import io.capstan.core.Bytes;
+import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.id.TableId;
+import io.capstan.core.request.Command;
+import io.capstan.core.request.CommitRequest;
+import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Row;
+import io.capstan.core.request.TransactionQuery;
+import io.capstan.core.request.TransactionResult.RowsRead;
+import io.capstan.core.time.HybridTime;
+import io.capstan.core.transaction.Isolation;
+import io.capstan.core.transaction.LockMode;
+import io.capstan.core.transaction.PageRead;
+import io.capstan.core.transaction.ReadTarget;
+import io.capstan.core.transaction.ReadTime;
+import io.capstan.core.transaction.TransactionLimits;
+import io.capstan.core.transaction.WaitPolicy;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Reads for one run of a transaction, remembers what it read, and keeps its snapshot.
+///
+/// Invariant: above READ COMMITTED, all reads are those of the time `snapshot`. A lock that finds a
+/// newer row moves the snapshot forward, but only if nothing read so far has changed.
+final class TransactionReads {
+    /// The lock that a read takes.
+    record Locking(LockMode mode, WaitPolicy policy) {
+        static final Optional<Locking> SHARED =
+                Optional.of(new Locking(LockMode.SHARED, WaitPolicy.WAIT));
+    }
+
+    private final TransactionRequests requests;
+    private final TransactionBuffer buffer;
+    private final TransactionLocks locks;
+    private final TransactionOptions options;
+
+    /// Zero until the first read chooses it.
+    private HybridTime snapshot = HybridTime.ZERO;
+
+    private HybridTime latestRead = HybridTime.ZERO;
+
+    TransactionReads(
+            TransactionRequests requests, TransactionBuffer buffer, TransactionLocks locks) {
+        this.requests = requests;
+        this.buffer = buffer;
+        this.locks = locks;
+        options = requests.options;
+        if (options.staleness().isPositive())
+            snapshot =
+                    HybridTime.ofMillis(
+                            Math.max(
+                                    1,
+                                    requests.attempt().transaction().startMillis()
+                                            - options.staleness().toMillis()));
+    }
+
+    boolean hasSnapshot() {
+        return !snapshot.equals(HybridTime.ZERO);
+    }
+
+    HybridTime snapshot() {
+        return snapshot;
+    }
+
+    HybridTime latestRead() {
+        return latestRead;
+    }
+
+    boolean usesCommitWait() {
+        return options.commitWait();
+    }
+
+    private boolean isReadCommitted() {
+        return options.isolation() == Isolation.READ_COMMITTED;
+    }
+
+    void beginStatement() {
+        if (isReadCommitted() && options.staleness().isZero()) snapshot = HybridTime.ZERO;
+    }
+
+    /// The committed rows of these keys, in as many requests as they need.
+    AsyncResult<LockedRows> fetch(
+            TableBuffer table, Collection<Bytes> keys, Optional<Locking> locking) {
+        LockedRows found = new LockedRows(new LinkedHashMap<>(), new ArrayList<>());
+        TreeSet<Bytes> missing = new TreeSet<>(keys);
+        return AsyncResult.repeat(() -> {
+            if (missing.isEmpty()) return AsyncResult.of(Optional.of(found));
+            List<Bytes> asked = takeBatch(missing);
+            return read(
+                            table,
+                            new ReadTarget.Keys(asked),
+                            locking,
+                            read -> {
+                                read.rows().forEach(row -> found.rows().put(row.key(), row));
+                                found.skipped().addAll(read.skipped());
+                                missing.addAll(read.unread());
+                                for (Bytes key : asked)
+                                    if (!missing.contains(key) && !read.skipped().contains(key))
+                                        remember(table, key, found.rows().get(key));
+                            })
+                    .map(_ -> Optional.empty());
+        });
+    }
+
+    private static List<Bytes> takeBatch(SortedSet<Bytes> keys) {
+        List<Bytes> batch = new ArrayList<>();
+        while (!keys.isEmpty() && batch.size() < Command.MAX_PARTS) batch.add(keys.removeFirst());
+        return batch;
+    }
+
+    private void remember(TableBuffer table, Bytes key, @Nullable Row row) {
+        HybridTime version = row == null ? HybridTime.ZERO : row.version();
+        HybridTime before = table.versions.get(key);
+        if (before != null && !before.equals(version) && (!isReadCommitted() || table.knows(key)))
+            throw conflict("key " + key);
+        if (before != null || buffer.countRead()) table.versions.put(key, version);
+    }
+
+    /// Locks keys for writing without reading them, so that a commit need not compete for them.
+    AsyncResult<Nothing> reserve(TableEntry table, List<Bytes> keys) {
+        TreeSet<Bytes> missing = new TreeSet<>(keys);
+        return AsyncResult.repeat(() ->
+                missing.isEmpty()
+                        ? AsyncResult.of(Optional.of(Nothing.NOTHING))
+                        : locks.lock(
+                                        table.id(),
+                                        new ReadTarget.Keys(takeBatch(missing)),
+                                        ReadTime.atLeast(latestRead),
+                                        LockMode.EXCLUSIVE,
+                                        WaitPolicy.WAIT,
+                                        HybridTime.ZERO)
+                                .map(this::done)
+                                .map(_ -> Optional.empty()));
+    }
+
+    /// One page of one shard. `isRequired`: the commit checks it at every isolation level.
+    AsyncResult<ScanPage> page(
+            TableBuffer table,
+            ReadTarget.Page page,
+            Optional<Locking> locking,
+            boolean isRequired) {
+        return read(
+                        table,
+                        page,
+                        locking,
+                        read -> {
+                            PageRead covered = read.page().orElseThrow();
+                            if (isReadCommitted() && !isRequired && !options.linearizable()) return;
+                            if (!buffer.countRead()) return;
+                            table.pages.add(covered);
+                            if (isRequired) table.requiredPages.add(covered);
+                        })
+                .map(read ->
+                        table.withWrites(read.rows(), read.page().orElseThrow(), page.limit()));
+    }
+
+    private AsyncResult<RowsRead> read(
+            TableBuffer table,
+            ReadTarget target,
+            Optional<Locking> locking,
+            Consumer<RowsRead> remember) {
+        TableId id = table.table.id();
+        ReadTime newest =
+                new ReadTime(
+                        usesCommitWait() && !hasSnapshot()
+                                ? ReadTime.Choice.LATEST_POSSIBLE
+                                : ReadTime.Choice.NEWEST,
+                        latestRead);
+        AsyncResult<Outcome> answer =
+                locking.isPresent()
+                        ? locks.lock(
+                                id,
+                                target,
+                                newest,
+                                locking.get().mode(),
+                                locking.get().policy(),
+                                snapshot)
+                        : requests.read(
+                                id,
+                                new TransactionQuery.Read(
+                                        target,
+                                        hasSnapshot() ? ReadTime.exactly(snapshot) : newest,
+                                        Optional.empty()));
+        return answer.map(this::done)
+                .then(done -> {
+                    RowsRead read = (RowsRead) done.result();
+                    // Each shard answers a lock at a time of its own.
+                    boolean hasOtherTimes =
+                            buffer.hasReads()
+                                    || (locking.isPresent() && read.positions().size() > 1);
+                    remember.accept(read);
+                    if (hasSnapshot() && !read.changed()) return AsyncResult.of(read);
+                    snapshot = done.stamp();
+                    return hasOtherTimes && !isReadCommitted()
+                            ? recheck().map(_ -> read)
+                            : AsyncResult.of(read);
+                });
+    }
+
+    /// Checks that everything read so far is the same in the new snapshot. Whatever prevents that
+    /// counts as a conflict, because the transaction cannot go on.
+    private AsyncResult<Nothing> recheck() {
+        if (!buffer.remembersAllReads()) throw conflict("a locked row");
+        List<CommitRequest.TablePart> reads =
+                buffer.tables().stream()
+                        .map(table -> new CommitRequest.TablePart(table.table.id(), table.reads()))
+                        .toList();
+        return AsyncResult.forEach(
+                PartSplitter.split(reads, TransactionLimits.MAX_PART_ROWS).stream()
+                        .flatMap(List::stream)
+                        .toList(),
+                this::recheck);
+    }
+
+    private AsyncResult<Nothing> recheck(CommitRequest.TablePart part) {
+        ReadTarget target = new ReadTarget.Recheck(part.rows().keyReads(), part.rows().pageReads());
+        return requests.read(
+                        part.table(),
+                        new TransactionQuery.Read(
+                                target, ReadTime.exactly(snapshot), Optional.empty()))
+                .map(outcome -> {
+                    if (outcome instanceof Outcome.Done done
+                            && done.result() instanceof RowsRead read
+                            && !read.changed()) return Nothing.NOTHING;
+                    throw conflict("a row");
+                });
+    }
+
+    private Outcome.Done done(Outcome outcome) {
+        if (outcome instanceof Outcome.Done done) {
+            latestRead = HybridTime.max(latestRead, done.stamp());
+            return done;
+        }
+        if (requests.isExpired()) throw requests.expired();
+        if (outcome instanceof Outcome.Unknown unknown)
+            throw new TransactionFailure(ErrorCode.NO_ANSWER, unknown.reason());
+        throw new TransactionFailure(outcome);
+    }
+
+    private static TransactionFailure conflict(String what) {
+        return new TransactionFailure(
+                ErrorCode.TRANSACTION_CONFLICT,
+                what + " changed after the transaction read it; run the transaction again");
+    }
+}

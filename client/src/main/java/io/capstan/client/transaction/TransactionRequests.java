@@ -1,0 +1,124 @@
+package io.capstan.client.transaction;
+
+import io.capstan.client.ClientRequest;
+import io.capstan.core.consistency.Consistency;
+import io.capstan.core.consistency.Durations;
+import io.capstan.core.id.ShardId;
+import io.capstan.core.id.TableId;
+import io.capstan.core.random.Randomness;
+import io.capstan.core.request.CommitRequest;
+import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Operation;
+import io.capstan.core.request.Outcome;
+import io.capstan.core.request.TransactionQuery;
+import io.capstan.core.trace.TraceContext;
+import io.capstan.core.transaction.Attempt;
+import io.capstan.core.transaction.TransactionId;
+import io.capstan.core.transaction.TransactionLimits;
+import java.time.Duration;
+import java.util.List;
+
+/// Sends the requests of one transaction within its deadline, and numbers its attempts.
+final class TransactionRequests {
+    private static final TableId NO_TABLE = new TableId(0);
+    private static final Duration LEAST_TIME = Duration.ofMillis(1);
+
+    final TransactionPort port;
+    final TransactionOptions options;
+    final int partRows;
+    private final long deadlineNanos;
+    private final Randomness random;
+    private Attempt attempt;
+
+    TransactionRequests(
+            TransactionPort port, TransactionId id, TransactionOptions options, int partRows) {
+        this.port = port;
+        this.options = options;
+        this.partRows = partRows;
+        deadlineNanos = port.monotonicNanos() + options.deadline().toNanos();
+        random = new Randomness(id.nonce());
+        attempt = Attempt.first(id);
+    }
+
+    Attempt attempt() {
+        return attempt;
+    }
+
+    /// Call it only when the current attempt can no longer commit.
+    void startNextAttempt() {
+        attempt = attempt.next();
+    }
+
+    private Duration remaining() {
+        return Duration.ofNanos(deadlineNanos - port.monotonicNanos());
+    }
+
+    boolean isExpired() {
+        return remaining().compareTo(LEAST_TIME) < 0;
+    }
+
+    TransactionFailure expired() {
+        return new TransactionFailure(
+                ErrorCode.EXPIRED,
+                "transaction "
+                        + attempt.transaction()
+                        + " did not end within its deadline of "
+                        + Durations.format(options.deadline())
+                        + "; nothing was written. Use a longer deadline");
+    }
+
+    AsyncResult<Outcome> read(TableId table, TransactionQuery.Read read) {
+        return send(
+                table,
+                options.staleness().isZero()
+                        ? Consistency.LINEARIZABLE
+                        : new Consistency.Bounded(options.staleness()),
+                read);
+    }
+
+    AsyncResult<Outcome> commit(CommitRequest commit) {
+        return send(
+                commit.tables().isEmpty() ? NO_TABLE : commit.tables().getFirst().table(),
+                Consistency.LINEARIZABLE,
+                commit);
+    }
+
+    private AsyncResult<Outcome> send(TableId table, Consistency level, Operation operation) {
+        Duration remaining = remaining();
+        if (remaining.compareTo(LEAST_TIME) < 0) throw expired();
+        AsyncResult<Outcome> result = new AsyncResult<>();
+        port.submit(
+                new ClientRequest(
+                                table,
+                                ShardId.NONE,
+                                List.of(level),
+                                operation,
+                                TraceContext.NONE,
+                                port.requestDeadline())
+                        .within(remaining),
+                result::complete);
+        return result;
+    }
+
+    /// Sends a message about locks to a shard's leader. If it is lost, the lease runs out.
+    void tellLeader(ShardId shard, TransactionQuery message, Runnable then) {
+        port.submit(
+                new ClientRequest(
+                        NO_TABLE,
+                        shard,
+                        List.of(Consistency.LINEARIZABLE),
+                        message,
+                        TraceContext.NONE,
+                        TransactionLimits.LOCK_LEASE),
+                _ -> then.run());
+    }
+
+    /// A random pause that doubles with each failure, up to a quarter of a second.
+    AsyncResult<AsyncResult.Nothing> backOff(int failures) {
+        AsyncResult<AsyncResult.Nothing> result = new AsyncResult<>();
+        port.schedule(
+                Duration.ofNanos(random.below(1_000_000L << Math.min(failures, 8))),
+                () -> result.complete(AsyncResult.Nothing.NOTHING));
+        return result;
+    }
+}

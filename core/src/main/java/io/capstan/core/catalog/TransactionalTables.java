@@ -1,0 +1,27 @@
+package io.capstan.core.catalog;
+
+import io.capstan.core.id.TableId;
+import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Outcome;
+import java.util.Optional;
+
+/// Decides which tables can take part in transactions.
+public final class TransactionalTables {
+    private TransactionalTables() {}
+
+    /// Why the table cannot; empty if it can.
+    public static Optional<Outcome.Refused> refusal(TableEntry table) {
+        if (table.id().equals(TableId.SYSTEM))
+            return Optional.of(
+                    new Outcome.Refused(
+                            ErrorCode.SYSTEM_TABLE,
+                            "the system table cannot take part in a transaction; read it outside"));
+        if (table.policy().quorum().isEmpty()) return Optional.empty();
+        return Optional.of(
+                new Outcome.Refused(
+                        ErrorCode.NOT_TRANSACTIONAL,
+                        "table "
+                                + table.name()
+                                + " has replication=quorum: its replicas accept writes in any order, so it cannot take part in a transaction; use a table with replication=raft"));
+    }
+}

@@ -1,0 +1,43 @@
+package io.capstan.core.request;
+
+import io.capstan.core.id.ShardId;
+import io.capstan.core.id.TableId;
+import io.capstan.core.time.HybridTime;
+import io.capstan.core.transaction.Attempt;
+import java.util.List;
+
+/// Asks a node to coordinate the commit of a transaction. It may be sent again through any node.
+///
+/// A large transaction sends several parts, one after the other. All but the last are only
+/// prepared. `preparedShards` are the shards of the earlier parts, the deciding shard first.
+///
+/// The commit timestamp will be after `after`. With `commitWait` the answer waits until that
+/// timestamp has passed on every clock.
+public record CommitRequest(
+        Attempt attempt,
+        int part,
+        boolean isLastPart,
+        List<TablePart> tables,
+        List<ShardId> preparedShards,
+        HybridTime after,
+        boolean commitWait)
+        implements Operation {
+    /// The reads and writes in one table.
+    public record TablePart(TableId table, ReadWriteSet rows) {}
+
+    public CommitRequest {
+        tables = List.copyOf(tables);
+        preparedShards = List.copyOf(preparedShards);
+    }
+
+    public long bytes() {
+        long bytes = 0;
+        for (TablePart each : tables) bytes += each.rows().bytes();
+        return bytes;
+    }
+
+    @Override
+    public boolean isTransactional() {
+        return true;
+    }
+}

@@ -1,0 +1,38 @@
+package io.capstan.core.request;
+
+import io.capstan.core.transaction.Attempt;
+import io.capstan.core.transaction.LockRequest;
+import io.capstan.core.transaction.ReadTarget;
+import io.capstan.core.transaction.ReadTime;
+import java.util.List;
+import java.util.Optional;
+
+/// The requests about transactions that change no replicated state. All but [Read] name their
+/// shard.
+public sealed interface TransactionQuery extends Query {
+    /// Reads as of a time. If it names no shard, a coordinator divides it among the table's shards.
+    record Read(ReadTarget target, ReadTime time, Optional<LockRequest> lock)
+            implements TransactionQuery {}
+
+    /// Extends the lease of a transaction's locks. `waitsFor` serves deadlock detection. While
+    /// `preparesParts` is set at the deciding shard, nobody takes the transaction for abandoned.
+    record RenewLocks(Attempt attempt, List<Attempt> waitsFor, boolean preparesParts)
+            implements TransactionQuery {
+        public RenewLocks {
+            waitsFor = List.copyOf(waitsFor);
+        }
+    }
+
+    record ReleaseLocks(Attempt attempt) implements TransactionQuery {}
+
+    /// Asks for the outcome that the shard has recorded.
+    record FindOutcome(Attempt attempt) implements TransactionQuery {}
+
+    /// Asks which transactions hold or wait for rows of the shard.
+    record ListActivity() implements TransactionQuery {}
+
+    @Override
+    default boolean isTransactional() {
+        return true;
+    }
+}

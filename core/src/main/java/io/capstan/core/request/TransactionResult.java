@@ -1,0 +1,85 @@
+package io.capstan.core.request;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.consistency.ReadPosition;
+import io.capstan.core.id.ShardId;
+import io.capstan.core.time.HybridTime;
+import io.capstan.core.transaction.Attempt;
+import io.capstan.core.transaction.PageRead;
+import io.capstan.core.transaction.TransactionActivity;
+import java.util.List;
+import java.util.Optional;
+
+/// The results of requests about transactions.
+public sealed interface TransactionResult extends Result {
+    /// The answer to a read; the outcome's stamp is the time at which it read.
+    ///
+    /// - `page`: what a scan has covered.
+    /// - `unread`: keys for which the answer had no room.
+    /// - `skipped`: keys that were left out because they are locked.
+    /// - `changed`: a recheck found a difference, or a locked row differs from the snapshot.
+    /// - `positions`: those of the shards that answered.
+    record RowsRead(
+            List<Row> rows,
+            Optional<PageRead> page,
+            List<Bytes> unread,
+            List<Bytes> skipped,
+            boolean changed,
+            List<ShardPosition> positions)
+            implements TransactionResult {
+        public RowsRead {
+            rows = List.copyOf(rows);
+            unread = List.copyOf(unread);
+            skipped = List.copyOf(skipped);
+            positions = List.copyOf(positions);
+        }
+    }
+
+    /// The lock on `key` is not granted yet. `blockers` are its holders, followed by those that
+    /// they wait for. The transaction has locks or a place in a queue in `shards`.
+    record LockPending(Bytes key, List<Attempt> blockers, List<ShardId> shards)
+            implements TransactionResult {
+        public LockPending {
+            blockers = List.copyOf(blockers);
+            shards = List.copyOf(shards);
+        }
+    }
+
+    /// The command met a prepared transaction and had no effect. This result never leaves the node,
+    /// which proposes the command again.
+    record Blocked(Attempt by) implements TransactionResult {}
+
+    /// The attempt has prepared parts. In a coordinator's answer, `positions` has all shards of the
+    /// part, the deciding shard first.
+    record Prepared(List<ShardPosition> positions) implements TransactionResult {
+        public Prepared {
+            positions = List.copyOf(positions);
+        }
+    }
+
+    /// `positions`: in a coordinator's answer, where the other shards have prepared.
+    record Committed(HybridTime time, List<ShardPosition> positions) implements TransactionResult {
+        public Committed {
+            positions = List.copyOf(positions);
+        }
+    }
+
+    /// The attempt has not committed and never will.
+    record Aborted(ErrorCode code, String message) implements TransactionResult {
+        public Outcome.Refused asRefusal() {
+            return new Outcome.Refused(code, message);
+        }
+    }
+
+    /// No outcome is recorded. `preparesParts`: the client is known to be sending further parts.
+    record Undecided(boolean preparesParts) implements TransactionResult {}
+
+    record Activities(List<TransactionActivity> activities) implements TransactionResult {
+        public Activities {
+            activities = List.copyOf(activities);
+        }
+    }
+
+    /// A position in the log of a shard.
+    record ShardPosition(ShardId shard, ReadPosition position) {}
+}

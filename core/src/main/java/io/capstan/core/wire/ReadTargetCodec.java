@@ -1,0 +1,50 @@
+package io.capstan.core.wire;
+
+import static io.capstan.core.wire.TransactionCodecs.KEY_READ;
+import static io.capstan.core.wire.TransactionCodecs.PAGE_READ;
+import static io.capstan.core.wire.TransactionCodecs.RANGE;
+
+import io.capstan.core.transaction.ReadTarget;
+
+/// Encodes what a transaction reads.
+public enum ReadTargetCodec implements Codec<ReadTarget> {
+    INSTANCE;
+
+    private static final int KEYS = 1;
+    private static final int PAGE = 2;
+    private static final int RECHECK = 3;
+
+    @Override
+    public void write(ReadTarget value, WireWriter out) {
+        switch (value) {
+            case ReadTarget.Keys keys -> {
+                out.u8(KEYS);
+                ListCodec.write(keys.keys(), BytesCodec.INSTANCE, out);
+            }
+            case ReadTarget.Page page -> {
+                out.u8(PAGE);
+                RANGE.write(page.keys(), out);
+                out.bytes(page.start());
+                out.varint(page.limit());
+            }
+            case ReadTarget.Recheck recheck -> {
+                out.u8(RECHECK);
+                ListCodec.write(recheck.keys(), KEY_READ, out);
+                ListCodec.write(recheck.pages(), PAGE_READ, out);
+            }
+        }
+    }
+
+    @Override
+    public ReadTarget read(WireReader in) {
+        int kind = in.u8();
+        return switch (kind) {
+            case KEYS -> new ReadTarget.Keys(ListCodec.read(in, BytesCodec.INSTANCE));
+            case PAGE -> new ReadTarget.Page(RANGE.read(in), in.bytes(), in.varintAsInt());
+            case RECHECK ->
+                    new ReadTarget.Recheck(
+                            ListCodec.read(in, KEY_READ), ListCodec.read(in, PAGE_READ));
+            default -> throw new MalformedDataException("unknown kind of read target: " + kind);
+        };
+    }
+}

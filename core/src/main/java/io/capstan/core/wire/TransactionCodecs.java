@@ -1,0 +1,121 @@
+package io.capstan.core.wire;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.id.ShardId;
+import io.capstan.core.request.ReadWriteSet;
+import io.capstan.core.request.TransactionResult;
+import io.capstan.core.shard.KeyRange;
+import io.capstan.core.time.HybridTime;
+import io.capstan.core.transaction.Attempt;
+import io.capstan.core.transaction.KeyRead;
+import io.capstan.core.transaction.PageRead;
+import io.capstan.core.transaction.TransactionId;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+
+/// Encodes the values that several messages and stored records of transactions contain.
+public final class TransactionCodecs {
+    public static final Codec<TransactionId> ID =
+            of(
+                    (id, out) -> out.varint(id.startMillis()).i64(id.nonce()),
+                    in -> new TransactionId(in.varint(), in.i64()));
+
+    public static final Codec<Attempt> ATTEMPT =
+            of(
+                    (attempt, out) -> {
+                        ID.write(attempt.transaction(), out);
+                        out.varint(attempt.number());
+                    },
+                    in -> new Attempt(ID.read(in), in.varintAsInt()));
+
+    public static final Codec<ShardId> SHARD =
+            of((shard, out) -> out.i64(shard.value()), in -> new ShardId(in.i64()));
+
+    static final Codec<HybridTime> TIME = HybridTimeCodec.INSTANCE;
+
+    static final Codec<KeyRange> RANGE =
+            of(
+                    (range, out) -> out.bytes(range.from()).bytes(range.until()),
+                    TransactionCodecs::readRange);
+
+    static final Codec<KeyRead> KEY_READ =
+            of(
+                    (read, out) -> TIME.write(read.version(), out.bytes(read.key())),
+                    in -> new KeyRead(in.bytes(), TIME.read(in)));
+
+    static final Codec<PageRead> PAGE_READ =
+            of(
+                    (page, out) -> {
+                        RANGE.write(page.keys(), out);
+                        RANGE.write(page.routingKeys(), out);
+                        out.i64(page.hash()).varint(page.examinedRows());
+                    },
+                    in -> new PageRead(RANGE.read(in), RANGE.read(in), in.i64(), in.varintAsInt()));
+
+    public static final Codec<ReadWriteSet> ROWS =
+            of(
+                    (rows, out) -> {
+                        ListCodec.write(rows.keyReads(), KEY_READ, out);
+                        ListCodec.write(rows.pageReads(), PAGE_READ, out);
+                        ListCodec.write(rows.writes(), MutationCodec.INSTANCE, out);
+                    },
+                    in ->
+                            new ReadWriteSet(
+                                    ListCodec.read(in, KEY_READ),
+                                    ListCodec.read(in, PAGE_READ),
+                                    ListCodec.read(in, MutationCodec.INSTANCE)));
+
+    static final Codec<TransactionResult.Aborted> ABORTED =
+            of(
+                    (aborted, out) -> out.varint(aborted.code().number()).text(aborted.message()),
+                    in ->
+                            new TransactionResult.Aborted(
+                                    OutcomeCodec.code(in.varintAsInt()), in.text()));
+
+    private TransactionCodecs() {}
+
+    private static KeyRange readRange(WireReader in) {
+        Bytes from = in.bytes();
+        Bytes until = in.bytes();
+        if (!until.isEmpty() && from.compareTo(until) >= 0)
+            throw new MalformedDataException("a range of keys ends before it begins");
+        return new KeyRange(from, until);
+    }
+
+    static <T> Codec<T> of(BiConsumer<T, WireWriter> writer, Function<WireReader, T> reader) {
+        return new Codec<>() {
+            @Override
+            public void write(T value, WireWriter out) {
+                writer.accept(value, out);
+            }
+
+            @Override
+            public T read(WireReader in) {
+                return reader.apply(in);
+            }
+        };
+    }
+
+    /// Encodes one of these constants by its place in the list, which therefore must not change.
+    static <T> Codec<T> oneOf(List<T> constants) {
+        return of(
+                (value, out) -> out.u8(constants.indexOf(value)),
+                in -> {
+                    int index = in.u8();
+                    if (index >= constants.size())
+                        throw new MalformedDataException(index + " is none of " + constants);
+                    return constants.get(index);
+                });
+    }
+
+    static <T> Codec<Optional<T>> optional(Codec<T> codec) {
+        return of(
+                (value, out) -> {
+                    out.bool(value.isPresent());
+                    value.ifPresent(present -> codec.write(present, out));
+                },
+                in -> in.bool() ? Optional.of(codec.read(in)) : Optional.empty());
+    }
+}

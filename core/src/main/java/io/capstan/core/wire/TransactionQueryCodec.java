@@ -1,0 +1,109 @@
+package io.capstan.core.wire;
+
+import static io.capstan.core.wire.TransactionCodecs.ATTEMPT;
+import static io.capstan.core.wire.TransactionCodecs.TIME;
+import static io.capstan.core.wire.TransactionCodecs.oneOf;
+import static io.capstan.core.wire.TransactionCodecs.optional;
+
+import io.capstan.core.request.TransactionQuery;
+import io.capstan.core.transaction.LockMode;
+import io.capstan.core.transaction.LockRequest;
+import io.capstan.core.transaction.ReadTime;
+import io.capstan.core.transaction.WaitPolicy;
+import java.util.List;
+import java.util.Optional;
+
+/// Encodes the reads and lock requests of transactions.
+public enum TransactionQueryCodec implements Codec<TransactionQuery> {
+    INSTANCE;
+
+    private static final int READ = 1;
+    private static final int RENEW_LOCKS = 2;
+    private static final int RELEASE_LOCKS = 3;
+    private static final int FIND_OUTCOME = 4;
+    private static final int LIST_ACTIVITY = 5;
+
+    private static final Codec<LockMode> MODE = oneOf(List.of(LockMode.SHARED, LockMode.EXCLUSIVE));
+    private static final Codec<WaitPolicy> POLICY =
+            oneOf(List.of(WaitPolicy.WAIT, WaitPolicy.NOWAIT, WaitPolicy.SKIP_LOCKED));
+    private static final Codec<ReadTime.Choice> CHOICE =
+            oneOf(
+                    List.of(
+                            ReadTime.Choice.EXACT,
+                            ReadTime.Choice.NEWEST,
+                            ReadTime.Choice.LATEST_POSSIBLE));
+
+    private static final Codec<ReadTime> READ_TIME =
+            TransactionCodecs.of(
+                    (time, out) -> {
+                        CHOICE.write(time.choice(), out);
+                        TIME.write(time.time(), out);
+                    },
+                    in -> new ReadTime(CHOICE.read(in), TIME.read(in)));
+
+    private static final Codec<LockRequest> LOCK =
+            TransactionCodecs.of(
+                    (lock, out) -> {
+                        ATTEMPT.write(lock.attempt(), out);
+                        MODE.write(lock.mode(), out);
+                        POLICY.write(lock.policy(), out);
+                        out.varint(lock.pollMillis());
+                        TIME.write(lock.snapshot(), out);
+                    },
+                    in ->
+                            new LockRequest(
+                                    ATTEMPT.read(in),
+                                    MODE.read(in),
+                                    POLICY.read(in),
+                                    in.varintAsInt(),
+                                    TIME.read(in)));
+
+    private static final Codec<Optional<LockRequest>> OPTIONAL_LOCK = optional(LOCK);
+
+    @Override
+    public void write(TransactionQuery value, WireWriter out) {
+        switch (value) {
+            case TransactionQuery.Read read -> {
+                out.u8(READ);
+                ReadTargetCodec.INSTANCE.write(read.target(), out);
+                READ_TIME.write(read.time(), out);
+                OPTIONAL_LOCK.write(read.lock(), out);
+            }
+            case TransactionQuery.RenewLocks renew -> {
+                out.u8(RENEW_LOCKS);
+                ATTEMPT.write(renew.attempt(), out);
+                ListCodec.write(renew.waitsFor(), ATTEMPT, out);
+                out.bool(renew.preparesParts());
+            }
+            case TransactionQuery.ReleaseLocks release -> {
+                out.u8(RELEASE_LOCKS);
+                ATTEMPT.write(release.attempt(), out);
+            }
+            case TransactionQuery.FindOutcome find -> {
+                out.u8(FIND_OUTCOME);
+                ATTEMPT.write(find.attempt(), out);
+            }
+            case TransactionQuery.ListActivity _ -> out.u8(LIST_ACTIVITY);
+        }
+    }
+
+    @Override
+    public TransactionQuery read(WireReader in) {
+        int kind = in.u8();
+        return switch (kind) {
+            case READ ->
+                    new TransactionQuery.Read(
+                            ReadTargetCodec.INSTANCE.read(in),
+                            READ_TIME.read(in),
+                            OPTIONAL_LOCK.read(in));
+            case RENEW_LOCKS ->
+                    new TransactionQuery.RenewLocks(
+                            ATTEMPT.read(in), ListCodec.read(in, ATTEMPT), in.bool());
+            case RELEASE_LOCKS -> new TransactionQuery.ReleaseLocks(ATTEMPT.read(in));
+            case FIND_OUTCOME -> new TransactionQuery.FindOutcome(ATTEMPT.read(in));
+            case LIST_ACTIVITY -> new TransactionQuery.ListActivity();
+            default ->
+                    throw new MalformedDataException("unknown kind of transaction query: " + kind);
+        };
+    }
+}

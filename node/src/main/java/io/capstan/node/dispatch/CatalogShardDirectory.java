@@ -1,0 +1,34 @@
+package io.capstan.node.dispatch;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.id.ShardId;
+import io.capstan.core.id.TableId;
+import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.node.catalog.Catalog;
+import io.capstan.transaction.coordinator.ShardDirectory;
+import java.util.Optional;
+import java.util.SortedMap;
+
+/// Shows the node's catalog to its transaction coordinator.
+public record CatalogShardDirectory(Catalog catalog, Runnable fetchCatalog)
+        implements ShardDirectory {
+    @Override
+    public SortedMap<Bytes, ShardDescriptor> shardsOf(TableId table) {
+        return catalog.shardsOf(table);
+    }
+
+    @Override
+    public Optional<ShardDescriptor> shardAt(TableId table, Bytes routingKey) {
+        return catalog.shardAt(table, routingKey);
+    }
+
+    @Override
+    public boolean isDropped(ShardId shard) {
+        return catalog.isDropped(shard);
+    }
+
+    @Override
+    public void refresh() {
+        fetchCatalog.run();
+    }
+}

@@ -1,0 +1,130 @@
+package io.capstan.node.dispatch;
+
+import io.capstan.core.actor.Input;
+import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Query;
+import io.capstan.core.request.Request;
+import io.capstan.core.time.CurrentTime;
+import io.capstan.core.time.HybridTime;
+import io.capstan.node.catalog.Catalog;
+import io.capstan.node.replica.ReplicaSlot;
+import io.capstan.node.replica.Replicas;
+import io.capstan.storage.shard.PreparedPart;
+import io.capstan.storage.shard.ShardStore;
+import io.capstan.storage.shard.UnfinishedCommit;
+import io.capstan.transaction.coordinator.TransactionCoordinator;
+import io.capstan.transaction.participant.Participant;
+import io.capstan.transaction.participant.ParticipantContext;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/// Connects the transaction [Participant] of each replica to the node, and gives ticks to those
+/// that have locks, waiters or unfinished commits.
+public final class Participants {
+    private static final long TICK_NANOS = 10_000_000;
+
+    private final RequestDispatcher requests;
+    private final NodeActors actors;
+    private final Replicas replicas;
+    private final Catalog catalog;
+    private final Set<ReplicaSlot<?>> ticking = new LinkedHashSet<>();
+    private long nextTickNanos = Long.MAX_VALUE;
+
+    Participants(
+            RequestDispatcher requests, NodeActors actors, Replicas replicas, Catalog catalog) {
+        this.requests = requests;
+        this.actors = actors;
+        this.replicas = replicas;
+        this.catalog = catalog;
+    }
+
+    void attachTo(ReplicaSlot<?> slot) {
+        slot.attach(new Participant(new SlotContext(slot)));
+    }
+
+    public long nextTickNanos() {
+        return nextTickNanos;
+    }
+
+    public void elapsed(long nowNanos) {
+        if (nowNanos < nextTickNanos) return;
+        for (ReplicaSlot<?> slot : List.copyOf(ticking))
+            if (replicas.running(slot.shard()) != slot || !slot.participant().tick())
+                ticking.remove(slot);
+        nextTickNanos = ticking.isEmpty() ? Long.MAX_VALUE : nowNanos + TICK_NANOS;
+    }
+
+    private final class SlotContext implements ParticipantContext {
+        private final ReplicaSlot<?> slot;
+
+        SlotContext(ReplicaSlot<?> slot) {
+            this.slot = slot;
+        }
+
+        @Override
+        public CurrentTime now() {
+            return requests.now();
+        }
+
+        @Override
+        public ShardStore store() {
+            return slot.store;
+        }
+
+        /// After a restart or a snapshot the replica does not know what was collected, but no
+        /// replica collects versions before their age.
+        @Override
+        public HybridTime oldestReadableTime() {
+            Optional<TableEntry> table = catalog.table(slot.store.descriptor().table());
+            if (table.isEmpty()) return slot.versionsSince();
+            long latest =
+                    Math.max(Participant.latestStampMillis(now().wall()), now().hybrid().millis())
+                            + 1;
+            HybridTime byAge =
+                    HybridTime.ofMillis(
+                            Math.max(0, latest - table.get().policy().versionAge().toMillis()));
+            return byAge.isAfter(slot.versionsSince()) ? slot.versionsSince() : byAge;
+        }
+
+        @Override
+        public void submit(Request request) {
+            slot.actor.offer(new Input.RequestReceived<>(request));
+        }
+
+        @Override
+        public Outcome read(Query query) {
+            return slot.read(query);
+        }
+
+        @Override
+        public void answer(Request request, Outcome outcome) {
+            slot.answer(request.id(), outcome, requests);
+        }
+
+        @Override
+        public boolean isAwaited(Request request) {
+            return slot.waiting.contains(request.id());
+        }
+
+        @Override
+        public void requestTicks() {
+            if (ticking.add(slot))
+                nextTickNanos = Math.min(nextTickNanos, now().monotonicNanos() + TICK_NANOS);
+        }
+
+        @Override
+        public void resolve(PreparedPart part, boolean mayAbort) {
+            actors.coordinator.resolve(slot.shard(), part, mayAbort);
+            requests.fireNow(actors.coordinatorSlot, TransactionCoordinator.RECOVER);
+        }
+
+        @Override
+        public void finish(UnfinishedCommit commit) {
+            actors.coordinator.finish(slot.shard(), commit);
+            requests.fireNow(actors.coordinatorSlot, TransactionCoordinator.RECOVER);
+        }
+    }
+}

@@ -1,0 +1,54 @@
+package io.capstan.node.router;
+
+import io.capstan.core.catalog.TransactionalTables;
+import io.capstan.core.format.Feature;
+import io.capstan.core.id.ShardId;
+import io.capstan.core.id.TableId;
+import io.capstan.core.request.CommitRequest;
+import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Request;
+import io.capstan.node.catalog.Catalog;
+import java.util.Optional;
+
+/// Checks that the cluster and the tables of a client's request can take part in transactions.
+public final class TransactionValidator {
+    private TransactionValidator() {}
+
+    static Optional<Outcome.Refused> refusal(Request request, Catalog catalog) {
+        int needed = Feature.TRANSACTIONS.since();
+        if (catalog.clusterVersion() < needed)
+            return Optional.of(
+                    catalog.wantedVersion() >= needed
+                            ? new Outcome.Refused(
+                                    ErrorCode.NOT_READY,
+                                    "the cluster is raising its version for transactions; retry")
+                            : new Outcome.Refused(
+                                    ErrorCode.INCOMPATIBLE_VERSION,
+                                    "transactions need cluster version "
+                                            + needed
+                                            + ", and the cluster is at "
+                                            + catalog.clusterVersion()
+                                            + "; upgrade all nodes, then run: capstan cluster version --raise"));
+        if (!(request.operation() instanceof CommitRequest commit))
+            return tableRefusal(request.table(), catalog);
+        for (CommitRequest.TablePart part : commit.tables()) {
+            Optional<Outcome.Refused> refusal = tableRefusal(part.table(), catalog);
+            if (refusal.isPresent()) return refusal;
+        }
+        return Optional.empty();
+    }
+
+    private static Optional<Outcome.Refused> tableRefusal(TableId id, Catalog catalog) {
+        return catalog.table(id).flatMap(TransactionalTables::refusal);
+    }
+
+    /// The refusal of a replica of the system table or of a leaderless table.
+    public static Outcome.Refused notTransactional(ShardId shard) {
+        return new Outcome.Refused(
+                ErrorCode.NOT_TRANSACTIONAL,
+                "shard "
+                        + shard
+                        + " cannot take part in a transaction; use a table with replication=raft");
+    }
+}

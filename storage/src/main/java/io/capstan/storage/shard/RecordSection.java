@@ -1,0 +1,60 @@
+package io.capstan.storage.shard;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.port.KvBatch;
+import io.capstan.core.port.KvStore;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/// One section of a shard's state, and the changes to it that wait for the next batch. Reads see
+/// only what is in the store.
+final class RecordSection {
+    private final KvStore store;
+    private final Bytes prefix;
+    private final List<KvBatch.Change> unwritten = new ArrayList<>();
+
+    RecordSection(KvStore store, Bytes prefix) {
+        this.store = store;
+        this.prefix = prefix;
+    }
+
+    void forEachStored(Consumer<Bytes> record) {
+        try (KvStore.Cursor cursor = store.latest().scan(prefix, prefix.prefixEnd())) {
+            while (cursor.next()) record.accept(cursor.value());
+        }
+    }
+
+    Optional<Bytes> stored(Bytes key) {
+        return store.latest().get(prefix.concat(key));
+    }
+
+    void put(Bytes key, Bytes record) {
+        unwritten.add(new KvBatch.Change.Put(prefix.concat(key), record));
+    }
+
+    void delete(Bytes key) {
+        unwritten.add(new KvBatch.Change.Delete(prefix.concat(key)));
+    }
+
+    /// Deletes the records before this key, if there are any: deleted ranges slow the store's
+    /// reads.
+    void deleteBefore(Bytes key) {
+        Bytes end = prefix.concat(key);
+        try (KvStore.Cursor cursor = store.latest().scan(prefix, end)) {
+            if (cursor.next()) unwritten.add(new KvBatch.Change.DeleteRange(prefix, end));
+        }
+    }
+
+    void drainTo(KvBatch batch) {
+        for (KvBatch.Change change : unwritten)
+            switch (change) {
+                case KvBatch.Change.Put put -> batch.put(put.key(), put.value());
+                case KvBatch.Change.Delete delete -> batch.delete(delete.key());
+                case KvBatch.Change.DeleteRange range ->
+                        batch.deleteRange(range.from(), range.until());
+            }
+        unwritten.clear();
+    }
+}

@@ -1,0 +1,158 @@
+package io.capstan.storage.shard;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.consistency.Durations;
+import io.capstan.core.port.KvBatch;
+import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.TransactionResult;
+import io.capstan.core.time.HybridTime;
+import io.capstan.core.transaction.Attempt;
+import io.capstan.core.transaction.TransactionId;
+import io.capstan.core.transaction.TransactionLimits;
+import io.capstan.core.wire.TransactionResultCodec;
+import io.capstan.core.wire.WireReader;
+import io.capstan.core.wire.WireWriter;
+import java.nio.ByteBuffer;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/// The outcomes that a shard has decided or finished. A transaction has one record: the attempt
+/// that committed, or the attempt up to which all are aborted.
+///
+/// Invariants
+/// 1. A recorded commit never changes.
+/// 2. Answers depend only on the log. A record past its retention counts as deleted, whether or not
+///    this replica has deleted it yet.
+/// 3. `recent` has every record of a transaction that began after `completeAfterMillis`, so a new
+///    transaction costs no lookup in the store.
+public final class TransactionOutcomes {
+    /// How far the start of a recorded transaction may be ahead of the log.
+    static final long MAX_START_AHEAD_MILLIS = 60_000;
+
+    private static final int MAX_RECENT = 2_048;
+    private static final long PURGE_EVERY_MILLIS = 600_000;
+    private static final TransactionResult SUPERSEDED =
+            new TransactionResult.Aborted(
+                    ErrorCode.TRANSACTION_ENDED,
+                    "a later attempt of the transaction has committed");
+    private static final TransactionResult FORGOTTEN =
+            new TransactionResult.Aborted(
+                    ErrorCode.FORGOTTEN,
+                    "the transaction began more than "
+                            + Durations.format(TransactionLimits.OUTCOME_RETENTION)
+                            + " ago, and its outcome is no longer kept; read the data to find out");
+
+    private record OutcomeRecord(int attempt, TransactionResult result) {
+        Bytes encode() {
+            WireWriter out = new WireWriter(16).varint(attempt);
+            TransactionResultCodec.INSTANCE.write(result, out);
+            return out.bytes();
+        }
+
+        static OutcomeRecord decode(Bytes stored) {
+            WireReader in = new WireReader(stored);
+            return new OutcomeRecord(in.varintAsInt(), TransactionResultCodec.INSTANCE.read(in));
+        }
+
+        Optional<TransactionResult> of(Attempt asked) {
+            if (result instanceof TransactionResult.Committed)
+                return Optional.of(asked.number() < attempt ? SUPERSEDED : result);
+            return asked.number() <= attempt ? Optional.of(result) : Optional.empty();
+        }
+    }
+
+    private final RecordSection records;
+    private final RecordSection unfinishedRecords;
+    private final LinkedHashMap<TransactionId, OutcomeRecord> recent = new LinkedHashMap<>();
+    private final TreeMap<TransactionId, UnfinishedCommit> unfinished = new TreeMap<>();
+    private long completeAfterMillis = -1;
+    private long nextPurgeMillis;
+
+    TransactionOutcomes(RecordSection records, RecordSection unfinishedRecords) {
+        this.records = records;
+        this.unfinishedRecords = unfinishedRecords;
+    }
+
+    void load(HybridTime applied) {
+        completeAfterMillis = applied.millis() + MAX_START_AHEAD_MILLIS;
+        unfinishedRecords.forEachStored(stored -> {
+            UnfinishedCommit commit = UnfinishedCommit.decode(stored);
+            unfinished.put(commit.attempt().transaction(), commit);
+        });
+    }
+
+    /// Committed or aborted, as of the log's time `now`; empty if the attempt is undecided here.
+    ///
+    /// A forgotten transaction counts as aborted, with `CAP-1109`. That is right for every
+    /// participant that is still prepared, because a commit would be unfinished.
+    public Optional<TransactionResult> of(Attempt attempt, HybridTime now) {
+        TransactionId id = attempt.transaction();
+        UnfinishedCommit commit = unfinished.get(id);
+        if (commit != null)
+            return new OutcomeRecord(
+                            commit.attempt().number(),
+                            new TransactionResult.Committed(commit.time(), List.of()))
+                    .of(attempt);
+        if (id.startMillis() < retainedSince(now)) return Optional.of(FORGOTTEN);
+        OutcomeRecord known = recent.get(id);
+        if (known != null) return known.of(attempt);
+        if (id.startMillis() > completeAfterMillis) return Optional.empty();
+        return records.stored(key(id)).flatMap(stored -> OutcomeRecord.decode(stored).of(attempt));
+    }
+
+    /// The unfinished commits, the oldest transaction first.
+    public Collection<UnfinishedCommit> unfinished() {
+        return Collections.unmodifiableCollection(unfinished.values());
+    }
+
+    public boolean hasUnfinished() {
+        return !unfinished.isEmpty();
+    }
+
+    void record(Attempt attempt, TransactionResult result, HybridTime now) {
+        OutcomeRecord record = new OutcomeRecord(attempt.number(), result);
+        recent.put(attempt.transaction(), record);
+        records.put(key(attempt.transaction()), record.encode());
+        if (now.millis() < nextPurgeMillis) return;
+        nextPurgeMillis = now.millis() + PURGE_EVERY_MILLIS;
+        records.deleteBefore(key(new TransactionId(retainedSince(now), 0)));
+    }
+
+    void addUnfinished(UnfinishedCommit commit) {
+        TransactionId id = commit.attempt().transaction();
+        unfinished.put(id, commit);
+        unfinishedRecords.put(key(id), commit.encode());
+    }
+
+    void complete(TransactionId id) {
+        if (unfinished.remove(id) != null) unfinishedRecords.delete(key(id));
+    }
+
+    void drainTo(KvBatch batch) {
+        records.drainTo(batch);
+        unfinishedRecords.drainTo(batch);
+    }
+
+    /// The store has all records now, so memory need not.
+    void written() {
+        while (recent.size() > MAX_RECENT)
+            completeAfterMillis =
+                    Math.max(completeAfterMillis, recent.pollFirstEntry().getKey().startMillis());
+    }
+
+    private static long retainedSince(HybridTime now) {
+        return Math.max(0, now.millis() - TransactionLimits.OUTCOME_RETENTION.toMillis());
+    }
+
+    private static Bytes key(TransactionId id) {
+        return Bytes.wrap(
+                ByteBuffer.allocate(2 * Long.BYTES)
+                        .putLong(id.startMillis())
+                        .putLong(id.nonce())
+                        .array());
+    }
+}

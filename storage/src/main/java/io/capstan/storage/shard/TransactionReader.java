@@ -1,0 +1,154 @@
+package io.capstan.storage.shard;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.protocol.RowVisitor;
+import io.capstan.core.request.Query;
+import io.capstan.core.request.Row;
+import io.capstan.core.shard.KeyRange;
+import io.capstan.core.shard.Partitioning;
+import io.capstan.core.time.HybridTime;
+import io.capstan.core.transaction.KeyRead;
+import io.capstan.core.transaction.PageRead;
+import io.capstan.core.transaction.ReadTarget;
+import io.capstan.core.transaction.TransactionLimits;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// Reads a shard's rows as of one time for transactions, and compares them with earlier reads.
+public final class TransactionReader {
+    /// The rows of a page, and what a commit needs to check them.
+    public record ScannedPage(List<Row> rows, PageRead read) {}
+
+    private final PointInTimeView view;
+    private final Partitioning partitioning;
+
+    TransactionReader(PointInTimeView view, Partitioning partitioning) {
+        this.view = view;
+        this.partitioning = partitioning;
+    }
+
+    public Optional<Row> get(Bytes key) {
+        return view.get(key);
+    }
+
+    /// [HybridTime#ZERO] if there is no row.
+    public HybridTime version(Bytes key) {
+        return view.get(key).map(Row::version).orElse(HybridTime.ZERO);
+    }
+
+    /// Reads a page, which ends at the routing key `shardEnd` at the latest.
+    public ScannedPage scan(ReadTarget.Page page, Bytes shardEnd) {
+        PageCollector collector = new PageCollector(page, shardEnd);
+        view.scanFrom(page.start(), collector);
+        PageRead read =
+                new PageRead(
+                        page.keys(),
+                        new KeyRange(page.start(), collector.end),
+                        collector.hash.value(),
+                        collector.examined);
+        return new ScannedPage(collector.rows, read);
+    }
+
+    /// Describes the first of these reads that would return something else now.
+    public Optional<String> firstChange(List<KeyRead> keys, List<PageRead> pages) {
+        for (KeyRead read : keys)
+            if (!version(read.key()).equals(read.version()))
+                return Optional.of("key " + read.key());
+        for (PageRead page : pages)
+            if (hasChanged(page)) return Optional.of("the range " + page.keys());
+        return Optional.empty();
+    }
+
+    /// Only rows with a value decide, because replicas collect deleted ones at different times.
+    private boolean hasChanged(PageRead page) {
+        PageHasher hasher =
+                new PageHasher(page.keys(), page.routingKeys().until()) {
+                    @Override
+                    boolean isFull() {
+                        return matches > page.examinedRows();
+                    }
+                };
+        view.scanFrom(page.routingKeys().from(), hasher);
+        return hasher.hash.value() != page.hash();
+    }
+
+    /// Hashes the rows in a range of keys, up to the routing key `end` or until it is full.
+    private abstract class PageHasher implements RowVisitor {
+        final RunningDigest hash = new RunningDigest(0);
+        Bytes end;
+        int examined;
+        int matches;
+        private final KeyRange keys;
+
+        PageHasher(KeyRange keys, Bytes end) {
+            this.keys = keys;
+            this.end = end;
+        }
+
+        abstract boolean isFull();
+
+        void add(Row row) {
+            matches++;
+            hash.add(row.key()).add(row.version().value());
+        }
+
+        @Override
+        public boolean row(Row row) {
+            Bytes routingKey = partitioning.routingKey(row.key());
+            if (isPastEnd(routingKey)) return false;
+            if (keys.contains(row.key())) add(row);
+            return continuesAfter(routingKey);
+        }
+
+        @Override
+        public boolean deletedRow(Bytes routingKey) {
+            return !isPastEnd(routingKey) && continuesAfter(routingKey);
+        }
+
+        private boolean isPastEnd(Bytes routingKey) {
+            return !end.isEmpty() && routingKey.compareTo(end) >= 0;
+        }
+
+        private boolean continuesAfter(Bytes routingKey) {
+            examined++;
+            if (!isFull()) return true;
+            end = DeletedRanges.after(routingKey);
+            return false;
+        }
+    }
+
+    private final class PageCollector extends PageHasher {
+        final List<Row> rows = new ArrayList<>();
+        private final int limit;
+        private long bytes;
+
+        PageCollector(ReadTarget.Page page, Bytes shardEnd) {
+            super(
+                    page.keys(),
+                    partitioning == Partitioning.RANGE
+                            ? earlier(page.keys().until(), shardEnd)
+                            : shardEnd);
+            limit = Math.min(page.limit(), Query.MAX_ROWS);
+        }
+
+        @Override
+        boolean isFull() {
+            return matches >= limit
+                    || bytes >= Query.MAX_BYTES
+                    || examined >= TransactionLimits.MAX_PART_ROWS;
+        }
+
+        @Override
+        void add(Row row) {
+            super.add(row);
+            rows.add(row);
+            bytes += row.key().length() + row.value().length();
+        }
+    }
+
+    /// The earlier of two ends; an empty one is no bound.
+    private static Bytes earlier(Bytes one, Bytes other) {
+        return one.isEmpty() || (!other.isEmpty() && other.compareTo(one) < 0) ? other : one;
+    }
+}

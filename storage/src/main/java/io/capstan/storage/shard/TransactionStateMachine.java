@@ -1,0 +1,212 @@
+package io.capstan.storage.shard;
+
+import io.capstan.core.port.KvBatch;
+import io.capstan.core.request.Command;
+import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Outcome;
+import io.capstan.core.request.ReadWriteSet;
+import io.capstan.core.request.RequestTag;
+import io.capstan.core.request.Result;
+import io.capstan.core.request.TransactionCommand;
+import io.capstan.core.request.TransactionResult;
+import io.capstan.core.shard.Partitioning;
+import io.capstan.core.time.HybridTime;
+import io.capstan.core.transaction.Attempt;
+import io.capstan.core.transaction.TransactionId;
+import io.capstan.core.transaction.TransactionLimits;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.Optional;
+
+/// Applies the steps of commits to one shard. Everything that makes a transaction serializable is
+/// checked here, against replicated state, so no leader's memory can break it.
+///
+/// Invariants
+/// 1. Reads are checked by comparing versions, never times.
+/// 2. The first decision about an attempt stands.
+/// 3. An attempt that may have prepared parts waits only for younger transactions, so prepared
+///    transactions never wait in a cycle.
+public final class TransactionStateMachine {
+    /// The most bytes that are prepared in a shard at once; a further part is aborted with
+    /// `CAP-1103`.
+    static final long MAX_PREPARED_BYTES = 2 * TransactionLimits.MAX_BYTES;
+
+    private static final TransactionResult PREPARED = new TransactionResult.Prepared(List.of());
+    private static final TransactionResult ABORTED_ELSEWHERE =
+            new TransactionResult.Aborted(
+                    ErrorCode.COMMIT_INTERRUPTED, "the deciding shard aborted the attempt");
+
+    private final ShardRows rows;
+    private final PreparedParts prepared;
+    private final TransactionOutcomes outcomes;
+
+    TransactionStateMachine(ShardRows rows, Partitioning partitioning) {
+        this.rows = rows;
+        prepared = new PreparedParts(rows.records(StoreKeys.PREPARED), partitioning);
+        outcomes =
+                new TransactionOutcomes(
+                        rows.records(StoreKeys.OUTCOMES), rows.records(StoreKeys.UNFINISHED));
+    }
+
+    void load(HybridTime applied) {
+        prepared.load();
+        outcomes.load(applied);
+    }
+
+    public PreparedParts prepared() {
+        return prepared;
+    }
+
+    public TransactionOutcomes outcomes() {
+        return outcomes;
+    }
+
+    /// Why the step is not applied; empty if it is. What is decided is always finished.
+    Optional<Outcome> refusal(TransactionCommand step, HybridTime stamp) {
+        return switch (step) {
+            case TransactionCommand.Prepare prepare ->
+                    refusal(step.tag(), prepare.attempt(), stamp);
+            case TransactionCommand.Commit commit -> refusal(step.tag(), commit.attempt(), stamp);
+            case TransactionCommand.Abort abort -> refusal(step.tag(), abort.attempt(), stamp);
+            case TransactionCommand.Finish _, TransactionCommand.Complete _ -> Optional.empty();
+        };
+    }
+
+    private static Optional<Outcome> refusal(RequestTag tag, Attempt attempt, HybridTime stamp) {
+        if (stamp.isAfter(tag.expiry())) return Optional.of(DedupRecords.expired(tag, stamp));
+        if (!startsInFuture(attempt, stamp)) return Optional.empty();
+        return Optional.of(
+                new Outcome.Refused(
+                        ErrorCode.CLOCK_AHEAD,
+                        "transaction "
+                                + attempt.transaction()
+                                + " begins in the future; check its id and the clocks"));
+    }
+
+    private static boolean startsInFuture(Attempt attempt, HybridTime stamp) {
+        return attempt.transaction().startMillis()
+                > stamp.millis() + TransactionOutcomes.MAX_START_AHEAD_MILLIS;
+    }
+
+    /// The prepared attempt that keeps a plain write from taking effect now.
+    Optional<Attempt> blockerOf(Command write) {
+        return prepared.isEmpty()
+                ? Optional.empty()
+                : Optional.ofNullable(prepared.conflictsWith(write).pollFirst());
+    }
+
+    Result apply(TransactionCommand step, HybridTime stamp, RunningDigest history) {
+        return switch (step) {
+            case TransactionCommand.Prepare prepare ->
+                    outcomes.of(prepare.attempt(), stamp).orElseGet(() -> prepare(prepare, stamp));
+            case TransactionCommand.Commit commit ->
+                    outcomes.of(commit.attempt(), stamp)
+                            .orElseGet(() -> commit(commit, stamp, history));
+            case TransactionCommand.Abort abort -> abort(abort.attempt(), abort.reason(), stamp);
+            case TransactionCommand.Finish finish -> finish(finish, stamp, history);
+            case TransactionCommand.Complete complete -> {
+                complete.transactions().forEach(outcomes::complete);
+                yield Result.WRITTEN;
+            }
+        };
+    }
+
+    private TransactionResult prepare(TransactionCommand.Prepare prepare, HybridTime stamp) {
+        Attempt attempt = prepare.attempt();
+        for (PreparedPart part : prepared.of(attempt))
+            if (part.number() == prepare.part()) return PREPARED;
+        if (prepared.bytes() > MAX_PREPARED_BYTES)
+            return new TransactionResult.Aborted(
+                    ErrorCode.OVERLOADED,
+                    "a shard holds "
+                            + prepared.bytes()
+                            + " bytes of prepared transactions; retry later");
+        Optional<TransactionResult> obstacle =
+                changedRead(prepare).or(() -> conflict(prepare, attempt, true));
+        if (obstacle.isPresent()) return obstacle.get();
+        prepared.add(
+                new PreparedPart(
+                        attempt, prepare.part(), prepare.decider(), stamp, prepare.rows()));
+        return PREPARED;
+    }
+
+    private TransactionResult commit(
+            TransactionCommand.Commit commit, HybridTime stamp, RunningDigest history) {
+        Attempt attempt = commit.attempt();
+        boolean hasParticipants = !commit.participants().isEmpty();
+        TransactionResult result =
+                changedRead(commit)
+                        .or(() -> conflict(commit, attempt, hasParticipants))
+                        .orElseGet(() -> new TransactionResult.Committed(stamp, List.of()));
+        if (result instanceof TransactionResult.Blocked) return result;
+        outcomes.record(attempt, result, stamp);
+        if (result instanceof TransactionResult.Aborted) return result;
+        KvStateMachine.write(commit.writes(), rows.writes(stamp, history));
+        if (hasParticipants)
+            outcomes.addUnfinished(new UnfinishedCommit(attempt, stamp, commit.participants()));
+        return result;
+    }
+
+    private TransactionResult abort(Attempt attempt, TransactionResult reason, HybridTime stamp) {
+        Optional<TransactionResult> decided = outcomes.of(attempt, stamp);
+        if (decided.isPresent()) return decided.get();
+        outcomes.record(attempt, reason, stamp);
+        return reason;
+    }
+
+    /// Participants record the outcome too, so that a late copy of a `Prepare` finds it.
+    private Result finish(
+            TransactionCommand.Finish finish, HybridTime stamp, RunningDigest history) {
+        Attempt attempt = finish.attempt();
+        List<PreparedPart> parts = prepared.of(attempt);
+        if (finish.commitTime().isEmpty()) {
+            parts.forEach(prepared::remove);
+            if (!startsInFuture(attempt, stamp)) abort(attempt, ABORTED_ELSEWHERE, stamp);
+            return Result.WRITTEN;
+        }
+        if (parts.isEmpty()) return Result.WRITTEN;
+        HybridTime time = finish.commitTime().get();
+        outcomes.record(attempt, new TransactionResult.Committed(time, List.of()), stamp);
+        KvStateMachine.write(parts.getFirst().rows().writes(), rows.writes(time, history));
+        prepared.remove(parts.getFirst());
+        return parts.size() > 1 ? PREPARED : Result.WRITTEN;
+    }
+
+    private Optional<TransactionResult> changedRead(TransactionCommand step) {
+        ReadWriteSet set = step.rows();
+        if (set.keyReads().isEmpty() && set.pageReads().isEmpty()) return Optional.empty();
+        return rows.readerAt(HybridTime.MAX)
+                .firstChange(set.keyReads(), set.pageReads())
+                .map(what ->
+                        new TransactionResult.Aborted(
+                                ErrorCode.TRANSACTION_CONFLICT,
+                                what
+                                        + " changed after the transaction read it; run the transaction again"));
+    }
+
+    private Optional<TransactionResult> conflict(
+            Command step, Attempt attempt, boolean mayHoldParts) {
+        if (prepared.isEmpty()) return Optional.empty();
+        NavigableSet<Attempt> others = prepared.conflictsWith(step);
+        others.remove(attempt);
+        if (others.isEmpty()) return Optional.empty();
+        TransactionId oldest = others.first().transaction();
+        if (mayHoldParts && oldest.isOlderThan(attempt.transaction()))
+            return Optional.of(
+                    new TransactionResult.Aborted(
+                            ErrorCode.ROW_LOCKED,
+                            "the older transaction "
+                                    + oldest
+                                    + " is committing the same rows; retry"));
+        return Optional.of(new TransactionResult.Blocked(others.first()));
+    }
+
+    void drainTo(KvBatch batch) {
+        prepared.drainTo(batch);
+        outcomes.drainTo(batch);
+    }
+
+    void written() {
+        outcomes.written();
+    }
+}

@@ -1,0 +1,144 @@
+package io.capstan.transaction.coordinator;
+
+import io.capstan.core.id.ShardId;
+import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Result;
+import io.capstan.core.request.TransactionCommand;
+import io.capstan.core.request.TransactionQuery;
+import io.capstan.core.request.TransactionResult;
+import io.capstan.core.time.HybridTime;
+import io.capstan.core.transaction.Attempt;
+import io.capstan.storage.shard.PreparedPart;
+import io.capstan.storage.shard.UnfinishedCommit;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Carries decisions to the prepared shards, and obtains a decision where none was made.
+///
+/// Nothing here is retried. The records stay in their shards until the work is done, and their
+/// leaders ask for it again.
+final class CommitRecovery {
+    /// The most transactions that are resolved, or finished, at once; others have to ask again.
+    private static final int MAX_IN_PROGRESS = 4_096;
+
+    /// Finished commits are reported to their deciding shard together, after this time.
+    private static final long COMPLETE_AFTER_MILLIS = 100;
+
+    private static final TransactionResult.Aborted ABANDONED =
+            new TransactionResult.Aborted(
+                    ErrorCode.COMMIT_INTERRUPTED,
+                    "the commit took too long while it reserved rows; run the transaction again");
+
+    private record PreparedAttempt(ShardId shard, Attempt attempt) {}
+
+    private final ShardCalls calls;
+    private final ShardDirectory directory;
+    private final Set<PreparedAttempt> resolving = new LinkedHashSet<>();
+    private final Set<Attempt> finishing = new LinkedHashSet<>();
+    private final Map<ShardId, List<Attempt>> finished = new TreeMap<>();
+
+    CommitRecovery(ShardCalls calls, ShardDirectory directory) {
+        this.calls = calls;
+        this.directory = directory;
+    }
+
+    /// The attempt is recorded as aborted.
+    void discard(Attempt attempt, List<ShardId> participants) {
+        for (ShardId shard : participants) finishIn(shard, attempt, Optional.empty(), _ -> {});
+    }
+
+    void finish(ShardId decider, UnfinishedCommit commit) {
+        if (finishing.size() >= MAX_IN_PROGRESS || !finishing.add(commit.attempt())) return;
+        List<Boolean> successes = new ArrayList<>();
+        for (ShardId shard : commit.participants())
+            finishIn(
+                    shard,
+                    commit.attempt(),
+                    Optional.of(commit.time()),
+                    success -> {
+                        successes.add(success);
+                        if (successes.size() < commit.participants().size()) return;
+                        if (successes.contains(false)) finishing.remove(commit.attempt());
+                        else completeLater(decider, commit.attempt());
+                    });
+    }
+
+    private void finishIn(
+            ShardId shard,
+            Attempt attempt,
+            Optional<HybridTime> commitTime,
+            Consumer<Boolean> then) {
+        if (directory.isDropped(shard)) {
+            then.accept(true);
+            return;
+        }
+        calls.command(
+                shard,
+                new TransactionCommand.Finish(calls.tag(), attempt, commitTime),
+                outcome -> {
+                    boolean hasMoreParts =
+                            ShardCalls.resultOf(outcome) instanceof TransactionResult.Prepared;
+                    if (hasMoreParts) finishIn(shard, attempt, commitTime, then);
+                    else then.accept(outcome instanceof Outcome.Done);
+                });
+    }
+
+    private void completeLater(ShardId decider, Attempt attempt) {
+        if (finished.isEmpty()) calls.after(COMPLETE_AFTER_MILLIS, this::complete);
+        finished.computeIfAbsent(decider, _ -> new ArrayList<>()).add(attempt);
+    }
+
+    private void complete() {
+        finished.forEach((decider, attempts) ->
+                calls.command(
+                        decider,
+                        new TransactionCommand.Complete(
+                                calls.tag(), attempts.stream().map(Attempt::transaction).toList()),
+                        _ -> attempts.forEach(finishing::remove)));
+        finished.clear();
+    }
+
+    /// Asks the deciding shard about a part that is prepared in `shard`.
+    void resolve(ShardId shard, PreparedPart part, boolean mayAbort) {
+        PreparedAttempt prepared = new PreparedAttempt(shard, part.attempt());
+        if (resolving.size() >= MAX_IN_PROGRESS || !resolving.add(prepared)) return;
+        if (directory.isDropped(part.decider())) {
+            resolved(prepared, ABANDONED);
+            return;
+        }
+        calls.query(
+                part.decider(),
+                new TransactionQuery.FindOutcome(part.attempt()),
+                outcome -> {
+                    Result known = ShardCalls.resultOf(outcome);
+                    if (mayAbort
+                            && known instanceof TransactionResult.Undecided undecided
+                            && !undecided.preparesParts()) abort(prepared, part.decider());
+                    else resolved(prepared, known);
+                });
+    }
+
+    private void abort(PreparedAttempt prepared, ShardId decider) {
+        calls.command(
+                decider,
+                new TransactionCommand.Abort(calls.tag(), prepared.attempt(), ABANDONED),
+                outcome -> resolved(prepared, ShardCalls.resultOf(outcome)));
+    }
+
+    private void resolved(PreparedAttempt prepared, @Nullable Result decision) {
+        Consumer<Boolean> end = _ -> resolving.remove(prepared);
+        if (decision instanceof TransactionResult.Committed committed)
+            finishIn(prepared.shard(), prepared.attempt(), Optional.of(committed.time()), end);
+        else if (decision instanceof TransactionResult.Aborted)
+            finishIn(prepared.shard(), prepared.attempt(), Optional.empty(), end);
+        else resolving.remove(prepared);
+    }
+}

@@ -1,0 +1,126 @@
+package io.capstan.transaction.coordinator;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.id.ShardId;
+import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Query;
+import io.capstan.core.request.Request;
+import io.capstan.core.request.Result;
+import io.capstan.core.request.Row;
+import io.capstan.core.request.TransactionQuery;
+import io.capstan.core.request.TransactionResult;
+import io.capstan.core.time.HybridTime;
+import io.capstan.core.transaction.ReadTarget;
+import io.capstan.core.transaction.ReadTime;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.stream.Stream;
+
+/// One read of a transaction: chooses its time, asks the shards, and merges their answers.
+///
+/// Without locks it asks all shards at once, for the same time. With locks it asks one after the
+/// other, and stops at the first that makes it wait.
+final class MultiShardRead {
+    private final ShardCalls calls;
+    private final Request request;
+    private final TransactionQuery.Read read;
+    private final NavigableMap<ShardId, ReadTarget> unasked;
+    private final ReadTime time;
+    private final List<Row> rows = new ArrayList<>();
+    private final List<Bytes> unread = new ArrayList<>();
+    private final List<Bytes> skipped = new ArrayList<>();
+    private final List<TransactionResult.ShardPosition> positions = new ArrayList<>();
+    private HybridTime newest = HybridTime.ZERO;
+    private long bytes;
+    private int unanswered;
+    private boolean changed;
+    private boolean replied;
+
+    MultiShardRead(
+            ShardCalls calls, TableShards shards, Request request, TransactionQuery.Read read) {
+        this.calls = calls;
+        this.request = request;
+        this.read = read;
+        unasked = shards.divide(read.target());
+        unanswered = unasked.size();
+        time = chooseTime();
+    }
+
+    private ReadTime chooseTime() {
+        if (read.time().isExact()) return read.time();
+        HybridTime least =
+                HybridTime.max(
+                        read.time().time(),
+                        HybridTime.max(calls.now().hybrid(), request.token().seen()));
+        if (read.time().choice() == ReadTime.Choice.LATEST_POSSIBLE)
+            least = HybridTime.max(least, HybridTime.ofMillis(calls.now().wall().latestMillis()));
+        return unasked.size() == 1 || read.lock().isPresent()
+                ? ReadTime.atLeast(least)
+                : ReadTime.exactly(least);
+    }
+
+    void start() {
+        if (unasked.isEmpty())
+            reply(
+                    new Outcome.Refused(
+                            ErrorCode.MALFORMED, "the read has no key; name at least one"));
+        else if (read.lock().isPresent()) askNext();
+        else while (!unasked.isEmpty()) askNext();
+    }
+
+    private void askNext() {
+        Map.Entry<ShardId, ReadTarget> next = unasked.pollFirstEntry();
+        calls.read(
+                request,
+                next.getKey(),
+                new TransactionQuery.Read(next.getValue(), time, read.lock()),
+                this::answered);
+    }
+
+    private void answered(Outcome outcome) {
+        if (replied) return;
+        if (!(outcome instanceof Outcome.Done done)) reply(outcome);
+        else if (done.result() instanceof TransactionResult.RowsRead part) add(done, part);
+        else if (done.result() instanceof TransactionResult.LockPending pending) {
+            List<ShardId> shards =
+                    Stream.concat(
+                                    positions.stream().map(TransactionResult.ShardPosition::shard),
+                                    Stream.of(done.shard()))
+                            .toList();
+            reply(
+                    done,
+                    new TransactionResult.LockPending(pending.key(), pending.blockers(), shards));
+        }
+    }
+
+    private void add(Outcome.Done done, TransactionResult.RowsRead part) {
+        for (Row row : part.rows()) {
+            if (bytes < Query.MAX_BYTES) rows.add(row);
+            else unread.add(row.key());
+            bytes += row.key().length() + row.value().length();
+        }
+        unread.addAll(part.unread());
+        skipped.addAll(part.skipped());
+        positions.addAll(part.positions());
+        changed |= part.changed();
+        newest = HybridTime.max(newest, done.stamp());
+        if (--unanswered == 0)
+            reply(
+                    done,
+                    new TransactionResult.RowsRead(
+                            rows, part.page(), unread, skipped, changed, positions));
+        else if (!unasked.isEmpty()) askNext();
+    }
+
+    private void reply(Outcome.Done last, Result result) {
+        reply(new Outcome.Done(result, last.shard(), last.position(), newest));
+    }
+
+    private void reply(Outcome outcome) {
+        replied = true;
+        calls.reply(request, outcome);
+    }
+}

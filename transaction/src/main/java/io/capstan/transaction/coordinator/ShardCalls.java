@@ -1,0 +1,153 @@
+package io.capstan.transaction.coordinator;
+
+import io.capstan.core.actor.Outbox;
+import io.capstan.core.actor.Timer;
+import io.capstan.core.consistency.Consistency;
+import io.capstan.core.consistency.SessionToken;
+import io.capstan.core.id.ClientId;
+import io.capstan.core.id.NodeId;
+import io.capstan.core.id.RequestId;
+import io.capstan.core.id.ShardId;
+import io.capstan.core.id.TableId;
+import io.capstan.core.request.Operation;
+import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Request;
+import io.capstan.core.request.RequestTag;
+import io.capstan.core.request.Result;
+import io.capstan.core.request.TransactionCommand;
+import io.capstan.core.request.TransactionQuery;
+import io.capstan.core.time.CurrentTime;
+import io.capstan.core.time.HybridTime;
+import io.capstan.core.trace.TraceContext;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// The coordinator's requests to shards and its delays, each with what happens afterwards. The
+/// router limits the open requests, and answers each of them by its expiry.
+final class ShardCalls {
+    static final Timer TIMER = new Timer("transactions");
+
+    /// How long one step of a commit may take; enough for an election.
+    private static final long STEP_MILLIS = 4_000;
+
+    private static final TableId NO_TABLE = new TableId(0);
+
+    private final NodeId self;
+    private final ClientId client;
+    private final Map<Long, Consumer<Outcome>> open = new LinkedHashMap<>();
+    private final TreeMap<Long, List<Runnable>> delayed = new TreeMap<>();
+    private long lastNumber;
+    private @Nullable CurrentTime now;
+    private @Nullable Outbox<?> out;
+
+    ShardCalls(NodeId self, ClientId client) {
+        this.self = self;
+        this.client = client;
+    }
+
+    void startStep(CurrentTime time, Outbox<?> outbox) {
+        now = time;
+        out = outbox;
+    }
+
+    CurrentTime now() {
+        return Objects.requireNonNull(now);
+    }
+
+    private Outbox<?> out() {
+        return Objects.requireNonNull(out);
+    }
+
+    int openCalls() {
+        return open.size();
+    }
+
+    /// A tag for one step of a commit.
+    RequestTag tag() {
+        return tag(HybridTime.MAX);
+    }
+
+    /// The same, but it expires no later than `latest`.
+    RequestTag tag(HybridTime latest) {
+        HybridTime usual = now().hybrid().plusMillis(STEP_MILLIS);
+        return tagUntil(usual.isAfter(latest) ? latest : usual);
+    }
+
+    private RequestTag tagUntil(HybridTime expiry) {
+        return new RequestTag(new RequestId(client, ++lastNumber), 0, expiry);
+    }
+
+    void command(ShardId shard, TransactionCommand command, Consumer<Outcome> then) {
+        call(command.tag(), shard, Consistency.LINEARIZABLE, command, then);
+    }
+
+    void query(ShardId shard, TransactionQuery query, Consumer<Outcome> then) {
+        call(tag(), shard, Consistency.LINEARIZABLE, query, then);
+    }
+
+    /// Sends a part of a client's read, with its level and expiry.
+    void read(Request whole, ShardId shard, TransactionQuery query, Consumer<Outcome> then) {
+        call(tagUntil(whole.tag().expiry()), shard, whole.level(), query, then);
+    }
+
+    private void call(
+            RequestTag tag,
+            ShardId shard,
+            Consistency level,
+            Operation operation,
+            Consumer<Outcome> then) {
+        open.put(tag.id().number(), then);
+        out().call(
+                        new Request(
+                                tag,
+                                self,
+                                NO_TABLE,
+                                shard,
+                                0,
+                                level,
+                                SessionToken.NONE,
+                                TraceContext.NONE,
+                                operation));
+    }
+
+    void answered(RequestId id, Outcome outcome) {
+        Consumer<Outcome> then = open.remove(id.number());
+        if (then != null) then.accept(outcome);
+    }
+
+    void reply(Request request, Outcome outcome) {
+        out().reply(request.id(), outcome);
+    }
+
+    void after(long millis, Runnable task) {
+        delayed.computeIfAbsent(now().monotonicNanos() + millis * 1_000_000, _ -> new ArrayList<>())
+                .add(task);
+        setTimer();
+    }
+
+    void runDue() {
+        while (!delayed.isEmpty() && delayed.firstKey() <= now().monotonicNanos())
+            delayed.pollFirstEntry().getValue().forEach(Runnable::run);
+        setTimer();
+    }
+
+    private void setTimer() {
+        if (!delayed.isEmpty())
+            out().schedule(
+                            TIMER,
+                            Duration.ofNanos(
+                                    Math.max(0, delayed.firstKey() - now().monotonicNanos())));
+    }
+
+    /// The result of a request that was carried out; null for any other outcome.
+    static @Nullable Result resultOf(Outcome outcome) {
+        return outcome instanceof Outcome.Done done ? done.result() : null;
+    }
+}

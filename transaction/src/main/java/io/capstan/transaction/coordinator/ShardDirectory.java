@@ -1,0 +1,22 @@
+package io.capstan.transaction.coordinator;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.id.ShardId;
+import io.capstan.core.id.TableId;
+import io.capstan.core.shard.ShardDescriptor;
+import java.util.Optional;
+import java.util.SortedMap;
+
+/// What a coordinator needs from its node's catalog.
+public interface ShardDirectory {
+    /// The table's shards by their first routing key; empty if the table is unknown here.
+    SortedMap<Bytes, ShardDescriptor> shardsOf(TableId table);
+
+    Optional<ShardDescriptor> shardAt(TableId table, Bytes routingKey);
+
+    /// Whether the shard's table was dropped.
+    boolean isDropped(ShardId shard);
+
+    /// Asks for a newer catalog.
+    void refresh();
+}

@@ -1,0 +1,88 @@
+package io.capstan.transaction.coordinator;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.id.ShardId;
+import io.capstan.core.id.TableId;
+import io.capstan.core.request.Mutation;
+import io.capstan.core.request.ReadWriteSet;
+import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.core.transaction.KeyRead;
+import io.capstan.core.transaction.PageRead;
+import io.capstan.core.transaction.ReadTarget;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/// Divides keys and pages among the shards of a known table.
+final class TableShards {
+    private final ShardDirectory directory;
+    private final TableId table;
+    private final ShardDescriptor first;
+
+    TableShards(ShardDirectory directory, TableId table) {
+        this.directory = directory;
+        this.table = table;
+        first = directory.shardsOf(table).values().iterator().next();
+    }
+
+    /// Whether the directory has all shards of the table.
+    static boolean isKnown(ShardDirectory directory, TableId table) {
+        Bytes next = Bytes.EMPTY;
+        for (ShardDescriptor shard : directory.shardsOf(table).values()) {
+            if (!shard.range().from().equals(next)) return false;
+            next = shard.range().until();
+            if (next.isEmpty()) return true;
+        }
+        return false;
+    }
+
+    ShardId ofKey(Bytes key) {
+        return first.range().until().isEmpty()
+                ? first.shard()
+                : ofRoutingKey(first.partitioning().routingKey(key));
+    }
+
+    ShardId ofRoutingKey(Bytes routingKey) {
+        return directory.shardAt(table, routingKey).orElseThrow().shard();
+    }
+
+    /// The shard of the first write comes first.
+    Map<ShardId, ReadWriteSet> divide(ReadWriteSet rows) {
+        Map<ShardId, ReadWriteSet.Builder> builders = new LinkedHashMap<>();
+        Function<ShardId, ReadWriteSet.Builder> of =
+                shard -> builders.computeIfAbsent(shard, _ -> new ReadWriteSet.Builder());
+        for (Mutation write : rows.writes()) of.apply(ofKey(write.key())).add(write);
+        for (KeyRead read : rows.keyReads()) of.apply(ofKey(read.key())).add(read);
+        for (PageRead page : rows.pageReads())
+            of.apply(ofRoutingKey(page.routingKeys().from())).add(page);
+        Map<ShardId, ReadWriteSet> divided = new LinkedHashMap<>();
+        builders.forEach((shard, builder) -> divided.put(shard, builder.build()));
+        return divided;
+    }
+
+    /// In the order of the shards' ids, so that all transactions lock in the same order.
+    NavigableMap<ShardId, ReadTarget> divide(ReadTarget target) {
+        TreeMap<ShardId, ReadTarget> divided = new TreeMap<>();
+        switch (target) {
+            case ReadTarget.Keys keys -> {
+                Map<ShardId, List<Bytes>> byShard = new TreeMap<>();
+                for (Bytes key : keys.keys())
+                    byShard.computeIfAbsent(ofKey(key), _ -> new ArrayList<>()).add(key);
+                byShard.forEach((shard, its) -> divided.put(shard, new ReadTarget.Keys(its)));
+            }
+            case ReadTarget.Page page -> divided.put(ofRoutingKey(page.start()), page);
+            case ReadTarget.Recheck recheck ->
+                    divide(new ReadWriteSet(recheck.keys(), recheck.pages(), List.of()))
+                            .forEach((shard, its) ->
+                                    divided.put(
+                                            shard,
+                                            new ReadTarget.Recheck(
+                                                    its.keyReads(), its.pageReads())));
+        }
+        return divided;
+    }
+}

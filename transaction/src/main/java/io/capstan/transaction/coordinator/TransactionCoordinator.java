@@ -1,0 +1,154 @@
+package io.capstan.transaction.coordinator;
+
+import io.capstan.core.actor.Actor;
+import io.capstan.core.actor.ActorStatus;
+import io.capstan.core.actor.Input;
+import io.capstan.core.actor.Message;
+import io.capstan.core.actor.Outbox;
+import io.capstan.core.actor.Timer;
+import io.capstan.core.consistency.ReadPosition;
+import io.capstan.core.id.ClientId;
+import io.capstan.core.id.NodeId;
+import io.capstan.core.id.RequestId;
+import io.capstan.core.id.ShardId;
+import io.capstan.core.id.TableId;
+import io.capstan.core.request.CommitRequest;
+import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Outcome;
+import io.capstan.core.request.ReadWriteSet;
+import io.capstan.core.request.Request;
+import io.capstan.core.request.TransactionQuery;
+import io.capstan.core.request.TransactionResult;
+import io.capstan.core.time.CurrentTime;
+import io.capstan.core.time.HybridTime;
+import io.capstan.storage.shard.PreparedPart;
+import io.capstan.storage.shard.UnfinishedCommit;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// The actor that coordinates the transactions whose requests arrive at this node. It sends no
+/// messages of its own, only requests to shards, so it works with any message type.
+public final class TransactionCoordinator<M extends Message> implements Actor<M> {
+    /// The host fires this timer after [#resolve] and [#finish].
+    public static final Timer RECOVER = new Timer("recover");
+
+    /// How often and how long a request waits for a table that is not in the catalog yet.
+    private static final int CATALOG_WAITS = 10;
+
+    private static final long CATALOG_WAIT_MILLIS = 100;
+
+    private final ShardDirectory directory;
+    private final ShardCalls calls;
+    private final CommitRecovery recovery;
+    private final List<Runnable> recoveries = new ArrayList<>();
+
+    /// `client` names the coordinator's requests; it is drawn anew for every process.
+    public TransactionCoordinator(NodeId self, ClientId client, ShardDirectory directory) {
+        this.directory = directory;
+        calls = new ShardCalls(self, client);
+        recovery = new CommitRecovery(calls, directory);
+    }
+
+    /// Whether a client's request goes to the coordinator instead of the router.
+    public static boolean coordinates(Request request) {
+        return request.operation() instanceof CommitRequest
+                || request.operation() instanceof TransactionQuery.Read;
+    }
+
+    /// In its next step, finds out the outcome of a part that is prepared in `shard`.
+    public void resolve(ShardId shard, PreparedPart part, boolean mayAbort) {
+        recoveries.add(() -> recovery.resolve(shard, part, mayAbort));
+    }
+
+    /// In its next step, finishes a commit in all its shards.
+    public void finish(ShardId decider, UnfinishedCommit commit) {
+        recoveries.add(() -> recovery.finish(decider, commit));
+    }
+
+    @Override
+    public void on(CurrentTime now, Input<M> input, Outbox<M> out) {
+        calls.startStep(now, out);
+        if (input instanceof Input.RequestReceived<M>(Request request))
+            start(request, CATALOG_WAITS);
+        else if (input instanceof Input.CallAnswered<M>(RequestId id, Outcome outcome))
+            calls.answered(id, outcome);
+        else {
+            recoveries.forEach(Runnable::run);
+            recoveries.clear();
+            calls.runDue();
+        }
+    }
+
+    private void start(Request request, int waitsLeft) {
+        Optional<TableId> unknown = unknownTable(request);
+        if (unknown.isPresent()) awaitCatalog(request, unknown.get(), waitsLeft);
+        else if (request.operation() instanceof CommitRequest commit) commit(request, commit);
+        else if (request.operation() instanceof TransactionQuery.Read read)
+            new MultiShardRead(calls, new TableShards(directory, request.table()), request, read)
+                    .start();
+    }
+
+    private Optional<TableId> unknownTable(Request request) {
+        if (!(request.operation() instanceof CommitRequest commit))
+            return TableShards.isKnown(directory, request.table())
+                    ? Optional.empty()
+                    : Optional.of(request.table());
+        for (CommitRequest.TablePart part : commit.tables())
+            if (!TableShards.isKnown(directory, part.table())) return Optional.of(part.table());
+        return Optional.empty();
+    }
+
+    private void awaitCatalog(Request request, TableId table, int waitsLeft) {
+        directory.refresh();
+        if (waitsLeft > 0) calls.after(CATALOG_WAIT_MILLIS, () -> start(request, waitsLeft - 1));
+        else
+            calls.reply(
+                    request,
+                    new Outcome.Refused(
+                            ErrorCode.UNKNOWN_TABLE,
+                            "there is no table " + table + "; it may have been dropped"));
+    }
+
+    private void commit(Request request, CommitRequest commit) {
+        Map<ShardId, ReadWriteSet> rows = new LinkedHashMap<>();
+        int parts = 0;
+        for (CommitRequest.TablePart part : commit.tables()) {
+            Map<ShardId, ReadWriteSet> divided =
+                    new TableShards(directory, part.table()).divide(part.rows());
+            parts += divided.size();
+            rows.putAll(divided);
+        }
+        boolean onlyWaits =
+                rows.isEmpty() && commit.preparedShards().isEmpty() && commit.commitWait();
+        if (onlyWaits)
+            TwoPhaseCommit.replyWhenPast(
+                    calls, request, commit.after(), readOnlyCommit(commit.after()));
+        else if (rows.isEmpty() || rows.size() != parts)
+            calls.reply(
+                    request,
+                    new Outcome.Refused(
+                            ErrorCode.MALFORMED,
+                            "a commit needs at least one key, and must name each table once"));
+        else new TwoPhaseCommit(calls, recovery, request, commit, rows).start();
+    }
+
+    private static Outcome readOnlyCommit(HybridTime time) {
+        return new Outcome.Done(
+                new TransactionResult.Committed(time, List.of()),
+                ShardId.SYSTEM,
+                ReadPosition.atIndex(0, HybridTime.ZERO),
+                time);
+    }
+
+    @Override
+    public ActorStatus status() {
+        return new ActorStatus(
+                "coordinator", 0, 0, 0, 0, NodeId.NONE, "calls=" + calls.openCalls());
+    }
+
+    @Override
+    public void checkInvariants() {}
+}

@@ -1,0 +1,327 @@
+package io.capstan.transaction.participant;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.request.Command;
+import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Mutation;
+import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Request;
+import io.capstan.core.request.TransactionQuery;
+import io.capstan.core.request.TransactionResult;
+import io.capstan.core.time.HybridTime;
+import io.capstan.core.transaction.Attempt;
+import io.capstan.core.transaction.LockMode;
+import io.capstan.core.transaction.LockRequest;
+import io.capstan.core.transaction.ReadTarget;
+import io.capstan.core.transaction.TransactionActivity;
+import io.capstan.core.transaction.TransactionId;
+import io.capstan.core.transaction.TransactionLimits;
+import io.capstan.core.transaction.WaitPolicy;
+import io.capstan.transaction.participant.LockTable.Access;
+import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Takes the locks that requests need at a leader, and passes each request on once it has them.
+///
+/// A transaction keeps its locks until it ends or its lease runs out. A plain write that meets a
+/// lock queues like a transaction, and releases its locks as soon as it is proposed.
+final class LockRequests {
+    /// The most locked rows in a shard, and the most owners; further requests are refused with
+    /// `CAP-1103`.
+    private static final int MAX_LOCKS = 4 * TransactionLimits.MAX_ROWS;
+
+    private static final int MAX_OWNERS = 65_536;
+
+    /// A request is answered before the router or the client would repeat it and so make its
+    /// outcome uncertain.
+    private static final int MAX_WAIT_MILLIS = 500;
+
+    private record WantedLock(Bytes key, Access access) {}
+
+    private record OpenRequest(
+            Request request, ArrayDeque<WantedLock> wanted, WaitPolicy policy, long answerAtNanos) {
+        boolean isPlainWrite() {
+            return request.operation() instanceof Command;
+        }
+    }
+
+    private static final class LockOwner {
+        Attempt attempt;
+        long leaseEndNanos;
+        List<Attempt> waitsFor = List.of();
+        boolean preparesParts;
+        @Nullable OpenRequest open;
+
+        LockOwner(Attempt attempt) {
+            this.attempt = attempt;
+        }
+
+        TransactionId id() {
+            return attempt.transaction();
+        }
+    }
+
+    private final ParticipantContext context;
+    private final LockTable table = new LockTable();
+    private final Map<TransactionId, LockOwner> owners = new LinkedHashMap<>();
+    private long plainWrites;
+
+    LockRequests(ParticipantContext context) {
+        this.context = context;
+    }
+
+    boolean isEmpty() {
+        return owners.isEmpty();
+    }
+
+    void lock(Request request, ReadTarget target, LockRequest lock) {
+        ArrayDeque<WantedLock> wanted =
+                target instanceof ReadTarget.Keys(List<Bytes> keys)
+                        ? wanted(keys, access(lock.mode()))
+                        : wanted(List.of(LockTable.WHOLE_SHARD), Access.READ);
+        start(
+                lock.attempt(),
+                new OpenRequest(
+                        request,
+                        wanted,
+                        lock.policy(),
+                        inMillis(Math.min(lock.pollMillis(), MAX_WAIT_MILLIS))));
+    }
+
+    void plainWrite(Request request, Command command) {
+        TransactionId id = new TransactionId(context.now().hybrid().millis(), ++plainWrites);
+        if (lockedKey(id, command).isEmpty()) {
+            context.submit(request);
+            return;
+        }
+        List<Bytes> keys = command.writes().stream().map(Mutation::key).sorted().toList();
+        start(
+                Attempt.first(id),
+                new OpenRequest(
+                        request,
+                        wanted(keys, Access.WRITE),
+                        WaitPolicy.WAIT,
+                        inMillis(MAX_WAIT_MILLIS)));
+    }
+
+    /// A commit does not wait for locks, since it may be prepared elsewhere. Its client takes the
+    /// locks and tries again.
+    Optional<Outcome> commitRefusal(TransactionId id, Command command) {
+        if (isEmpty()) return Optional.empty();
+        return lockedKey(id, command).map(key -> locked(ErrorCode.ROW_LOCKED, id, key));
+    }
+
+    private Optional<Bytes> lockedKey(TransactionId id, Command command) {
+        for (Mutation write : command.writes())
+            if (!table.isAvailable(id, write.key(), Access.WRITE)) return Optional.of(write.key());
+        boolean mayWrite =
+                command.writes().isEmpty()
+                        || table.isAvailable(id, LockTable.WHOLE_SHARD, Access.WRITE_SOME);
+        return mayWrite ? Optional.empty() : Optional.of(LockTable.WHOLE_SHARD);
+    }
+
+    boolean holds(LockRequest lock, Bytes key) {
+        return table.holds(lock.attempt().transaction(), key, access(lock.mode()));
+    }
+
+    boolean preparesParts(Attempt attempt) {
+        LockOwner owner = owners.get(attempt.transaction());
+        return owner != null && owner.preparesParts && owner.attempt.equals(attempt);
+    }
+
+    void renew(TransactionQuery.RenewLocks renewal) {
+        boolean isKnown = owners.containsKey(renewal.attempt().transaction());
+        if (!isKnown && (!renewal.preparesParts() || isFull())) return;
+        LockOwner owner = renewed(renewal.attempt());
+        owner.waitsFor = renewal.waitsFor().stream().limit(TransactionLimits.MAX_BLOCKERS).toList();
+        owner.preparesParts = renewal.preparesParts();
+    }
+
+    /// A late release of an earlier attempt leaves the locks of the current one alone.
+    void release(Attempt attempt) {
+        LockOwner owner = owners.get(attempt.transaction());
+        if (owner == null || owner.attempt.number() > attempt.number()) return;
+        remove(owner);
+        continueGranted();
+    }
+
+    /// Answers requests that have waited long enough, and ends leases.
+    void tick() {
+        long now = context.now().monotonicNanos();
+        for (LockOwner owner : List.copyOf(owners.values())) {
+            OpenRequest open = owner.open;
+            boolean isDue = open != null && open.answerAtNanos() <= now;
+            if (owner.leaseEndNanos <= now || (isDue && open != null && open.isPlainWrite()))
+                remove(owner);
+            else if (isDue) answerPending(owner);
+            continueGranted();
+        }
+    }
+
+    /// The replica no longer leads: the protocol will redirect the waiting requests.
+    void submitWaiting() {
+        for (LockOwner owner : owners.values())
+            if (owner.open != null) context.submit(owner.open.request());
+    }
+
+    void addActivities(List<TransactionActivity> activities) {
+        for (LockOwner owner : owners.values()) {
+            if (owner.open != null && owner.open.isPlainWrite()) continue;
+            List<Bytes> keys =
+                    table.keysOf(owner.id()).stream()
+                            .filter(key ->
+                                    !key.isEmpty() || table.holds(owner.id(), key, Access.READ))
+                            .toList();
+            if (!keys.isEmpty())
+                activities.add(
+                        new TransactionActivity(
+                                owner.id(),
+                                TransactionActivity.State.HOLDS_LOCKS,
+                                keys.size(),
+                                keys.getFirst(),
+                                List.of()));
+            table.awaitedKey(owner.id())
+                    .ifPresent(key ->
+                            activities.add(
+                                    new TransactionActivity(
+                                            owner.id(),
+                                            TransactionActivity.State.WAITING,
+                                            1,
+                                            key,
+                                            table.otherHolders(owner.id(), key))));
+        }
+    }
+
+    private boolean isFull() {
+        return table.size() >= MAX_LOCKS || owners.size() >= MAX_OWNERS;
+    }
+
+    private void start(Attempt attempt, OpenRequest request) {
+        if (isFull()) {
+            context.answer(
+                    request.request(),
+                    new Outcome.Refused(
+                            ErrorCode.OVERLOADED,
+                            owners.size()
+                                    + " transactions hold "
+                                    + table.size()
+                                    + " locks in "
+                                    + context.store().shard()
+                                    + "; retry later"));
+            return;
+        }
+        LockOwner owner = renewed(attempt);
+        answerPending(owner);
+        owner.open = request;
+        advance(owner, request);
+        continueGranted();
+    }
+
+    private LockOwner renewed(Attempt attempt) {
+        LockOwner owner =
+                owners.computeIfAbsent(attempt.transaction(), _ -> new LockOwner(attempt));
+        if (attempt.number() > owner.attempt.number()) owner.attempt = attempt;
+        owner.leaseEndNanos = inMillis(TransactionLimits.LOCK_LEASE.toMillis());
+        context.requestTicks();
+        return owner;
+    }
+
+    private void advance(LockOwner owner, OpenRequest open) {
+        for (WantedLock next = open.wanted().poll(); next != null; next = open.wanted().poll()) {
+            if (table.tryLock(owner.id(), next.key(), next.access())) continue;
+            switch (open.policy()) {
+                case WAIT -> {
+                    open.wanted().addFirst(next);
+                    table.enqueue(owner.id(), next.key(), next.access());
+                    return;
+                }
+                case NOWAIT -> {
+                    owner.open = null;
+                    context.answer(
+                            open.request(), locked(ErrorCode.ROW_LOCKED, owner.id(), next.key()));
+                    return;
+                }
+                case SKIP_LOCKED -> {
+                    if (next.key().equals(LockTable.WHOLE_SHARD)) open.wanted().clear();
+                }
+            }
+        }
+        owner.open = null;
+        owner.waitsFor = List.of();
+        context.submit(open.request());
+        if (open.isPlainWrite()) remove(owner);
+    }
+
+    private void continueGranted() {
+        for (TransactionId id = table.pollGranted(); id != null; id = table.pollGranted()) {
+            LockOwner owner = owners.get(id);
+            if (owner != null && owner.open != null) advance(owner, owner.open);
+        }
+    }
+
+    private void remove(LockOwner owner) {
+        answerPending(owner);
+        owners.remove(owner.id());
+        table.releaseAll(owner.id());
+    }
+
+    /// Plain writes get `CAP-1103`, which clients of every version know and retry.
+    private void answerPending(LockOwner owner) {
+        OpenRequest open = owner.open;
+        if (open == null) return;
+        owner.open = null;
+        Bytes key = open.wanted().element().key();
+        context.answer(
+                open.request(),
+                open.isPlainWrite()
+                        ? locked(ErrorCode.OVERLOADED, owner.id(), key)
+                        : context.done(
+                                new TransactionResult.LockPending(
+                                        key, blockers(owner, key), List.of()),
+                                HybridTime.ZERO));
+    }
+
+    private List<Attempt> blockers(LockOwner waiter, Bytes key) {
+        Set<Attempt> blockers = new LinkedHashSet<>();
+        for (TransactionId id : table.otherHolders(waiter.id(), key)) {
+            LockOwner holder = Objects.requireNonNull(owners.get(id));
+            blockers.add(holder.attempt);
+            blockers.addAll(holder.waitsFor);
+        }
+        return blockers.stream().limit(TransactionLimits.MAX_BLOCKERS).toList();
+    }
+
+    private Outcome locked(ErrorCode code, TransactionId id, Bytes key) {
+        String what = key.isEmpty() ? "shard " + context.store().shard() : "key " + key;
+        String holder =
+                table.otherHolders(id, key).stream()
+                        .findFirst()
+                        .map(first -> " by transaction " + first)
+                        .orElse("");
+        return new Outcome.Refused(
+                code, what + " is locked" + holder + "; retry later, or see `capstan txn list`");
+    }
+
+    private long inMillis(long millis) {
+        return context.now().monotonicNanos() + millis * 1_000_000;
+    }
+
+    private static ArrayDeque<WantedLock> wanted(List<Bytes> keys, Access access) {
+        ArrayDeque<WantedLock> wanted = new ArrayDeque<>(keys.size() + 1);
+        if (access == Access.WRITE)
+            wanted.add(new WantedLock(LockTable.WHOLE_SHARD, Access.WRITE_SOME));
+        for (Bytes key : keys) wanted.add(new WantedLock(key, access));
+        return wanted;
+    }
+
+    private static Access access(LockMode mode) {
+        return mode == LockMode.EXCLUSIVE ? Access.WRITE : Access.READ;
+    }
+}

@@ -1,0 +1,236 @@
+package io.capstan.transaction.participant;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.actor.CommandResult;
+import io.capstan.core.request.Command;
+import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Operation;
+import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Query;
+import io.capstan.core.request.ReplicaEvidence;
+import io.capstan.core.request.Request;
+import io.capstan.core.request.Result;
+import io.capstan.core.request.TransactionCommand;
+import io.capstan.core.request.TransactionQuery;
+import io.capstan.core.request.TransactionResult;
+import io.capstan.core.time.HybridTime;
+import io.capstan.core.time.TimeInterval;
+import io.capstan.core.transaction.Attempt;
+import io.capstan.core.transaction.LockRequest;
+import io.capstan.core.transaction.ReadTarget;
+import io.capstan.core.transaction.TransactionActivity;
+import io.capstan.core.transaction.WaitPolicy;
+import io.capstan.storage.shard.TransactionStateMachine;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/// One replica's part in transactions. The node shows it each request before the protocol gets it,
+/// each query before it is answered, and the result of each command.
+///
+/// While nothing is locked or prepared, plain requests pass with one test.
+public final class Participant {
+    /// The most activities in one answer.
+    private static final int MAX_ACTIVITIES = 1_000;
+
+    private final ParticipantContext context;
+    private final PreparedWaiters waiters;
+    private final PlainReads plainReads;
+    private final SnapshotReads snapshotReads;
+    private LockRequests locks;
+    private boolean isLeader;
+
+    public Participant(ParticipantContext context) {
+        this.context = context;
+        waiters = new PreparedWaiters(context);
+        plainReads = new PlainReads(context, waiters);
+        snapshotReads = new SnapshotReads(context, waiters);
+        locks = new LockRequests(context);
+    }
+
+    /// The latest timestamp that any node with a correct clock can have given by now.
+    public static long latestStampMillis(TimeInterval wall) {
+        return 2 * wall.latestMillis() - wall.earliestMillis() + 1;
+    }
+
+    public void leadershipChanged(boolean leads) {
+        if (leads == isLeader) return;
+        isLeader = leads;
+        locks.submitWaiting();
+        locks = new LockRequests(context);
+        if (needsTicks()) context.requestTicks();
+    }
+
+    /// A new request has arrived.
+    public void requested(Request request) {
+        Operation operation = request.operation();
+        if (!isLeader) context.submit(request);
+        else if (operation instanceof TransactionQuery query) transactionQuery(request, query);
+        else if (operation instanceof TransactionCommand step) commitStep(request, step);
+        else if (!locks.isEmpty() && operation instanceof Command write)
+            locks.plainWrite(request, write);
+        else context.submit(request);
+    }
+
+    private void transactionQuery(Request request, TransactionQuery query) {
+        switch (query) {
+            case TransactionQuery.Read read -> {
+                Optional<Outcome> refusal = futureRefusal(read.time().time());
+                if (refusal.isPresent()) context.answer(request, refusal.get());
+                else if (read.lock().isPresent())
+                    locks.lock(request, read.target(), read.lock().get());
+                else context.submit(request);
+            }
+            case TransactionQuery.RenewLocks _, TransactionQuery.ReleaseLocks _ ->
+                    answer(request, query);
+            case TransactionQuery.FindOutcome _, TransactionQuery.ListActivity _ ->
+                    context.submit(request);
+        }
+    }
+
+    /// Only steps before the decision can be refused.
+    private void commitStep(Request request, TransactionCommand step) {
+        Optional<Outcome> refusal =
+                attemptOf(step)
+                        .flatMap(attempt ->
+                                futureRefusal(step.after())
+                                        .or(() ->
+                                                locks.commitRefusal(attempt.transaction(), step)));
+        if (refusal.isPresent()) context.answer(request, refusal.get());
+        else context.submit(request);
+    }
+
+    private Optional<Outcome> futureRefusal(HybridTime time) {
+        TimeInterval wall = context.now().wall();
+        if (time.millis() <= latestStampMillis(wall)
+                || !time.isAfter(context.store().appliedStamp())) return Optional.empty();
+        return Optional.of(
+                new Outcome.Refused(
+                        ErrorCode.CLOCK_AHEAD,
+                        "the transaction's time is "
+                                + (time.millis() - wall.millis())
+                                + " ms ahead of the leader of "
+                                + context.store().shard()
+                                + ", more than clock.max_error allows; check the clocks with `capstan doctor`"));
+    }
+
+    /// The attempt on whose behalf an operation can wait.
+    static Optional<Attempt> attemptOf(Operation operation) {
+        if (operation instanceof TransactionCommand.Prepare prepare)
+            return Optional.of(prepare.attempt());
+        if (operation instanceof TransactionCommand.Commit commit)
+            return Optional.of(commit.attempt());
+        return operation instanceof TransactionQuery.Read read
+                ? read.lock().map(LockRequest::attempt)
+                : Optional.empty();
+    }
+
+    /// The protocol allows the query to be answered now. Returns false if the caller should do
+    /// that.
+    public boolean takesQuery(Request request, Query query, ReplicaEvidence evidence) {
+        if (query instanceof TransactionQuery own) answer(request, own);
+        else if (state().prepared().isEmpty()) return false;
+        else plainReads.read(request, query, evidence);
+        return true;
+    }
+
+    private void answer(Request request, TransactionQuery query) {
+        switch (query) {
+            case TransactionQuery.Read read ->
+                    snapshotReads
+                            .refusal(read.target())
+                            .ifPresentOrElse(
+                                    why -> context.answer(request, why),
+                                    () -> snapshotReads.read(request, read, skippedKeys(read)));
+            case TransactionQuery.RenewLocks renewal -> {
+                locks.renew(renewal);
+                reply(request, Result.WRITTEN);
+            }
+            case TransactionQuery.ReleaseLocks release -> {
+                locks.release(release.attempt());
+                reply(request, Result.WRITTEN);
+            }
+            case TransactionQuery.FindOutcome(Attempt attempt) ->
+                    reply(
+                            request,
+                            state().outcomes()
+                                    .of(attempt, context.store().appliedStamp())
+                                    .orElseGet(() ->
+                                            new TransactionResult.Undecided(
+                                                    locks.preparesParts(attempt))));
+            case TransactionQuery.ListActivity _ ->
+                    reply(request, new TransactionResult.Activities(activities()));
+        }
+    }
+
+    private void reply(Request request, Result result) {
+        context.answer(request, context.done(result, HybridTime.ZERO));
+    }
+
+    private List<Bytes> skippedKeys(TransactionQuery.Read read) {
+        LockRequest lock = read.lock().orElse(null);
+        if (lock == null
+                || lock.policy() != WaitPolicy.SKIP_LOCKED
+                || !(read.target() instanceof ReadTarget.Keys(List<Bytes> keys))) return List.of();
+        return keys.stream().filter(key -> !locks.holds(lock, key)).toList();
+    }
+
+    private List<TransactionActivity> activities() {
+        List<TransactionActivity> all = new ArrayList<>();
+        locks.addActivities(all);
+        waiters.addActivities(all);
+        return all.stream()
+                .sorted(Comparator.comparing(TransactionActivity::transaction))
+                .limit(MAX_ACTIVITIES)
+                .toList();
+    }
+
+    /// The request's command met a prepared transaction; it is proposed again afterwards.
+    public void blocked(Request request, Attempt blocker) {
+        waiters.add(blocker, request, () -> requested(request));
+    }
+
+    /// These commands were applied.
+    public void applied(List<CommandResult> results) {
+        if (!isLeader || !needsTicks()) return;
+        context.requestTicks();
+        for (CommandResult each : results)
+            if (each.command() instanceof TransactionCommand step
+                    && each.outcome() instanceof Outcome.Done done) applied(step, done.result());
+    }
+
+    /// An aborted attempt keeps its locks for the next one.
+    private void applied(TransactionCommand step, Result result) {
+        if (step instanceof TransactionCommand.Commit commit
+                && result instanceof TransactionResult.Committed) locks.release(commit.attempt());
+        else if (step instanceof TransactionCommand.Finish finish
+                && finish.commitTime().isPresent()) locks.release(finish.attempt());
+        else if (result instanceof TransactionResult.Aborted aborted
+                && aborted.code() == ErrorCode.ROW_LOCKED)
+            state().prepared().conflictsWith(step).forEach(waiters::gaveWayTo);
+    }
+
+    /// The applied state has been written to the store, or replaced.
+    public void stateChanged() {
+        waiters.retryUnblocked();
+    }
+
+    /// Time has passed. Returns whether further ticks are needed.
+    public boolean tick() {
+        locks.tick();
+        waiters.tick(isLeader);
+        return needsTicks();
+    }
+
+    private boolean needsTicks() {
+        return !locks.isEmpty()
+                || !waiters.isEmpty()
+                || (isLeader
+                        && (!state().prepared().isEmpty() || state().outcomes().hasUnfinished()));
+    }
+
+    private TransactionStateMachine state() {
+        return context.store().transactions();
+    }
+}

@@ -1,0 +1,52 @@
+package io.capstan.transaction.participant;
+
+import io.capstan.core.consistency.ReadPosition;
+import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Query;
+import io.capstan.core.request.Request;
+import io.capstan.core.request.Result;
+import io.capstan.core.time.CurrentTime;
+import io.capstan.core.time.HybridTime;
+import io.capstan.storage.shard.PreparedPart;
+import io.capstan.storage.shard.ShardStore;
+import io.capstan.storage.shard.UnfinishedCommit;
+
+/// What a [Participant] needs from its replica and its node.
+public interface ParticipantContext {
+    CurrentTime now();
+
+    ShardStore store();
+
+    /// The earliest time whose versions the replica certainly still has.
+    HybridTime oldestReadableTime();
+
+    /// Passes the request to the replication protocol.
+    void submit(Request request);
+
+    /// Answers a plain query from the current state.
+    Outcome read(Query query);
+
+    void answer(Request request, Outcome outcome);
+
+    /// Whether somebody still waits for the request's answer.
+    boolean isAwaited(Request request);
+
+    /// The participant wants [Participant#tick] to be called.
+    void requestTicks();
+
+    /// Has the node find out the part's outcome and finish it; `mayAbort`: also if there is none
+    /// yet.
+    void resolve(PreparedPart part, boolean mayAbort);
+
+    /// Has the node finish a commit that this shard decided.
+    void finish(UnfinishedCommit commit);
+
+    /// An answer from the current state.
+    default Outcome.Done done(Result result, HybridTime stamp) {
+        return new Outcome.Done(result, store().shard(), position(), stamp);
+    }
+
+    default ReadPosition position() {
+        return ReadPosition.atIndex(store().appliedIndex(), store().appliedStamp());
+    }
+}

@@ -1,0 +1,208 @@
+package io.capstan.transaction.participant;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Query;
+import io.capstan.core.request.Request;
+import io.capstan.core.request.Row;
+import io.capstan.core.request.TransactionQuery;
+import io.capstan.core.request.TransactionResult;
+import io.capstan.core.shard.Partitioning;
+import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.core.time.HybridTime;
+import io.capstan.core.transaction.Attempt;
+import io.capstan.core.transaction.KeyRead;
+import io.capstan.core.transaction.LockRequest;
+import io.capstan.core.transaction.PageRead;
+import io.capstan.core.transaction.ReadTarget;
+import io.capstan.storage.shard.PreparedParts;
+import io.capstan.storage.shard.ShardStore;
+import io.capstan.storage.shard.TransactionReader;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// Answers the reads of transactions, once the protocol has applied every entry up to their time.
+///
+/// A read of the newest rows moves its time up to that of the last applied entry. Every read waits
+/// for the prepared writes that may commit at or before its time.
+final class SnapshotReads {
+    /// After so many waits a read keeps its time, so that a stream of writers cannot starve it.
+    private static final int MAX_TIME_MOVES = 3;
+
+    private final ParticipantContext context;
+    private final PreparedWaiters waiters;
+
+    SnapshotReads(ParticipantContext context, PreparedWaiters waiters) {
+        this.context = context;
+        this.waiters = waiters;
+    }
+
+    /// Why this shard cannot answer the read; empty if it can.
+    Optional<Outcome> refusal(ReadTarget target) {
+        ShardDescriptor shard = context.store().descriptor();
+        boolean isHere =
+                switch (target) {
+                    case ReadTarget.Keys keys ->
+                            keys.keys().stream()
+                                    .allMatch(key ->
+                                            shard.range()
+                                                    .contains(
+                                                            shard.partitioning().routingKey(key)));
+                    case ReadTarget.Page page ->
+                            shard.range().contains(page.start())
+                                    && (shard.partitioning() != Partitioning.RANGE
+                                            || page.keys().contains(page.start()));
+                    case ReadTarget.Recheck _ -> true;
+                };
+        return isHere
+                ? Optional.empty()
+                : Optional.of(
+                        new Outcome.Refused(
+                                ErrorCode.MALFORMED,
+                                "the read begins outside its range or outside "
+                                        + shard.shard()
+                                        + "; continue a scan only from its own pages"));
+    }
+
+    /// `skipped`: the keys to leave out because others have locked them.
+    void read(Request request, TransactionQuery.Read read, List<Bytes> skipped) {
+        ReadTarget target =
+                read.target() instanceof ReadTarget.Keys(List<Bytes> keys) && !skipped.isEmpty()
+                        ? new ReadTarget.Keys(
+                                keys.stream().filter(key -> !skipped.contains(key)).toList())
+                        : read.target();
+        new PendingRead(request, read, target, skipped).run();
+    }
+
+    private final class PendingRead implements Runnable {
+        private final Request request;
+        private final ReadTarget target;
+        private final List<Bytes> skipped;
+        private final HybridTime lockSnapshot;
+        private HybridTime time;
+        private int movesLeft;
+
+        PendingRead(
+                Request request,
+                TransactionQuery.Read read,
+                ReadTarget target,
+                List<Bytes> skipped) {
+            this.request = request;
+            this.target = target;
+            this.skipped = skipped;
+            lockSnapshot = read.lock().map(LockRequest::snapshot).orElse(HybridTime.ZERO);
+            time = read.time().time();
+            // A lock keeps new writers away, and must return the newest rows.
+            int moves = read.lock().isPresent() ? Integer.MAX_VALUE : MAX_TIME_MOVES;
+            movesLeft = read.time().isExact() ? 0 : moves;
+        }
+
+        @Override
+        public void run() {
+            if (movesLeft-- > 0) time = HybridTime.max(time, context.store().appliedStamp());
+            Optional<Attempt> blocker = preparedWriter(target, time);
+            if (blocker.isPresent()) waiters.add(blocker.get(), request, this);
+            else context.answer(request, outcome());
+        }
+
+        private Outcome outcome() {
+            ShardStore store = context.store();
+            if (store.hasPending())
+                return new Outcome.Refused(
+                        ErrorCode.DISK_STALLED,
+                        "the store of " + store.shard() + " is behind; try again");
+            if (!isReadable(time))
+                return new Outcome.Refused(
+                        ErrorCode.LEVEL_UNAVAILABLE,
+                        store.shard()
+                                + " no longer has the versions of "
+                                + time
+                                + "; use a shorter transaction, or a table with a longer version_age");
+            TransactionReader reader = store.readerAt(time);
+            return switch (target) {
+                case ReadTarget.Keys keys -> get(reader, keys.keys());
+                case ReadTarget.Page page -> scan(reader, page);
+                case ReadTarget.Recheck recheck ->
+                        answer(
+                                List.of(),
+                                Optional.empty(),
+                                List.of(),
+                                reader.firstChange(recheck.keys(), recheck.pages()).isPresent());
+            };
+        }
+
+        private Outcome get(TransactionReader reader, List<Bytes> keys) {
+            List<Row> rows = new ArrayList<>();
+            List<KeyRead> reads = new ArrayList<>();
+            long bytes = 0;
+            while (reads.size() < keys.size() && bytes < Query.MAX_BYTES) {
+                Bytes key = keys.get(reads.size());
+                Optional<Row> row = reader.get(key);
+                row.ifPresent(rows::add);
+                reads.add(new KeyRead(key, row.map(Row::version).orElse(HybridTime.ZERO)));
+                bytes += key.length() + row.map(found -> found.value().length()).orElse(0);
+            }
+            return answer(
+                    rows,
+                    Optional.empty(),
+                    keys.subList(reads.size(), keys.size()),
+                    differsFromSnapshot(reads, List.of()));
+        }
+
+        private Outcome scan(TransactionReader reader, ReadTarget.Page page) {
+            TransactionReader.ScannedPage found =
+                    reader.scan(page, context.store().descriptor().range().until());
+            return answer(
+                    found.rows(),
+                    Optional.of(found.read()),
+                    List.of(),
+                    differsFromSnapshot(List.of(), List.of(found.read())));
+        }
+
+        private boolean differsFromSnapshot(List<KeyRead> keys, List<PageRead> pages) {
+            if (lockSnapshot.equals(HybridTime.ZERO)) return false;
+            return !isReadable(lockSnapshot)
+                    || context.store().readerAt(lockSnapshot).firstChange(keys, pages).isPresent();
+        }
+
+        private Outcome answer(
+                List<Row> rows, Optional<PageRead> page, List<Bytes> unread, boolean changed) {
+            List<TransactionResult.ShardPosition> here =
+                    List.of(
+                            new TransactionResult.ShardPosition(
+                                    context.store().shard(), context.position()));
+            return context.done(
+                    new TransactionResult.RowsRead(rows, page, unread, skipped, changed, here),
+                    time);
+        }
+    }
+
+    private boolean isReadable(HybridTime time) {
+        return !context.store().appliedStamp().isAfter(time)
+                || !context.oldestReadableTime().isAfter(time);
+    }
+
+    private Optional<Attempt> preparedWriter(ReadTarget target, HybridTime time) {
+        PreparedParts prepared = context.store().transactions().prepared();
+        if (prepared.isEmpty()) return Optional.empty();
+        return switch (target) {
+            case ReadTarget.Keys keys -> prepared.writerOf(keys.keys(), time);
+            case ReadTarget.Page page ->
+                    prepared.writerIn(page.keys().from(), page.keys().until(), time);
+            case ReadTarget.Recheck recheck ->
+                    prepared.writerOf(recheck.keys().stream().map(KeyRead::key).toList(), time)
+                            .or(() ->
+                                    recheck.pages().stream()
+                                            .flatMap(page ->
+                                                    prepared
+                                                            .writerIn(
+                                                                    page.keys().from(),
+                                                                    page.keys().until(),
+                                                                    time)
+                                                            .stream())
+                                            .findFirst());
+        };
+    }
+}
