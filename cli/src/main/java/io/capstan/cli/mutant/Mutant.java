@@ -27,6 +27,7 @@ import java.util.Set;
 /// - `faults`: the faults to inject, as in `sim --faults` (default: all).
 /// - `policy`, `level`: the policy of every table and the level of every read, as in `sim --policy`
 ///   and `sim --level` (default: random).
+/// - `workload`: as in `sim --workload`; then `level` is the isolation level.
 /// - `invariants`: `off` if a law that clients can observe must catch it, `on` if an invariant may.
 /// - `seed`: the recorded seed that catches it; `./capstan mutants --record` updates it. A mutant
 ///   without one has not been caught yet ([#UNRECORDED]), and its replay fails.
@@ -38,6 +39,7 @@ public record Mutant(
         String faults,
         String policy,
         String level,
+        String workload,
         int operations,
         boolean invariantsOff,
         long seed,
@@ -54,6 +56,7 @@ public record Mutant(
                     "faults",
                     "policy",
                     "level",
+                    "workload",
                     "operations",
                     "invariants",
                     "seed");
@@ -74,6 +77,7 @@ public record Mutant(
                 header.getOrDefault("faults", "all"),
                 header.getOrDefault("policy", ""),
                 header.getOrDefault("level", ""),
+                header.getOrDefault("workload", ""),
                 Math.toIntExact(number(name, header, "operations")),
                 invariantsOff(name, header),
                 header.containsKey("seed") ? number(name, header, "seed") : UNRECORDED,
@@ -82,7 +86,18 @@ public record Mutant(
 
     public Mutant withInvariantsOff() {
         return new Mutant(
-                name, rule, laws, protocol, faults, policy, level, operations, true, seed, diff);
+                name,
+                rule,
+                laws,
+                protocol,
+                faults,
+                policy,
+                level,
+                workload,
+                operations,
+                true,
+                seed,
+                diff);
     }
 
     /// The text of a mutant's file with another recorded seed.

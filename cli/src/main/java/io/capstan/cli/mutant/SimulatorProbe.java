@@ -8,8 +8,8 @@ import java.util.regex.Pattern;
 /// Runs seeds in the simulator until one catches the mutant. The simulator's entry point is a
 /// static method:
 ///
-/// `static String run(String protocol, String faults, String policy, String level, long fromSeed,
-/// long toSeed, int operations, boolean invariantsOff)` returns
+/// `static String run(String protocol, String faults, String policy, String level, String workload,
+/// long fromSeed, long toSeed, int operations, boolean invariantsOff)` returns
 /// `{"caughtAtSeed":17,"law":"linearizability","seedsTried":17,"why":"…"}`, or
 /// `"caughtAtSeed":null` if all seeds passed. It uses only JDK types, because the two sides have
 /// different class loaders.
@@ -58,6 +58,7 @@ interface SimulatorProbe {
                                         String.class,
                                         String.class,
                                         String.class,
+                                        String.class,
                                         long.class,
                                         long.class,
                                         int.class,
@@ -70,6 +71,7 @@ interface SimulatorProbe {
                                         mutant.faults(),
                                         mutant.policy(),
                                         mutant.level(),
+                                        mutant.workload(),
                                         fromSeed,
                                         toSeed,
                                         mutant.operations(),

@@ -83,12 +83,28 @@ final class SimOptions {
     private String level = "";
 
     @Option(
+            names = "--workload",
+            paramLabel = "NAME",
+            description =
+                    "Run transactions instead of single requests: list-append, bank, rw-register,"
+                            + " phantom, locked-append, or 'transactions' for all of them.")
+    private String workload = "";
+
+    @Option(
+            names = "--isolation",
+            paramLabel = "LEVEL",
+            description =
+                    "The level of the transactions: serializable (default), snapshot or"
+                            + " read-committed.")
+    private String isolation = "";
+
+    @Option(
             names = "--claim",
             paramLabel = "KEY=VALUE,...",
             description =
                     "Check tables as if they had this policy, and reads as if they had"
-                            + " consistency=LEVEL. Guarantees that were never given must be"
-                            + " reported as violated.")
+                            + " consistency=LEVEL or isolation=LEVEL. Guarantees that were never given"
+                            + " must be reported as violated.")
     private String claim = "";
 
     @Option(names = "--only", paramLabel = "N", description = "Stop after this many operations.")
@@ -148,7 +164,10 @@ final class SimOptions {
 
     private PlanOverrides planOverrides() {
         try {
-            PlanOverrides terms = PlanOverrides.of(policy, level).withClaim(claim);
+            PlanOverrides terms =
+                    PlanOverrides.of(policy, level)
+                            .withClaim(claim)
+                            .withTransactions(workload, isolation);
             terms.check(protocol);
             return terms;
         } catch (IllegalArgumentException e) {

@@ -10,6 +10,7 @@ public final class DoorSimulator {
             String faults,
             String policy,
             String level,
+            String workload,
             long fromSeed,
             long toSeed,
             int operations,

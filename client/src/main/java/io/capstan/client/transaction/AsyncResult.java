@@ -93,7 +93,8 @@ public final class AsyncResult<T> {
     }
 
     /// Runs a step for each item, one after the other.
-    static <I> AsyncResult<Nothing> forEach(Iterable<I> items, Function<I, AsyncResult<?>> step) {
+    public static <I> AsyncResult<Nothing> forEach(
+            Iterable<I> items, Function<I, AsyncResult<?>> step) {
         Iterator<I> rest = items.iterator();
         return repeat(() ->
                 rest.hasNext()

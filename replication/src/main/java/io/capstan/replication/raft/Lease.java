@@ -79,15 +79,6 @@ final class Lease {
                 && now.wall().millis() < untilWallMillis;
     }
 
-    /// The least true time for which a lease that holds will go on holding.
-    long remainingMillis(CurrentTime now, double drift) {
-        long millis =
-                Math.min(
-                        (untilNanos - now.monotonicNanos()) / NANOS_PER_MILLI,
-                        untilWallMillis - now.wall().millis());
-        return (long) (millis / (1 + drift));
-    }
-
     boolean wasHeld() {
         return held;
     }
@@ -101,5 +92,14 @@ final class Lease {
     void release() {
         isVoid = true;
         held = false;
+    }
+
+    /// The least true time for which a lease that holds will go on holding.
+    long remainingMillis(CurrentTime now, double drift) {
+        long millis =
+                Math.min(
+                        (untilNanos - now.monotonicNanos()) / NANOS_PER_MILLI,
+                        untilWallMillis - now.wall().millis());
+        return (long) (millis / (1 + drift));
     }
 }

@@ -14,6 +14,9 @@ public final class ViolationCollector {
     /// A level weaker than linearizable did not keep its guarantee.
     public static final String LEVELS = "levels";
 
+    /// Transactions showed an anomaly that their isolation level forbids.
+    public static final String ISOLATION = "isolation";
+
     /// After all faults ended, the cluster did not serve requests or did not become quiescent in
     /// time.
     public static final String LIVENESS = "liveness";
@@ -35,6 +38,7 @@ public final class ViolationCollector {
             List.of(
                     LINEARIZABILITY,
                     LEVELS,
+                    ISOLATION,
                     LIVENESS,
                     CONVERGENCE,
                     AGREEMENT,

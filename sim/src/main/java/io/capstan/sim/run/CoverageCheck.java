@@ -7,6 +7,7 @@ import io.capstan.membership.swim.SwimMark;
 import io.capstan.node.Protocols;
 import io.capstan.sim.fault.FaultKind;
 import io.capstan.sim.simulation.RunCounters;
+import io.capstan.sim.transaction.TransactionLoad;
 import io.capstan.sim.workload.OperationCounts;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +20,8 @@ import java.util.stream.Stream;
 /// Every campaign: clients began at least half of the planned operations, enough of them
 /// overlapped, and enough of them succeeded despite the faults. With at least [#FULL_SEEDS] seeds
 /// also: reads were answered at every level, every possible fault took effect, and every coverage
-/// mark of the protocol and of failure detection was reached.
+/// mark of the protocol and of failure detection was reached. Of these, campaigns of transactions
+/// need only the faults.
 public final class CoverageCheck {
     /// From this number of seeds on, a campaign must have covered everything.
     public static final long FULL_SEEDS = 300;
@@ -44,17 +46,26 @@ public final class CoverageCheck {
         atLeast(missing, "operations that overlap another", tally.overlapShare(), MIN_OVERLAP);
         Optional<String> level = report.options().overrides().level().map(RunCounters::levelName);
         boolean full = report.options().seeds() >= FULL_SEEDS;
+        if (report.options().overrides().transactions().isPresent()) {
+            if (full) checkFaultCoverage(missing, report);
+            return missing;
+        }
         levels(report)
                 .filter(kind -> level.map(kind::equals).orElse(full))
                 .filter(kind -> !report.levels().containsKey(kind))
                 .forEach(kind -> missing.add("no read was answered at " + kind));
-        if (full) checkFullCoverage(missing, report);
+        if (full) {
+            checkFaultCoverage(missing, report);
+            checkMarkCoverage(missing, report);
+        }
         return missing;
     }
 
     /// The share of the planned operations that were begun. A run with a violation ends early.
     private static double startedShare(CampaignReport report) {
         double meant = (double) report.options().operations() * report.options().seeds();
+        if (report.options().overrides().transactions().isPresent())
+            meant /= TransactionLoad.OPERATIONS_PER_TRANSACTION;
         return (report.tally().allReads() + report.tally().allWrites()) / meant;
     }
 
@@ -78,7 +89,7 @@ public final class CoverageCheck {
                             least * 100));
     }
 
-    private static void checkFullCoverage(List<String> missing, CampaignReport report) {
+    private static void checkFaultCoverage(List<String> missing, CampaignReport report) {
         for (FaultKind kind : Campaign.toleratedFaults(report.options())) {
             if (report.faultCounts().of(kind) == 0)
                 missing.add("the fault " + kind.word() + " never took effect");
@@ -87,6 +98,9 @@ public final class CoverageCheck {
         if (changes && report.snapshotsInstalled() == 0) missing.add("no snapshot was installed");
         if (changes && report.configurationChanges() == 0)
             missing.add("no configuration was changed");
+    }
+
+    private static void checkMarkCoverage(List<String> missing, CampaignReport report) {
         Stream.concat(
                         Protocols.named(report.options().protocol())
                                 .map(ReplicationProtocol::marks)

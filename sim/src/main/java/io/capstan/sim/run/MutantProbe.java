@@ -21,7 +21,7 @@ public final class MutantProbe {
     /// Runs seeds in order until one violates an invariant, with those `faults` ([FaultKind#parse])
     /// that the protocol claims to tolerate. `policy` is the policy of every table
     /// ([PlanOverrides#parseOptions]) and `level` the level of every read; if empty, the seed
-    /// decides.
+    /// decides. With a `workload` of transactions, `level` is their isolation level.
     ///
     /// Returns `{"caughtAtSeed":17,"law":"linearizability","seedsTried":17,"why":"…"}`, with `null`
     /// for seed and law if there was no violation. Whatever the mutant's code throws counts as a
@@ -31,12 +31,16 @@ public final class MutantProbe {
             String faults,
             String policy,
             String level,
+            String workload,
             long fromSeed,
             long toSeed,
             int operations,
             boolean invariantsOff) {
         List<FaultKind> kinds = ToleratedFaults.of(protocol, FaultKind.parse(faults));
-        PlanOverrides terms = PlanOverrides.of(policy, level);
+        PlanOverrides terms =
+                workload.isEmpty()
+                        ? PlanOverrides.of(policy, level)
+                        : PlanOverrides.NONE.withTransactions(workload, level);
         for (long seed = fromSeed; seed <= toSeed; seed++) {
             SimulationPlan plan =
                     SimulationPlan.generate(seed, protocol, operations, kinds, !invariantsOff)

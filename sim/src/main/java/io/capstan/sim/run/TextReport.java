@@ -79,13 +79,15 @@ public final class TextReport {
                         tally.writes(ClientOperation.Result.MISMATCH),
                         tally.writes(ClientOperation.Result.REFUSED),
                         tally.writes(ClientOperation.Result.UNKNOWN)));
-        lines.add(
-                String.format(
-                        Locale.ROOT,
-                        "linearizable %d reads, %d writes, %d of them compare-and-sets",
-                        tally.linearizableReads(),
-                        tally.linearizableWrites(),
-                        tally.compareAndSets()));
+        boolean hasLevels = report.options().overrides().transactions().isEmpty();
+        if (hasLevels)
+            lines.add(
+                    String.format(
+                            Locale.ROOT,
+                            "linearizable %d reads, %d writes, %d of them compare-and-sets",
+                            tally.linearizableReads(),
+                            tally.linearizableWrites(),
+                            tally.compareAndSets()));
         lines.add(
                 String.format(
                         Locale.ROOT,
@@ -98,7 +100,7 @@ public final class TextReport {
                         report.configurationChanges(),
                         report.marks().getOrDefault("READ_BY_LEASE", 0L),
                         report.marks().getOrDefault("READ_BY_INDEX", 0L)));
-        lines.add("reads at " + levels(report));
+        if (hasLevels) lines.add("reads at " + levels(report));
         lines.add("faults that took effect: " + faultCounts(report));
         if (!report.tablePolicies().isEmpty()) lines.add("tables  " + tablePolicies(report));
         missing.forEach(what -> lines.add("INSUFFICIENT COVERAGE: " + what));

@@ -6,7 +6,7 @@ import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.sim.fault.Fault;
 import io.capstan.sim.fault.FaultKind;
 import io.capstan.sim.swarm.TableSpec;
-import io.capstan.sim.workload.Workload;
+import io.capstan.sim.workload.ClientLoad;
 import io.capstan.sim.world.World;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -19,7 +19,7 @@ final class ClusterChanges {
 
     private final World world;
     private final ClusterAdmin admin;
-    private final Workload workload;
+    private final ClientLoad workload;
     private final DataLossFaults dataLoss;
     private final BooleanSupplier stopped;
     private final TableSpec template;
@@ -28,7 +28,7 @@ final class ClusterChanges {
     ClusterChanges(
             World world,
             ClusterAdmin admin,
-            Workload workload,
+            ClientLoad workload,
             DataLossFaults dataLoss,
             TableSpec template,
             BooleanSupplier stopped) {

@@ -3,7 +3,7 @@ package io.capstan.sim.simulation;
 import io.capstan.core.random.Randomness;
 import io.capstan.sim.fault.Fault;
 import io.capstan.sim.fault.FaultKind;
-import io.capstan.sim.workload.Workload;
+import io.capstan.sim.workload.ClientLoad;
 import io.capstan.sim.world.SimNode;
 import io.capstan.sim.world.World;
 import java.util.List;
@@ -16,10 +16,10 @@ final class FaultActions {
     static final long MILLI = 1_000_000;
 
     private final World world;
-    private final Workload workload;
+    private final ClientLoad workload;
     private final BooleanSupplier stopped;
 
-    FaultActions(World world, Workload workload, BooleanSupplier stopped) {
+    FaultActions(World world, ClientLoad workload, BooleanSupplier stopped) {
         this.world = world;
         this.workload = workload;
         this.stopped = stopped;

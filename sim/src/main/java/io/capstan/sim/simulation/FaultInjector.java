@@ -1,7 +1,7 @@
 package io.capstan.sim.simulation;
 
 import io.capstan.sim.fault.Fault;
-import io.capstan.sim.workload.Workload;
+import io.capstan.sim.workload.ClientLoad;
 import io.capstan.sim.world.SimNode;
 import io.capstan.sim.world.World;
 
@@ -29,7 +29,7 @@ final class FaultInjector {
             World world,
             SimulationPlan plan,
             ClusterAdmin admin,
-            Workload workload,
+            ClientLoad workload,
             RunCounters counters) {
         this.world = world;
         this.plan = plan;

@@ -16,8 +16,12 @@ import io.capstan.sim.invariant.SiblingsCheck;
 import io.capstan.sim.invariant.ViolationCollector;
 import io.capstan.sim.swarm.SimulationConfig;
 import io.capstan.sim.swarm.TableSpec;
+import io.capstan.sim.swarm.TransactionPlan;
 import io.capstan.sim.trace.TraceFormatter;
 import io.capstan.sim.trace.TraceHash;
+import io.capstan.sim.transaction.IsolationCheck;
+import io.capstan.sim.transaction.TransactionLoad;
+import io.capstan.sim.workload.ClientLoad;
 import io.capstan.sim.workload.OperationCounts;
 import io.capstan.sim.workload.SimClient;
 import io.capstan.sim.workload.Workload;
@@ -61,7 +65,8 @@ public final class Simulation {
     private final RunObserver observer;
     private final World world;
     private final ClusterAdmin admin;
-    private final Workload workload;
+    private final ClientLoad workload;
+    private final IsolationCheck isolation;
     private final FaultInjector faults;
     private final OperationCounts operationCounts = new OperationCounts();
     private final LinearizabilityCheck linearizability;
@@ -105,21 +110,33 @@ public final class Simulation {
                         violations, claimed.filter(Consistency.LINEARIZABLE::equals).isPresent());
         AllowedAnomalies allowedAnomalies =
                 new AllowedAnomalies(violations, config.clockErrorMillis());
+        this.isolation = new IsolationCheck(violations, plan.overrides().claimedIsolation());
+        Optional<TransactionPlan> transactions = plan.overrides().transactions();
         this.workload =
-                new Workload(
-                        world,
-                        config.workload(),
-                        new Randomness(plan.seed()).stream("traffic"),
-                        clients,
-                        readers,
-                        List.of(
-                                observer,
+                transactions.isPresent()
+                        ? new TransactionLoad(
+                                world,
+                                config,
+                                transactions.get(),
+                                clients,
+                                isolation,
                                 operationCounts,
-                                linearizability,
-                                new ReadOriginCheck(violations),
-                                new ConsistencyLevelCheck(violations, allowedAnomalies, claimed),
-                                allowedAnomalies,
-                                new SiblingsCheck(violations, allowedAnomalies)));
+                                what -> observer.eventOccurred(0, what))
+                        : new Workload(
+                                world,
+                                config.workload(),
+                                new Randomness(plan.seed()).stream("traffic"),
+                                clients,
+                                readers,
+                                List.of(
+                                        observer,
+                                        operationCounts,
+                                        linearizability,
+                                        new ReadOriginCheck(violations),
+                                        new ConsistencyLevelCheck(
+                                                violations, allowedAnomalies, claimed),
+                                        allowedAnomalies,
+                                        new SiblingsCheck(violations, allowedAnomalies)));
         this.faults = new FaultInjector(world, plan, admin, workload, counters);
         observer.forwardTo(allowedAnomalies);
         observer.setExpectedFailures(faults.dataLoss()::isExpectedFailure);
@@ -177,7 +194,7 @@ public final class Simulation {
             runWorkload();
             healed = world.now();
             if (!violations.hasViolation()) recoverAndCheck();
-            unknown = linearizability.checkWholeHistory();
+            unknown = linearizability.checkWholeHistory().or(isolation::checkWholeHistory);
         }
         return new SimulationResult(
                 plan,
@@ -208,8 +225,9 @@ public final class Simulation {
 
     private boolean bootstrap() {
         // Clusters of the first and of the newest version must both keep their guarantees.
-        if (plan.seed() % 2 == 0 || config.faultKinds().contains(FaultKind.RESTORE))
-            world.useNewestVersion();
+        if (plan.seed() % 2 == 0
+                || plan.overrides().transactions().isPresent()
+                || config.faultKinds().contains(FaultKind.RESTORE)) world.useNewestVersion();
         for (int place = 1; place <= config.nodes(); place++) world.startNode(place, "n" + place);
         for (TableSpec table : config.tables()) {
             admin.createTable(

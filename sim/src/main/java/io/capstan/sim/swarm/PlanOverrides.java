@@ -1,5 +1,6 @@
 package io.capstan.sim.swarm;
 
+import io.capstan.checker.transaction.IsolationLevel;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.LevelChoice;
 import io.capstan.core.consistency.ParseResult;
@@ -17,14 +18,17 @@ import java.util.stream.Collectors;
 /// - `level`: the level of every read; if empty, the seed decides.
 /// - `claim`: options whose guarantees the checks assume, although the tables do not have them.
 ///   This is a negative control: the checks must find that a guarantee nobody gave is violated. The
-///   option `consistency` is a level that every read must satisfy in addition to its own.
+///   option `consistency` is a level that every read must satisfy in addition to its own. The
+///   option `isolation` is a level that all transactions must satisfy.
+/// - `transactions`: if present, clients run transactions instead of single requests.
 public record PlanOverrides(
         SortedMap<String, String> policy,
         Optional<Consistency> level,
-        SortedMap<String, String> claim) {
+        SortedMap<String, String> claim,
+        Optional<TransactionPlan> transactions) {
     /// Overrides nothing.
     public static final PlanOverrides NONE =
-            new PlanOverrides(new TreeMap<>(), Optional.empty(), new TreeMap<>());
+            new PlanOverrides(new TreeMap<>(), Optional.empty(), new TreeMap<>(), Optional.empty());
 
     /// Every policy that quorum tables can get, as options.
     public static final List<String> GENERATED_POLICIES = TablePolicyGenerator.allPolicies();
@@ -41,7 +45,8 @@ public record PlanOverrides(
 
     /// Uses these options for every table.
     public static PlanOverrides ofPolicy(String options) {
-        return new PlanOverrides(parseOptions(options), Optional.empty(), new TreeMap<>());
+        return new PlanOverrides(
+                parseOptions(options), Optional.empty(), new TreeMap<>(), Optional.empty());
     }
 
     /// Uses these options for every table and this level for every read; an empty text overrides
@@ -53,12 +58,34 @@ public record PlanOverrides(
 
     /// The same overrides, with the claim that tables have these options.
     public PlanOverrides withClaim(String options) {
-        return new PlanOverrides(policy, level, parseOptions(options));
+        return new PlanOverrides(policy, level, parseOptions(options), transactions);
     }
 
     /// The same overrides, with every read at this level.
     public PlanOverrides withLevel(Consistency all) {
-        return new PlanOverrides(policy, Optional.of(all), claim);
+        return new PlanOverrides(policy, Optional.of(all), claim, transactions);
+    }
+
+    /// The same overrides with a workload of transactions; an empty name changes nothing.
+    public PlanOverrides withTransactions(String workload, String isolation) {
+        if (!workload.isEmpty())
+            return new PlanOverrides(
+                    policy, level, claim, Optional.of(TransactionPlan.parse(workload, isolation)));
+        if (isolation.isEmpty()) return this;
+        throw new IllegalArgumentException("--isolation needs --workload");
+    }
+
+    /// The level that all transactions must satisfy instead of their own, if any.
+    public Optional<IsolationLevel> claimedIsolation() {
+        return Optional.ofNullable(claim.get("isolation"))
+                .map(name ->
+                        IsolationLevel.named(name)
+                                .orElseThrow(() ->
+                                        new IllegalArgumentException(
+                                                "there is no isolation level '"
+                                                        + name
+                                                        + "'; there are "
+                                                        + IsolationLevel.labels())));
     }
 
     /// Parses `read_quorum=one,write_quorum=one`. Throws [IllegalArgumentException] if a part has
@@ -90,12 +117,19 @@ public record PlanOverrides(
         for (String key : FIXED_OPTIONS)
             if (policy.containsKey(key) || claim.containsKey(key))
                 throw new IllegalArgumentException(key + " cannot be set: the seed decides it");
+        if (transactions.isPresent()
+                && (!protocol.equals("raft") || level.isPresent() || !policy.isEmpty()))
+            throw new IllegalArgumentException(
+                    "--workload needs the protocol raft, and takes neither --level nor --policy");
+        if (claimedIsolation().isPresent() && transactions.isEmpty())
+            throw new IllegalArgumentException("a claim of isolation needs --workload");
         claimedLevel();
         asClaimed(new TableSpec("t", 1, 3).withPolicy(protocol, policy));
     }
 
     /// The generated configuration with these overrides.
     public SimulationConfig applyTo(SimulationConfig drawn) {
+        if (transactions.isPresent()) return drawn.with(transactions.get().tables(drawn));
         SimulationConfig with = policy.isEmpty() ? drawn : drawn.with(tables(drawn));
         return level.isEmpty() ? with : with.with(with.workload().withLevel(level));
     }
@@ -125,6 +159,7 @@ public record PlanOverrides(
         List<String> words = new ArrayList<>();
         if (!policy.isEmpty()) words.add("--policy " + text(policy));
         level.ifPresent(all -> words.add("--level '" + all + "'"));
+        transactions.ifPresent(plan -> words.add(plan.toString()));
         if (!claim.isEmpty()) words.add("--claim '" + text(claim) + "'");
         return String.join(" ", words);
     }

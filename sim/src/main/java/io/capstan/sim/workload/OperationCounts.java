@@ -32,6 +32,13 @@ public final class OperationCounts implements OperationObserver {
         if (operation.isLinearizable()) countLinearizable(operation);
     }
 
+    /// Counts a transaction with all its runs as one read or write.
+    public void transactionEnded(
+            boolean onlyRead, ClientOperation.Result result, boolean overlappedAnother) {
+        (onlyRead ? reads : writes).merge(result, 1L, Long::sum);
+        if (overlappedAnother) overlapped++;
+    }
+
     /// Counts the operations that can reveal a violation of linearizability.
     private void countLinearizable(ClientOperation operation) {
         boolean answered =

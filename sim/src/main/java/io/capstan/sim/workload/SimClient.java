@@ -79,7 +79,7 @@ public final class SimClient implements Endpoint {
     }
 
     /// Closes its connection; the client continues at the next node.
-    void switchNode() {
+    public void switchNode() {
         core.connectionLost(core.contact(), clock.monotonicNanos());
         drain();
     }
@@ -108,6 +108,11 @@ public final class SimClient implements Endpoint {
         long ticket = core.submit(clock.monotonicNanos(), clock.wallMillis(), errand);
         callbacks.put(ticket, finished);
         drain();
+    }
+
+    /// The time that a new transaction's id gets.
+    public long clusterMillis() {
+        return core.clusterTime(clock.monotonicNanos(), clock.wallMillis()).millis();
     }
 
     public int unfinished() {

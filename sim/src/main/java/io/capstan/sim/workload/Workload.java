@@ -19,7 +19,7 @@ import java.util.TreeMap;
 ///
 /// Each client has one pending operation at a time. In a burst all clients use the same few keys,
 /// so that operations overlap; between bursts they are idle.
-public final class Workload {
+public final class Workload implements ClientLoad {
     private static final long MILLI = 1_000_000;
     private static final long MICRO = 1_000;
 
@@ -83,7 +83,7 @@ public final class Workload {
         for (int i = 0; i < remaining.length; i++) hotKeys.add(List.of());
     }
 
-    /// Clients also use this table from now on, and the checks expect the guarantees `promised`.
+    @Override
     public void addTable(TableSpec table, TableId id, Guarantees promised) {
         operations.tableAdded(table.name(), promised);
         WorkloadTable served =
@@ -95,7 +95,7 @@ public final class Workload {
         if (tables.put(table.name(), served) == null) tableNames.add(table.name());
     }
 
-    /// Starts the bursts; the operations should last for about this time.
+    @Override
     public void start(long forNanos) {
         startNanos = world.now();
         durationNanos = forNanos;
@@ -103,11 +103,12 @@ public final class Workload {
         world.scheduler().at(world.now() + MILLI, this::scheduledBurst);
     }
 
-    /// Starts no further operations.
+    @Override
     public void stop() {
         stopped = true;
     }
 
+    @Override
     public boolean isDone() {
         return (stopped || started >= options.operations()) && started == finished;
     }
@@ -128,8 +129,9 @@ public final class Workload {
                 .at(world.now() + gap / 4 + random.below(gap * 3 / 2), this::scheduledBurst);
     }
 
-    /// Starts a burst now, so that operations coincide with a fault. Every third one leaves some
-    /// clients out, because a client without requests does not learn of changes either.
+    /// Every third burst leaves some clients out, because a client without requests does not learn
+    /// of changes either.
+    @Override
     public void burst() {
         if (stopped || tableNames.isEmpty() || started >= options.operations()) return;
         List<String> keys = new ArrayList<>();
@@ -147,8 +149,7 @@ public final class Workload {
         }
     }
 
-    /// Idle clients read the keys of the latest burst again, so that a lost write is noticed before
-    /// another one overwrites it.
+    @Override
     public void rereadHotKeys() {
         if (stopped || latestHotKeys.isEmpty()) return;
         for (int client = 0; client < remaining.length; client++) {
@@ -310,8 +311,7 @@ public final class Workload {
         return logged > 0 && logged < tables.size();
     }
 
-    /// Reads every key that clients may have written, at the end of a run; `done` runs after the
-    /// last read.
+    @Override
     public void readAllKeys(Runnable done) {
         List<String> places = new ArrayList<>(operations.keys());
         started += places.size();

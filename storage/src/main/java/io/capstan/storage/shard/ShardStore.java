@@ -111,13 +111,14 @@ public final class ShardStore {
                                 .orElseThrow());
         ShardDescriptor descriptor = ShardDescriptorCodec.INSTANCE.read(new WireReader(stored));
         ShardStore loaded = new ShardStore(store, shard, pointer, descriptor, applied, cache);
+        loaded.transactions.load(applied.stamp());
         Bytes section = StoreKeys.section(shard, incarnation, StoreKeys.DEDUP);
         try (KvStore.Cursor cursor = view.scan(section, section.prefixEnd())) {
             while (cursor.next())
                 loaded.dedup.load(
                         new ClientId(cursor.key().longAt(StoreKeys.PREFIX)), cursor.value());
         }
-        loaded.transactions.load(applied.stamp());
+
         return loaded;
     }
 

@@ -1,0 +1,29 @@
+package io.capstan.sim.workload;
+
+import io.capstan.core.id.TableId;
+import io.capstan.core.policy.Guarantees;
+import io.capstan.sim.swarm.TableSpec;
+
+/// What the clients of a run do, as the simulation and its faults see it.
+public interface ClientLoad {
+    /// Clients may use this table from now on, and the checks expect the guarantees `promised`.
+    void addTable(TableSpec table, TableId id, Guarantees promised);
+
+    /// Starts the bursts; the operations should last for about this time.
+    void start(long forNanos);
+
+    /// Starts a burst now, so that operations coincide with a fault.
+    void burst();
+
+    /// Idle clients read the keys of the latest burst again, so that a lost write is noticed before
+    /// another one overwrites it.
+    void rereadHotKeys();
+
+    /// Starts no further operations.
+    void stop();
+
+    boolean isDone();
+
+    /// Reads every key that clients may have written, at the end of a run; `done` runs afterwards.
+    void readAllKeys(Runnable done);
+}
