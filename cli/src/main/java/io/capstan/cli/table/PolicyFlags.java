@@ -41,6 +41,11 @@ public final class PolicyFlags {
                             "LEVEL",
                             "The weakest level that a request may use (default: any)."),
                     new Flag(
+                            "commit_wait",
+                            "HOW",
+                            "With replication=raft: on gives external consistency; each write waits"
+                                    + " twice clock.max_error (default: off)."),
+                    new Flag(
                             "read_quorum",
                             "N",
                             "With replication=quorum: how many replicas must answer a read; one,"

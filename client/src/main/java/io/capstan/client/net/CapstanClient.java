@@ -158,12 +158,15 @@ public final class CapstanClient implements AutoCloseable {
 
     public CompletionStage<Table> tableAsync(String name, ReadOptions options) {
         return systemTable()
-                .read(Requests.get(CatalogKeys.table(name)), options)
+                .read(
+                        new Query.Get(
+                                List.of(CatalogKeys.table(name), CatalogKeys.commitWait(name))),
+                        options)
                 .thenCompose(done ->
                         first(done)
-                                .map(row ->
-                                        CompletableFuture.completedStage(
-                                                table(ClusterCatalog.table(row))))
+                                .map(ClusterCatalog::table)
+                                .map(entry -> table(entry.withCommitWait(rows(done).size() > 1)))
+                                .map(CompletableFuture::completedStage)
                                 .orElseGet(() -> missing(name, options)));
     }
 

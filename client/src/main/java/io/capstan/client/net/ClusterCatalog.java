@@ -37,7 +37,12 @@ public final class ClusterCatalog {
 
     /// All tables, by name.
     public List<TableEntry> tables() {
-        return all(CatalogKeys.TABLES, ClusterCatalog::table);
+        List<TableEntry> tables = all(CatalogKeys.TABLES, ClusterCatalog::table);
+        List<Bytes> marks = all(CatalogKeys.COMMIT_WAIT, Row::key);
+        return tables.stream()
+                .map(table ->
+                        table.withCommitWait(marks.contains(CatalogKeys.commitWait(table.name()))))
+                .toList();
     }
 
     /// The table of this name; an unknown name is refused with `CAP-1301`.

@@ -49,6 +49,11 @@ final class TransactionBuffer {
         return sorted;
     }
 
+    boolean hasCommitWaitTable() {
+        for (TableBuffer each : tables.values()) if (each.table.policy().commitWait()) return true;
+        return false;
+    }
+
     boolean writesOrLocks() {
         return writtenRows + lockedRows > 0;
     }

@@ -49,6 +49,7 @@ final class TransactionReads {
     private HybridTime snapshot = HybridTime.ZERO;
 
     private HybridTime latestRead = HybridTime.ZERO;
+    private boolean snapshotUsedCommitWait;
 
     TransactionReads(
             TransactionRequests requests, TransactionBuffer buffer, TransactionLocks locks) {
@@ -78,7 +79,9 @@ final class TransactionReads {
     }
 
     boolean usesCommitWait() {
-        return options.commitWait();
+        requests.touchedCommitWaitTable |= buffer.hasCommitWaitTable();
+        return options.commitWait()
+                || (requests.touchedCommitWaitTable && options.staleness().isZero());
     }
 
     private boolean isReadCommitted() {
@@ -171,9 +174,11 @@ final class TransactionReads {
             Optional<Locking> locking,
             Consumer<RowsRead> remember) {
         TableId id = table.table.id();
+        boolean waits = usesCommitWait();
+        boolean keepsSnapshot = hasSnapshot() && (snapshotUsedCommitWait || !waits);
         ReadTime newest =
                 new ReadTime(
-                        usesCommitWait() && !hasSnapshot()
+                        waits && !keepsSnapshot
                                 ? ReadTime.Choice.LATEST_POSSIBLE
                                 : ReadTime.Choice.NEWEST,
                         latestRead);
@@ -190,7 +195,7 @@ final class TransactionReads {
                                 id,
                                 new TransactionQuery.Read(
                                         target,
-                                        hasSnapshot() ? ReadTime.exactly(snapshot) : newest,
+                                        keepsSnapshot ? ReadTime.exactly(snapshot) : newest,
                                         Optional.empty()));
         return answer.map(this::done)
                 .then(done -> {
@@ -200,8 +205,9 @@ final class TransactionReads {
                             buffer.hasReads()
                                     || (locking.isPresent() && read.positions().size() > 1);
                     remember.accept(read);
-                    if (hasSnapshot() && !read.changed()) return AsyncResult.of(read);
+                    if (keepsSnapshot && !read.changed()) return AsyncResult.of(read);
                     snapshot = done.stamp();
+                    snapshotUsedCommitWait = waits;
                     return hasOtherTimes && !isReadCommitted()
                             ? recheck().map(_ -> read)
                             : AsyncResult.of(read);

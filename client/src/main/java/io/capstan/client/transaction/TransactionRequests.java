@@ -25,6 +25,10 @@ final class TransactionRequests {
 
     final TransactionPort port;
     final TransactionOptions options;
+
+    /// Whether this run or an earlier one has used a table with `commit_wait=on`.
+    boolean touchedCommitWaitTable;
+
     final int partRows;
     private final long deadlineNanos;
     private final Randomness random;

@@ -9,6 +9,7 @@ import io.capstan.core.id.ShardId;
 /// | key | value |
 /// | --- | --- |
 /// | `table/` name | [TableEntry] |
+/// | `table_commit_wait/` name | empty; the row exists if the table has `commit_wait=on` |
 /// | `shard/` id in eight bytes | a [io.capstan.core.shard.ShardDescriptor] |
 /// | `node/` id in eight bytes | [NodeEntry] |
 /// | `gone/` id in eight bytes | the [NodeEntry] of a node that was removed; never deleted |
@@ -19,6 +20,10 @@ import io.capstan.core.id.ShardId;
 public final class CatalogKeys {
     /// The prefix of table keys.
     public static final Bytes TABLES = Bytes.utf8("table/");
+
+    /// The prefix of the keys that mark tables with commit wait. It sorts after [#TABLES], so a
+    /// scan that has found a new table also finds its mark.
+    public static final Bytes COMMIT_WAIT = Bytes.utf8("table_commit_wait/");
 
     /// The prefix of shard keys.
     public static final Bytes SHARDS = Bytes.utf8("shard/");
@@ -42,6 +47,10 @@ public final class CatalogKeys {
 
     public static Bytes table(String name) {
         return TABLES.concat(Bytes.utf8(name));
+    }
+
+    public static Bytes commitWait(String table) {
+        return COMMIT_WAIT.concat(Bytes.utf8(table));
     }
 
     public static Bytes shard(ShardId shard) {

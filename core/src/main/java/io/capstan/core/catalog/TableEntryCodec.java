@@ -6,14 +6,15 @@ import io.capstan.core.wire.TablePolicyCodec;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
 
-/// Encodes the value of a row `table/<name>`.
+/// Encodes the value of a row `table/<name>`. Older clients read it too, so commit wait has [a row
+/// of its own][CatalogKeys#commitWait].
 public enum TableEntryCodec implements Codec<TableEntry> {
     INSTANCE;
 
     @Override
     public void write(TableEntry value, WireWriter out) {
         out.i64(value.id().value()).text(value.name());
-        TablePolicyCodec.INSTANCE.write(value.policy(), out);
+        TablePolicyCodec.INSTANCE.write(value.policy().withCommitWait(false), out);
     }
 
     @Override

@@ -16,6 +16,7 @@ import java.util.Optional;
 /// - `consistency`: the level of requests that name none.
 /// - `floor`: the weakest level that a request may ask for; empty if any level is allowed.
 /// - `quorum`: the options of `replication=quorum`; present only there.
+/// - `commitWait`: writes wait out the clocks' error, so their timestamps follow real time.
 public record TablePolicy(
         String replication,
         int replicas,
@@ -24,7 +25,8 @@ public record TablePolicy(
         Duration versionAge,
         Consistency consistency,
         Optional<Consistency> floor,
-        Optional<QuorumPolicy> quorum) {
+        Optional<QuorumPolicy> quorum,
+        boolean commitWait) {
     /// Three replicas with Raft, twelve hash shards, old versions for ten minutes.
     public static final TablePolicy DEFAULT =
             new TablePolicy(
@@ -56,6 +58,28 @@ public record TablePolicy(
                 Optional.empty());
     }
 
+    /// A policy without commit wait.
+    public TablePolicy(
+            String replication,
+            int replicas,
+            int shards,
+            Partitioning partitioning,
+            Duration versionAge,
+            Consistency consistency,
+            Optional<Consistency> floor,
+            Optional<QuorumPolicy> quorum) {
+        this(
+                replication,
+                replicas,
+                shards,
+                partitioning,
+                versionAge,
+                consistency,
+                floor,
+                quorum,
+                false);
+    }
+
     public TablePolicy {
         Invariant.check(replicas > 0, "%s replicas of %s shards", replicas, shards);
         Invariant.check(shards > 0, "%s shards of %s replicas", shards, replicas);
@@ -71,6 +95,27 @@ public record TablePolicy(
     /// The same policy with another default level.
     public TablePolicy withConsistency(Consistency usual) {
         return new TablePolicy(
-                replication, replicas, shards, partitioning, versionAge, usual, floor, quorum);
+                replication,
+                replicas,
+                shards,
+                partitioning,
+                versionAge,
+                usual,
+                floor,
+                quorum,
+                commitWait);
+    }
+
+    public TablePolicy withCommitWait(boolean waits) {
+        return new TablePolicy(
+                replication,
+                replicas,
+                shards,
+                partitioning,
+                versionAge,
+                consistency,
+                floor,
+                quorum,
+                waits);
     }
 }

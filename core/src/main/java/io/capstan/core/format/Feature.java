@@ -19,7 +19,10 @@ public enum Feature {
     FINAL_DELETIONS(3),
 
     /// The requests, log entries and stored records of transactions.
-    TRANSACTIONS(4);
+    TRANSACTIONS(4),
+
+    /// Tables with `commit_wait=on`. An older leader would answer their writes without waiting.
+    COMMIT_WAIT(4);
 
     private final int since;
 

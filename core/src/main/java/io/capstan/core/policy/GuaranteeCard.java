@@ -5,9 +5,11 @@ import io.capstan.core.consistency.TablePolicy;
 import java.util.Locale;
 import java.util.Optional;
 
-/// Prints the guarantee card of a table: five lines that say what the table guarantees. The card is
+/// Prints the guarantee card of a table: six lines that say what the table guarantees. The card is
 /// derived from [Guarantees] alone.
 public final class GuaranteeCard {
+    static final String NO_TRANSACTIONS = "refused: the table has no single order of writes";
+
     private final String table;
     private final Guarantees guarantees;
 
@@ -29,7 +31,13 @@ public final class GuaranteeCard {
     }
 
     private String text() {
-        return lines(headLine(), readsLine(), survivesLine(), partitionLine(), elseLine());
+        return lines(
+                headLine(),
+                readsLine(),
+                survivesLine(),
+                partitionLine(),
+                elseLine(),
+                transactionsLine());
     }
 
     private String headLine() {
@@ -100,20 +108,32 @@ public final class GuaranteeCard {
         return writes + "; " + reads + " (" + guarantees.pacelc() + ")";
     }
 
+    private String transactionsLine() {
+        return guarantees.policy().commitWait()
+                ? "externally consistent, like plain writes: each waits twice clock.max_error"
+                : "strictly serializable by default; read-only ones may lag by the clock error";
+    }
+
     private boolean weakReadsAllowed() {
         return guarantees.policy().floor().map(Consistency.EVENTUAL::isAtLeast).orElse(true);
     }
 
     /// The layout that all cards share.
     static String lines(
-            String head, String reads, String survives, String partition, String otherwise) {
+            String head,
+            String reads,
+            String survives,
+            String partition,
+            String otherwise,
+            String transactions) {
         return String.join(
                 "\n",
                 head,
                 line("reads", reads),
                 line("survives", survives),
                 line("partition", partition),
-                line("else", otherwise));
+                line("else", otherwise),
+                line("transaction", transactions));
     }
 
     /// How the keys are partitioned.

@@ -28,7 +28,12 @@ final class LinearizableCard {
 
     String text() {
         return GuaranteeCard.lines(
-                headLine(), readsLine(), survivesLine(), partitionLine(), elseLine());
+                headLine(),
+                readsLine(),
+                survivesLine(),
+                partitionLine(),
+                elseLine(),
+                GuaranteeCard.NO_TRANSACTIONS);
     }
 
     private String headLine() {

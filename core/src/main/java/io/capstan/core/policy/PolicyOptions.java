@@ -98,6 +98,7 @@ public final class PolicyOptions {
         policy.floor().ifPresent(floor -> options.put("consistency_floor", floor.toString()));
         options.put("version_age", Durations.format(policy.versionAge()));
         policy.quorum().ifPresent(quorum -> QuorumOptions.addTo(quorum, options));
+        if (policy.commitWait()) options.put("commit_wait", "on");
         return options;
     }
 
@@ -106,7 +107,7 @@ public final class PolicyOptions {
         String replication = replication();
         boolean leaderless = replication.equals("quorum");
         requireOnly("durability", "log", "memory");
-        requireOnly("commit_wait", "off", "on");
+        boolean commitWait = commitWait(leaderless);
         int replicas = number("replicas", TablePolicy.DEFAULT.replicas(), MAX_REPLICAS);
         if (!leaderless) noteEvenReplicas(replicas);
         Partitioning partitioning = partitioning();
@@ -130,7 +131,8 @@ public final class PolicyOptions {
                         versionAge,
                         consistency,
                         floor,
-                        quorum);
+                        quorum,
+                        commitWait);
         quorum.ifPresent(its -> LinearizableOptions.check(policy, its));
         quorum.ifPresent(its -> noteUselessSpares(its, replicas));
         return new PolicyCheck.Accepted(policy, notices);
@@ -162,6 +164,19 @@ public final class PolicyOptions {
                                     + Suggestion.closest(value, List.of("raft", "quorum"))
                                             .orElse("raft"));
         };
+    }
+
+    private boolean commitWait(boolean leaderless) {
+        String value = value("commit_wait").orElse("off");
+        if (value.equals("off")) return false;
+        if (!value.equals("on"))
+            throw new InvalidOptionException(
+                    "commit_wait must be on or off, not '" + value + "'", "commit_wait=off");
+        if (leaderless)
+            throw new InvalidOptionException(
+                    "commit_wait=on needs a leader that gives all writes their timestamps",
+                    "replication=raft, or commit_wait=off");
+        return true;
     }
 
     /// Checks an option that supports only one value so far.

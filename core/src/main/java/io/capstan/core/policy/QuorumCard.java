@@ -29,7 +29,12 @@ final class QuorumCard {
 
     String text() {
         return GuaranteeCard.lines(
-                headLine(), readsLine(), survivesLine(), partitionLine(), elseLine());
+                headLine(),
+                readsLine(),
+                survivesLine(),
+                partitionLine(),
+                elseLine(),
+                GuaranteeCard.NO_TRANSACTIONS);
     }
 
     private String headLine() {

@@ -11,6 +11,9 @@ import java.util.Optional;
 public enum TablePolicyCodec implements Codec<TablePolicy> {
     INSTANCE;
 
+    private static final int QUORUM = 1;
+    private static final int COMMIT_WAIT = 2;
+
     @Override
     public void write(TablePolicy value, WireWriter out) {
         out.text(value.replication()).varint(value.replicas()).varint(value.shards());
@@ -19,7 +22,7 @@ public enum TablePolicyCodec implements Codec<TablePolicy> {
         ConsistencyCodec.INSTANCE.write(value.consistency(), out);
         out.bool(value.floor().isPresent());
         value.floor().ifPresent(floor -> ConsistencyCodec.INSTANCE.write(floor, out));
-        out.bool(value.quorum().isPresent());
+        out.u8((value.quorum().isPresent() ? QUORUM : 0) | (value.commitWait() ? COMMIT_WAIT : 0));
         value.quorum().ifPresent(quorum -> QuorumPolicyCodec.INSTANCE.write(quorum, out));
     }
 
@@ -36,8 +39,13 @@ public enum TablePolicyCodec implements Codec<TablePolicy> {
         Consistency consistency = ConsistencyCodec.INSTANCE.read(in);
         Optional<Consistency> floor =
                 in.bool() ? Optional.of(ConsistencyCodec.INSTANCE.read(in)) : Optional.empty();
+        int flags = in.u8();
+        if (flags > (QUORUM | COMMIT_WAIT))
+            throw new MalformedDataException("unknown flags of a policy: " + flags);
         Optional<QuorumPolicy> quorum =
-                in.bool() ? Optional.of(QuorumPolicyCodec.INSTANCE.read(in)) : Optional.empty();
+                (flags & QUORUM) != 0
+                        ? Optional.of(QuorumPolicyCodec.INSTANCE.read(in))
+                        : Optional.empty();
         return new TablePolicy(
                 replication,
                 replicas,
@@ -46,6 +54,7 @@ public enum TablePolicyCodec implements Codec<TablePolicy> {
                 versionAge,
                 consistency,
                 floor,
-                quorum);
+                quorum,
+                (flags & COMMIT_WAIT) != 0);
     }
 }

@@ -25,7 +25,8 @@ class GuaranteesTest {
                           reads       linearizable; a request may ask for any level
                           survives    1 of 3 replicas down, for reads and writes; 2 down, for reads at eventual
                           partition   the side with 2 of 3 replicas continues; the other refuses writes and linearizable reads, and still answers reads at eventual
-                          else        a write is acknowledged once 2 of 3 replicas hold it durably; a read asks the leader, or waits until the leader confirms it (PC/EC)\
+                          else        a write is acknowledged once 2 of 3 replicas hold it durably; a read asks the leader, or waits until the leader confirms it (PC/EC)
+                          transaction strictly serializable by default; read-only ones may lag by the clock error\
                         """);
     }
 
@@ -38,7 +39,8 @@ class GuaranteesTest {
                           reads       causal; a request may ask for another level, never below read_your_writes
                           survives    2 of 5 replicas down, for reads and writes
                           partition   the side with 3 of 5 replicas continues; the other refuses writes and linearizable reads
-                          else        a write is acknowledged once 3 of 5 replicas hold it durably; the nearest replica that can prove the level answers a read (PC/EL)\
+                          else        a write is acknowledged once 3 of 5 replicas hold it durably; the nearest replica that can prove the level answers a read (PC/EL)
+                          transaction strictly serializable by default; read-only ones may lag by the clock error\
                         """);
     }
 
@@ -108,7 +110,8 @@ class GuaranteesTest {
         assertThat(Guarantees.of(later))
                 .isEqualTo(
                         new ParseResult.Invalid<>(
-                                "this release does not support replication=paxos; use raft or quorum"));
+                                "this release does not support replication=paxos; use raft or"
+                                    + " quorum"));
     }
 
     private static String card(

@@ -20,13 +20,16 @@ class LinearizableOptionsTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "consistency=linearizable write_quorum=1 read_quorum=all | on a majority of the replicas, not on 1 | write_quorum=majority",
+                "consistency=linearizable write_quorum=1 read_quorum=all | on a majority of the"
+                    + " replicas, not on 1 | write_quorum=majority",
                 "consistency=linearizable read_quorum=one | R=1 W=2 N=3 | read_quorum=majority",
                 "consistency=linearizable ttl=1h | clocks would decide | ttl=none",
                 "conditional=on write_quorum=all | uses majorities | write_quorum=majority",
                 "conditional=on read_quorum=one | uses majorities | read_quorum=majority",
-                "consistency=linearizable sloppy=on | no read sees a write that only a spare holds | sloppy=off",
-                "conditional=on sloppy=on | no read sees a write that only a spare holds | sloppy=off",
+                "consistency=linearizable sloppy=on | no read sees a write that only a spare holds"
+                    + " | sloppy=off",
+                "conditional=on sloppy=on | no read sees a write that only a spare holds |"
+                    + " sloppy=off",
                 "conditional=maybe | it is on or off | conditional=off"
             })
     void optionsThatPreventLinearizabilityAreRefused(
@@ -45,7 +48,8 @@ class LinearizableOptionsTest {
                           reads       linearizable; a request may ask for any level; linearizable applies to each row separately
                           survives    1 of 3 replicas down, for writes and linearizable reads; 2 down, for reads at eventual
                           partition   the side with 2 of 3 replicas continues; the other refuses writes and linearizable reads, and still answers reads at eventual
-                          else        a write asks for the newest version, then waits for 2 of 3 replicas; a linearizable read waits until 2 hold its result (PC/EC)\
+                          else        a write asks for the newest version, then waits for 2 of 3 replicas; a linearizable read waits until 2 hold its result (PC/EC)
+                          transaction refused: the table has no single order of writes\
                         """);
     }
 

@@ -55,10 +55,11 @@ class PolicyOptionsTest {
             delimiter = '|',
             quoteCharacter = '"',
             value = {
-                "replication=pbft | does not support replication=pbft; use raft or quorum | replication=raft",
+                "replication=pbft | does not support replication=pbft; use raft or quorum |"
+                    + " replication=raft",
                 "replication=magic | replication cannot be 'magic' | replication=raft",
                 "durability=memory | does not support durability=memory | durability=log",
-                "commit_wait=on | does not support commit_wait=on | commit_wait=off",
+                "commit_wait=yes | must be on or off | commit_wait=off",
                 "partitioning=directory | use hash or range | partitioning=range",
                 "partitioning=modulo | partitioning cannot be 'modulo' | partitioning=hash",
                 "replicas=0 | replicas=0 is not within 1 to 9 | replicas=1",
@@ -69,7 +70,8 @@ class PolicyOptionsTest {
                 "version_age=1ms | version_age=1ms is not within 1s to 7d | version_age=1s",
                 "version_age=8d | not within 1s to 7d | version_age=7d",
                 "version_age=soon | 'soon' is not a duration | version_age=10m",
-                "consistency=strong | unknown consistency level 'strong' | consistency=linearizable",
+                "consistency=strong | unknown consistency level 'strong' |"
+                    + " consistency=linearizable",
                 "read_quorum=1 | read_quorum is only valid with replication=quorum |"
                         + " replication=quorum, or omit read_quorum",
                 "max_bytes=1 | this release does not support the option max_bytes | omit it",
@@ -89,8 +91,8 @@ class PolicyOptionsTest {
         var refused = refused(Map.of("partitioning", "range", "shards", "4"));
         assertThat(refused)
                 .hasToString(
-                        "a range table starts with one shard, because nothing is known yet about its"
-                                + " keys; shards=4; nearest valid setting: shards=1");
+                        "a range table starts with one shard, because nothing is known yet about"
+                            + " its keys; shards=4; nearest valid setting: shards=1");
     }
 
     @Test

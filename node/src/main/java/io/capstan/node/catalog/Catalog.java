@@ -11,10 +11,13 @@ import io.capstan.core.catalog.TableEntryCodec;
 import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.consistency.QuorumPolicy;
 import io.capstan.core.format.ClusterVersion;
+import io.capstan.core.format.Feature;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.policy.Guarantees;
+import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Outcome;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.wire.MalformedDataException;
 import io.capstan.core.wire.ShardDescriptorCodec;
@@ -75,6 +78,26 @@ public final class Catalog {
     /// The version to which the cluster is being raised; the cluster's own if it is not.
     public int wantedVersion() {
         return Math.max(clusterVersion(), version(CatalogKeys.WANTED_VERSION));
+    }
+
+    /// Why the cluster cannot use the feature yet; empty if it can. `what` names it for people.
+    public Optional<Outcome.Refused> versionRefusal(Feature feature, String what) {
+        if (clusterVersion() >= feature.since()) return Optional.empty();
+        if (version == 0 || wantedVersion() >= feature.since())
+            return Optional.of(
+                    new Outcome.Refused(
+                            ErrorCode.NOT_READY,
+                            "the cluster's version is not ready for " + what + " yet; retry"));
+        return Optional.of(
+                new Outcome.Refused(
+                        ErrorCode.INCOMPATIBLE_VERSION,
+                        what
+                                + " needs cluster version "
+                                + feature.since()
+                                + ", and the cluster is at "
+                                + clusterVersion()
+                                + "; upgrade all nodes, then run: capstan cluster version"
+                                + " --raise"));
     }
 
     private int version(Bytes key) {
@@ -230,6 +253,7 @@ public final class Catalog {
             removeRow(key);
         }
         rows.put(key, Bytes.wrap(value.toArray()));
+        updateCommitWait(key);
         return true;
     }
 
@@ -243,7 +267,16 @@ public final class Catalog {
         return true;
     }
 
-    private void putTable(TableEntry table) {
+    /// A table's row and its mark can arrive in either order.
+    private void updateCommitWait(Bytes key) {
+        if (key.startsWith(CatalogKeys.COMMIT_WAIT))
+            table(key.slice(CatalogKeys.COMMIT_WAIT.length(), key.length()).utf8())
+                    .ifPresent(this::putTable);
+    }
+
+    private void putTable(TableEntry stored) {
+        TableEntry table =
+                stored.withCommitWait(rows.containsKey(CatalogKeys.commitWait(stored.name())));
         tables.put(table.name(), table);
         tablesById.put(table.id(), table);
         if (Guarantees.of(table.policy()) instanceof ParseResult.Value<Guarantees>(Guarantees its))
@@ -285,7 +318,9 @@ public final class Catalog {
         if (CatalogKeys.isNode(key))
             nodes.remove(new NodeId(key.longAt(CatalogKeys.NODES.length())));
         if (CatalogKeys.isJob(key)) jobs.remove(key.longAt(CatalogKeys.JOBS.length()));
-        return rows.remove(key) != null;
+        boolean existed = rows.remove(key) != null;
+        updateCommitWait(key);
+        return existed;
     }
 
     private void removeRange(ShardDescriptor shard) {

@@ -11,6 +11,7 @@ import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.ReadPosition;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.format.Feature;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.id.ShardId;
@@ -140,7 +141,8 @@ public final class ClusterOperations implements CatalogActor {
                 switch (requested) {
                     case AdminOperation.CreateTable(String name, TablePolicy policy, boolean _) ->
                             TableCreation.refusal(
-                                    name, policy, protocols, placementTargets().size());
+                                            name, policy, protocols, placementTargets().size())
+                                    .or(() -> versionRefusal(policy));
                     case AdminOperation.DropTable(String name) ->
                             TableRemoval.refusal(catalog, name);
                     case AdminOperation.ReplaceNode(NodeId node, NodeId replacement) ->
@@ -156,6 +158,12 @@ public final class ClusterOperations implements CatalogActor {
                 new Outcome.Refused(
                         ErrorCode.OVERLOADED,
                         "too many cluster operations are running; try again later"));
+    }
+
+    private Optional<Outcome.Refused> versionRefusal(TablePolicy policy) {
+        return policy.commitWait()
+                ? catalog.versionRefusal(Feature.COMMIT_WAIT, "commit_wait=on")
+                : Optional.empty();
     }
 
     /// If the same job is running already, it is the answer.

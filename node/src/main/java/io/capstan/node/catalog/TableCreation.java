@@ -73,6 +73,8 @@ public record TableCreation(TableEntry table, List<Condition> conditions, List<M
         HashRing ring = HashRing.of(nodes.stream().map(RingNode::of).toList());
         TableEntry entry = new TableEntry(table, name, policy);
         List<Mutation> mutations = new ArrayList<>();
+        if (policy.commitWait())
+            mutations.add(new Mutation.Put(CatalogKeys.commitWait(name), Bytes.EMPTY));
         mutations.add(
                 new Mutation.Put(CatalogKeys.table(name), TableEntryCodec.INSTANCE.encode(entry)));
         for (ShardDescriptor shard : TableLayout.of(table, policy, first, ring))

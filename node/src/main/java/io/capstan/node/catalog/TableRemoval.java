@@ -54,6 +54,8 @@ record TableRemoval(TableEntry table, List<Condition> conditions, List<Mutation>
         TableEntry table = catalog.table(name).orElseThrow();
         List<Mutation> mutations = new ArrayList<>();
         mutations.add(new Mutation.Delete(CatalogKeys.table(name)));
+        if (table.policy().commitWait())
+            mutations.add(new Mutation.Delete(CatalogKeys.commitWait(name)));
         for (ShardDescriptor shard : catalog.shardsOf(table.id()).values())
             mutations.add(new Mutation.Delete(CatalogKeys.shard(shard.shard())));
         return new TableRemoval(
