@@ -16,6 +16,7 @@ import io.capstan.core.wire.FrameCodec;
 import io.capstan.core.wire.MalformedDataException;
 import io.capstan.core.wire.OutcomeCodec;
 import io.capstan.core.wire.RequestIdCodec;
+import io.capstan.core.wire.RowExpiries;
 import io.capstan.core.wire.WireReader;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -163,6 +164,8 @@ final class FramePacker {
         List<RequestOutcome> answers = new ArrayList<>();
         for (Envelope envelope : envelopes)
             if (envelope.kind() == Envelope.OUTCOME) answers.add(answer(envelope.body()));
+            else if (envelope.kind() == Envelope.ROW_EXPIRIES && !answers.isEmpty())
+                answers.add(withExpiries(answers.removeLast(), envelope.body()));
         return answers;
     }
 
@@ -173,5 +176,14 @@ final class FramePacker {
                         RequestIdCodec.INSTANCE.read(in), OutcomeCodec.INSTANCE.read(in));
         in.requireEnd();
         return answer;
+    }
+
+    private static RequestOutcome withExpiries(RequestOutcome answer, Bytes body) {
+        if (!(answer.outcome() instanceof Outcome.Done done))
+            throw new MalformedDataException("expiry times follow an outcome without rows");
+        WireReader in = new WireReader(body);
+        Outcome complete = done.withResult(RowExpiries.read(done.result(), in));
+        in.requireEnd();
+        return new RequestOutcome(answer.id(), complete);
     }
 }

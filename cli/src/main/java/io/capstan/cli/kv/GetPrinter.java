@@ -7,6 +7,7 @@ import io.capstan.client.net.Receipt;
 import io.capstan.client.net.Response;
 import io.capstan.client.net.Siblings;
 import io.capstan.core.Bytes;
+import io.capstan.core.request.Row;
 import java.util.List;
 
 /// Prints the result of `kv get`: values on standard output, one per line, and everything else on
@@ -35,9 +36,12 @@ final class GetPrinter {
             if (!found.values().stream().allMatch(RowJson::isText))
                 tell("the value is not valid UTF-8; use --json to print its bytes");
             context(found);
+            for (Row row : found.rows())
+                row.expiresAt().ifPresent(time -> terminal.err().println("expires " + time));
             answers.printReceipt(terminal, receipt);
         } else if (!none || answers.receipt()) {
-            terminal.out().println(answers.json(terminal, object(found), receipt));
+            terminal.out()
+                    .println(answers.json(terminal, withExpiry(object(found), found), receipt));
         } else {
             answers.printReceipt(terminal, receipt);
         }
@@ -65,6 +69,18 @@ final class GetPrinter {
         return found.context().isEmpty()
                 ? RowJson.write(name, values.getFirst())
                 : RowJson.write(name, values, ContextOption.text(found.context()));
+    }
+
+    /// Adds `expires`: a time, or for concurrent values a list with a time or null for each.
+    private static String withExpiry(String object, Siblings found) {
+        if (found.rows().stream().noneMatch(Row::expires)) return object;
+        List<String> times =
+                found.rows().stream()
+                        .map(row -> row.expiresAt().map(time -> "\"" + time + "\"").orElse("null"))
+                        .toList();
+        String field =
+                found.context().isEmpty() ? times.getFirst() : "[" + String.join(",", times) + "]";
+        return object.substring(0, object.length() - 1) + ",\"expires\":" + field + "}";
     }
 
     private void tell(String what) {

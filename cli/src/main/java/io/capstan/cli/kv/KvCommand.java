@@ -67,6 +67,7 @@ public final class KvCommand implements Runnable {
             @Mixin ResponseOptions answers,
             @Mixin TraceOption trace,
             @Mixin ContextOption context,
+            @Mixin TtlOption ttl,
             @Parameters(paramLabel = "KEY", description = "The row's key.") String key,
             @Parameters(paramLabel = "VALUE", description = "The row's value.") String value) {
         return answers.withSession(
@@ -77,7 +78,7 @@ public final class KvCommand implements Runnable {
                             trace.runTraced(
                                     terminal,
                                     server,
-                                    common.openTable(client),
+                                    common.openTable(client).withExpiry(ttl.expiry()),
                                     table ->
                                             table.withReceipts()
                                                     .put(
@@ -161,6 +162,7 @@ public final class KvCommand implements Runnable {
             @Mixin TraceOption trace,
             @Parameters(paramLabel = "KEY", description = "The row's key.") String key,
             @Parameters(paramLabel = "VALUE", description = "The new value.") String value,
+            @Mixin TtlOption ttl,
             @ArgGroup(multiplicity = "1") Expectation expected) {
         return answers.withSession(
                 server,
@@ -170,7 +172,7 @@ public final class KvCommand implements Runnable {
                             trace.runTraced(
                                     terminal,
                                     server,
-                                    common.openTable(client),
+                                    common.openTable(client).withExpiry(ttl.expiry()),
                                     table ->
                                             table.withReceipts()
                                                     .compareAndSet(

@@ -83,6 +83,24 @@ class KvCommandIT {
     }
 
     @Test
+    void putAndCasTakeATtlThatGetShows() {
+        output("kv", "put", "brief", "v", "--ttl", "10m");
+        assertThat(output("kv", "get", "brief", "--json"))
+                .contains("\"value\":\"v\",\"expires\":\"2");
+        output("kv", "cas", "brief", "w", "--expect", "v", "--ttl", "1h");
+        assertThat(output("kv", "get", "brief")).isEqualTo("w\n");
+        assertThat(err.toString()).contains("expires 2");
+        assertThat(run("kv", "put", "brief", "v", "--ttl", "0s")).isEqualTo(ExitCode.USAGE);
+        assertThat(run("kv", "put", "brief", "v", "--ttl", "soon")).isEqualTo(ExitCode.USAGE);
+    }
+
+    @Test
+    void theCardStatesCommitWait() {
+        assertThat(output("table", "create", "waiting", "--shards", "1", "--commit-wait", "on"))
+                .contains("transaction externally consistent");
+    }
+
+    @Test
     void compareAndSetFailsOnADifferentValue() {
         output("kv", "cas", "lock", "ann", "--expect-absent");
         assertThat(run("kv", "cas", "lock", "bob", "--expect-absent")).isEqualTo(ExitCode.FAILED);

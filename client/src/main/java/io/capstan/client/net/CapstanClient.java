@@ -29,6 +29,7 @@ import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Administer;
 import io.capstan.core.request.Ask;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Expiry;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
@@ -184,7 +185,8 @@ public final class CapstanClient implements AutoCloseable {
     }
 
     private Table table(TableEntry entry) {
-        return new Table(this, entry, TraceContext.NONE, deadline, ReplicaCount.AS_TABLE);
+        return new Table(
+                this, entry, TraceContext.NONE, deadline, ReplicaCount.AS_TABLE, Expiry.NONE);
     }
 
     /// Creates a table; an existing name is refused with `CAP-1302`.

@@ -13,6 +13,9 @@ import io.capstan.core.id.TableId;
 import io.capstan.core.quorum.ReplicaCount;
 import io.capstan.core.quorum.Replies;
 import io.capstan.core.request.Command;
+import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Expiry;
+import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Result;
@@ -32,36 +35,71 @@ public final class Table {
     private final TraceContext trace;
     private final Duration deadline;
     private final ReplicaCount replicaCount;
+    private final Expiry expiry;
 
     Table(
             CapstanClient client,
             TableEntry entry,
             TraceContext trace,
             Duration deadline,
-            ReplicaCount replicaCount) {
+            ReplicaCount replicaCount,
+            Expiry expiry) {
         this.client = client;
         this.entry = entry;
         this.trace = trace;
         this.deadline = deadline;
         this.replicaCount = replicaCount;
+        this.expiry = expiry;
     }
 
     /// The same table, but every request through this object is traced through all replicas, as a
     /// part of this trace.
     public Table withTrace(TraceContext context) {
-        return new Table(client, entry, context, deadline, replicaCount);
+        return new Table(client, entry, context, deadline, replicaCount, expiry);
     }
 
     /// The same table with this deadline for all requests, including commands. A deadline in a
     /// read's [options][ReadOptions] takes precedence.
     public Table withDeadline(Duration time) {
-        return new Table(client, entry, trace, time, replicaCount);
+        return new Table(client, entry, trace, time, replicaCount, expiry);
     }
 
     /// The same table, but this many replicas must answer each read or hold each write, on tables
     /// that leave that to requests (`replication=quorum`).
     public Table withReplicas(ReplicaCount number) {
-        return new Table(client, entry, trace, deadline, number);
+        return new Table(client, entry, trace, deadline, number, expiry);
+    }
+
+    /// The same table, but every value put through this object expires this long after it is
+    /// written, also in transactions and batches. A ttl outside 1 ms to 100 years is refused with
+    /// `CAP-1405`.
+    public Table withTtl(Duration ttl) {
+        try {
+            return withExpiry(new Expiry.After(ttl));
+        } catch (IllegalArgumentException e) {
+            throw CapstanException.refused(ErrorCode.MALFORMED, String.valueOf(e.getMessage()));
+        }
+    }
+
+    /// Like [#withTtl], for any kind of expiry.
+    public Table withExpiry(Expiry when) {
+        return new Table(client, entry, trace, deadline, replicaCount, when);
+    }
+
+    /// Gives a put that has no expiry that of this object.
+    Mutation addExpiry(Mutation write) {
+        return write instanceof Mutation.Put put && !put.expires()
+                ? new Mutation.Put(put.key(), put.value(), put.context(), expiry)
+                : write;
+    }
+
+    private Command addExpiry(Command command) {
+        if (expiry instanceof Expiry.None || !(command instanceof Command.ConditionalWrite write))
+            return command;
+        return new Command.ConditionalWrite(
+                write.tag(),
+                write.conditions(),
+                write.mutations().stream().map(this::addExpiry).toList());
     }
 
     /// The number of replicas that requests through this object ask for.
@@ -98,6 +136,11 @@ public final class Table {
 
     public void put(Bytes key, Bytes value) {
         CapstanClient.await(putAsync(key, value));
+    }
+
+    /// Puts a value that expires; see [#withTtl].
+    public void put(Bytes key, Bytes value, Duration ttl) {
+        withTtl(ttl).put(key, value);
     }
 
     public CompletionStage<Outcome.Done> putAsync(Bytes key, Bytes value) {
@@ -238,7 +281,7 @@ public final class Table {
     private ClientRequest request(Command command) {
         List<Consistency> whatever = List.of(Consistency.LINEARIZABLE);
         return new ClientRequest(
-                id(), ShardId.NONE, whatever, replicaCount, command, trace, deadline);
+                id(), ShardId.NONE, whatever, replicaCount, addExpiry(command), trace, deadline);
     }
 
     /// @deprecated use [#withTrace]

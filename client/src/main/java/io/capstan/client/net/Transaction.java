@@ -14,6 +14,7 @@ import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.LockMode;
 import io.capstan.core.transaction.TransactionId;
 import io.capstan.core.transaction.WaitPolicy;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -119,12 +120,17 @@ public final class Transaction implements AutoCloseable {
         write(table, new Mutation.Put(key, value));
     }
 
+    /// Puts a value that expires `ttl` after the commit.
+    public void put(Table table, Bytes key, Bytes value, Duration ttl) {
+        put(table.withTtl(ttl), key, value);
+    }
+
     public void delete(Table table, Bytes key) {
         write(table, new Mutation.Delete(key));
     }
 
     void write(Table table, Mutation write) {
-        port.run(() -> core.write(table.entry(), write));
+        port.run(() -> core.write(table.entry(), table.addExpiry(write)));
     }
 
     public Savepoint savepoint() {

@@ -4,6 +4,7 @@ import io.capstan.client.transaction.TransactionOptions;
 import io.capstan.core.Bytes;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.time.HybridTime;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -23,6 +24,11 @@ public final class WriteBatch {
     public WriteBatch put(Table table, Bytes key, Bytes value) {
         writes.add(new TableWrite(table, new Mutation.Put(key, value)));
         return this;
+    }
+
+    /// Puts a value that expires `ttl` after the commit.
+    public WriteBatch put(Table table, Bytes key, Bytes value, Duration ttl) {
+        return put(table.withTtl(ttl), key, value);
     }
 
     public WriteBatch delete(Table table, Bytes key) {

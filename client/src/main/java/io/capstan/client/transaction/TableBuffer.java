@@ -2,6 +2,7 @@ package io.capstan.client.transaction;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.request.Expiry;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.ReadWriteSet;
 import io.capstan.core.request.Row;
@@ -63,7 +64,7 @@ final class TableBuffer {
         return write != null ? rowOf(write) : Objects.requireNonNull(locked.get(key)).row();
     }
 
-    /// A row that is not committed has no version yet.
+    /// A row that is not committed has no version and no expiry time yet.
     private static Optional<Row> rowOf(Mutation write) {
         return write instanceof Mutation.Put put
                 ? Optional.of(new Row(put.key(), put.value(), HybridTime.ZERO))
@@ -129,7 +130,7 @@ final class TableBuffer {
 
     private static Mutation rewrite(Bytes key, Optional<Row> row) {
         return row.isPresent()
-                ? new Mutation.Put(key, row.get().value())
+                ? new Mutation.Put(key, row.get().value(), Bytes.EMPTY, Expiry.of(row.get()))
                 : new Mutation.Delete(key);
     }
 }

@@ -22,7 +22,10 @@ public enum Feature {
     TRANSACTIONS(4),
 
     /// Tables with `commit_wait=on`. An older leader would answer their writes without waiting.
-    COMMIT_WAIT(4);
+    COMMIT_WAIT(4),
+
+    /// Puts with an expiry of their own, their stored versions, and results with such rows.
+    ROW_EXPIRY(4);
 
     private final int since;
 

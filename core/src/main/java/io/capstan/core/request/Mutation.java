@@ -12,7 +12,16 @@ public sealed interface Mutation {
 
     Bytes context();
 
-    record Put(Bytes key, Bytes value, Bytes context) implements Mutation {
+    /// Whether this is a put with an expiry of its own.
+    default boolean expires() {
+        return this instanceof Put put && !(put.expiry() instanceof Expiry.None);
+    }
+
+    record Put(Bytes key, Bytes value, Bytes context, Expiry expiry) implements Mutation {
+        public Put(Bytes key, Bytes value, Bytes context) {
+            this(key, value, context, Expiry.NONE);
+        }
+
         public Put(Bytes key, Bytes value) {
             this(key, value, Bytes.EMPTY);
         }

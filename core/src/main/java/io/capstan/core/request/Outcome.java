@@ -40,6 +40,10 @@ public sealed interface Outcome {
         public Done withEvidence(ReplicaEvidence known) {
             return new Done(result, shard, position, stamp, known);
         }
+
+        public Done withResult(Result other) {
+            return new Done(other, shard, position, stamp, evidence);
+        }
     }
 
     /// The request certainly had no effect. The message says what happened, to what, and what to

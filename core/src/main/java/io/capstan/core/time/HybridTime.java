@@ -48,6 +48,10 @@ public record HybridTime(long value) implements Comparable<HybridTime> {
         return one.value >= other.value ? one : other;
     }
 
+    public static HybridTime min(HybridTime one, HybridTime other) {
+        return one.value <= other.value ? one : other;
+    }
+
     @Override
     public int compareTo(HybridTime other) {
         return Long.compare(value, other.value);

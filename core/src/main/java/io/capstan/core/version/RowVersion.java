@@ -6,6 +6,7 @@ import io.capstan.core.id.RequestId;
 import io.capstan.core.time.Dot;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.time.VectorClock;
+import java.time.Duration;
 import java.util.Optional;
 
 /// One version of a row in a leaderless table.
@@ -76,5 +77,19 @@ public record RowVersion(
     /// The size of the value (0 for a deletion) and of the stored results, in bytes.
     public int weight() {
         return value.map(Bytes::length).orElse(0) + resultCache.length();
+    }
+
+    /// The expiry that the put named; [HybridTime#ZERO] if there is none, or only that of the
+    /// table.
+    public HybridTime ownExpiry(Duration tableTtl) {
+        boolean isOfTable =
+                !tableTtl.isZero()
+                        && expiry.equals(coordinatorTime.plusMillis(tableTtl.toMillis()));
+        return isOfTable ? HybridTime.ZERO : expiry;
+    }
+
+    /// Whether the version had a value and has lost it by this time.
+    public boolean isExpiredAt(HybridTime time) {
+        return value.isPresent() && !isLive(time);
     }
 }

@@ -2,6 +2,7 @@ package io.capstan.core.version;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
+import io.capstan.core.time.Dot;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.time.VectorClock;
 import java.util.ArrayList;
@@ -33,6 +34,26 @@ public record VersionedRow(Bytes key, List<RowVersion> versions) {
         for (RowVersion each : versions)
             if (each.isLive(now) && values.stream().noneMatch(each::isSameWrite)) values.add(each);
         return values;
+    }
+
+    /// The values, including expired ones.
+    public List<RowVersion> storedValues() {
+        return values(HybridTime.ZERO);
+    }
+
+    /// A context that replaces expired values, but no live one. A context that names an event names
+    /// all earlier ones of its writer, so it leaves out the versions after a live one.
+    public VectorClock expiredContext(HybridTime now) {
+        VectorClock gone = VectorClock.EMPTY;
+        if (versions.stream().noneMatch(each -> each.isExpiredAt(now))) return gone;
+        List<Dot> live =
+                versions.stream().filter(each -> each.isLive(now)).map(RowVersion::dot).toList();
+        for (RowVersion each : versions) {
+            VectorClock past = each.past().with(each.dot());
+            if (live.stream().allMatch(dot -> past.count(dot.writer()) < dot.number()))
+                gone = gone.merge(past);
+        }
+        return gone;
     }
 
     /// Every event that a reader of the row has seen: its versions, and everything that they

@@ -65,6 +65,9 @@ public record Envelope(
     /// frame.
     public static final int ORIGIN = 10;
 
+    /// The [RowExpiries] of the [#OUTCOME] before it in the same frame. Older clients skip it.
+    public static final int ROW_EXPIRIES = 11;
+
     /// A message that concerns no shard and no request.
     public static Envelope ofNode(int kind, Bytes body) {
         return new Envelope(

@@ -1,9 +1,11 @@
 package io.capstan.core.wire;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.request.Expiry;
 import io.capstan.core.request.Mutation;
+import java.time.Duration;
 
-/// Encodes mutations. Mutations with a context have separate kinds.
+/// Encodes mutations. Mutations with a context have separate kinds. An expiry precedes its put.
 public enum MutationCodec implements Codec<Mutation> {
     INSTANCE;
 
@@ -11,9 +13,12 @@ public enum MutationCodec implements Codec<Mutation> {
     private static final int DELETE = 2;
     private static final int PUT_SEEN = 3;
     private static final int DELETE_SEEN = 4;
+    private static final int EXPIRES_AFTER = 5;
+    private static final int EXPIRES_AT = 6;
 
     @Override
     public void write(Mutation value, WireWriter out) {
+        if (value instanceof Mutation.Put put) write(put.expiry(), out);
         boolean seen = !value.context().isEmpty();
         switch (value) {
             case Mutation.Put put ->
@@ -23,9 +28,25 @@ public enum MutationCodec implements Codec<Mutation> {
         if (seen) out.bytes(value.context());
     }
 
+    private static void write(Expiry expiry, WireWriter out) {
+        switch (expiry) {
+            case Expiry.None _ -> {}
+            case Expiry.After after -> out.u8(EXPIRES_AFTER).varint(after.ttl().toMillis());
+            case Expiry.At at -> HybridTimeCodec.INSTANCE.write(at.time(), out.u8(EXPIRES_AT));
+        }
+    }
+
     @Override
     public Mutation read(WireReader in) {
         int kind = in.u8();
+        if (kind != EXPIRES_AFTER && kind != EXPIRES_AT) return read(kind, in);
+        Expiry expiry = expiry(kind, in);
+        if (read(in.u8(), in) instanceof Mutation.Put put)
+            return new Mutation.Put(put.key(), put.value(), put.context(), expiry);
+        throw new MalformedDataException("a delete has an expiry");
+    }
+
+    private static Mutation read(int kind, WireReader in) {
         return switch (kind) {
             case PUT -> new Mutation.Put(in.bytes(), in.bytes());
             case DELETE -> new Mutation.Delete(in.bytes());
@@ -40,5 +61,15 @@ public enum MutationCodec implements Codec<Mutation> {
         if (context.isEmpty())
             throw new MalformedDataException("the context of a mutation is empty");
         return context;
+    }
+
+    private static Expiry expiry(int kind, WireReader in) {
+        try {
+            return kind == EXPIRES_AFTER
+                    ? new Expiry.After(Duration.ofMillis(in.varint()))
+                    : new Expiry.At(HybridTimeCodec.INSTANCE.read(in));
+        } catch (IllegalArgumentException e) {
+            throw new MalformedDataException(String.valueOf(e.getMessage()));
+        }
     }
 }

@@ -15,8 +15,13 @@ public enum ResultCodec implements Codec<Result> {
     private static final int PRECEDED = 6;
     private static final int TRANSACTION = 7;
 
+    /// Another result, followed by its [RowExpiries].
+    private static final int EXPIRING = 8;
+
     @Override
     public void write(Result value, WireWriter out) {
+        boolean expires = RowExpiries.occurIn(value);
+        if (expires) out.u8(EXPIRING);
         switch (value) {
             case TransactionResult result ->
                     TransactionResultCodec.INSTANCE.write(result, out.u8(TRANSACTION));
@@ -39,11 +44,16 @@ public enum ResultCodec implements Codec<Result> {
                             .bytes(digested.continuation());
             case Result.AdminCompleted(long epoch) -> out.u8(ADMINISTERED).varint(epoch);
         }
+        if (expires) RowExpiries.write(value, out);
     }
 
     @Override
     public Result read(WireReader in) {
         int kind = in.u8();
+        return kind == EXPIRING ? RowExpiries.read(read(in.u8(), in), in) : read(kind, in);
+    }
+
+    private static Result read(int kind, WireReader in) {
         return switch (kind) {
             case WRITTEN -> Result.WRITTEN;
             case PRECEDED -> Result.NEWEST_TIMESTAMP;

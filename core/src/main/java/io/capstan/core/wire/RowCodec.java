@@ -2,7 +2,7 @@ package io.capstan.core.wire;
 
 import io.capstan.core.request.Row;
 
-/// Encodes a row: key, value, version and context.
+/// Encodes a row: key, value, version and context. Its expiry travels in [RowExpiries].
 public enum RowCodec implements Codec<Row> {
     INSTANCE;
 

@@ -111,7 +111,7 @@ class GuaranteesTest {
                 .isEqualTo(
                         new ParseResult.Invalid<>(
                                 "this release does not support replication=paxos; use raft or"
-                                    + " quorum"));
+                                        + " quorum"));
     }
 
     private static String card(

@@ -21,15 +21,15 @@ class LinearizableOptionsTest {
             delimiter = '|',
             value = {
                 "consistency=linearizable write_quorum=1 read_quorum=all | on a majority of the"
-                    + " replicas, not on 1 | write_quorum=majority",
+                        + " replicas, not on 1 | write_quorum=majority",
                 "consistency=linearizable read_quorum=one | R=1 W=2 N=3 | read_quorum=majority",
                 "consistency=linearizable ttl=1h | clocks would decide | ttl=none",
                 "conditional=on write_quorum=all | uses majorities | write_quorum=majority",
                 "conditional=on read_quorum=one | uses majorities | read_quorum=majority",
                 "consistency=linearizable sloppy=on | no read sees a write that only a spare holds"
-                    + " | sloppy=off",
+                        + " | sloppy=off",
                 "conditional=on sloppy=on | no read sees a write that only a spare holds |"
-                    + " sloppy=off",
+                        + " sloppy=off",
                 "conditional=maybe | it is on or off | conditional=off"
             })
     void optionsThatPreventLinearizabilityAreRefused(

@@ -56,7 +56,7 @@ class PolicyOptionsTest {
             quoteCharacter = '"',
             value = {
                 "replication=pbft | does not support replication=pbft; use raft or quorum |"
-                    + " replication=raft",
+                        + " replication=raft",
                 "replication=magic | replication cannot be 'magic' | replication=raft",
                 "durability=memory | does not support durability=memory | durability=log",
                 "commit_wait=yes | must be on or off | commit_wait=off",
@@ -71,7 +71,7 @@ class PolicyOptionsTest {
                 "version_age=8d | not within 1s to 7d | version_age=7d",
                 "version_age=soon | 'soon' is not a duration | version_age=10m",
                 "consistency=strong | unknown consistency level 'strong' |"
-                    + " consistency=linearizable",
+                        + " consistency=linearizable",
                 "read_quorum=1 | read_quorum is only valid with replication=quorum |"
                         + " replication=quorum, or omit read_quorum",
                 "max_bytes=1 | this release does not support the option max_bytes | omit it",
@@ -92,7 +92,7 @@ class PolicyOptionsTest {
         assertThat(refused)
                 .hasToString(
                         "a range table starts with one shard, because nothing is known yet about"
-                            + " its keys; shards=4; nearest valid setting: shards=1");
+                                + " its keys; shards=4; nearest valid setting: shards=1");
     }
 
     @Test

@@ -2,12 +2,20 @@ package io.capstan.node.dispatch;
 
 import io.capstan.core.actor.Input;
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.consistency.Consistency;
+import io.capstan.core.consistency.SessionToken;
+import io.capstan.core.id.ClientId;
+import io.capstan.core.id.RequestId;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Request;
+import io.capstan.core.request.RequestTag;
+import io.capstan.core.request.TransactionCommand;
 import io.capstan.core.time.CurrentTime;
 import io.capstan.core.time.HybridTime;
+import io.capstan.core.trace.TraceContext;
 import io.capstan.node.catalog.Catalog;
+import io.capstan.node.replica.DelayedAnswers;
 import io.capstan.node.replica.ReplicaSlot;
 import io.capstan.node.replica.Replicas;
 import io.capstan.storage.shard.PreparedPart;
@@ -22,19 +30,27 @@ import java.util.Optional;
 import java.util.Set;
 
 /// Connects the transaction [Participant] of each replica to the node, and gives ticks to those
-/// that have locks, waiters or unfinished commits.
+/// that have locks, waiters, unfinished commits or [DelayedAnswers].
 public final class Participants {
     private static final long TICK_NANOS = 10_000_000;
+    private static final long EMPTY_ENTRY_TIMEOUT_MILLIS = 1_000;
 
     private final RequestDispatcher requests;
     private final NodeActors actors;
     private final Replicas replicas;
     private final Catalog catalog;
     private final Set<ReplicaSlot<?>> ticking = new LinkedHashSet<>();
+    private final ClientId client;
+    private long lastRequestNumber;
     private long nextTickNanos = Long.MAX_VALUE;
 
     Participants(
-            RequestDispatcher requests, NodeActors actors, Replicas replicas, Catalog catalog) {
+            RequestDispatcher requests,
+            NodeActors actors,
+            Replicas replicas,
+            Catalog catalog,
+            ClientId client) {
+        this.client = client;
         this.requests = requests;
         this.actors = actors;
         this.replicas = replicas;
@@ -42,7 +58,8 @@ public final class Participants {
     }
 
     void attachTo(ReplicaSlot<?> slot) {
-        slot.attach(new Participant(new SlotContext(slot)));
+        SlotContext context = new SlotContext(slot);
+        slot.attach(new Participant(context), context);
     }
 
     public long nextTickNanos() {
@@ -52,12 +69,16 @@ public final class Participants {
     public void elapsed(long nowNanos) {
         if (nowNanos < nextTickNanos) return;
         for (ReplicaSlot<?> slot : List.copyOf(ticking))
-            if (replicas.running(slot.shard()) != slot || !slot.participant().tick())
-                ticking.remove(slot);
+            if (replicas.running(slot.shard()) != slot || !tick(slot)) ticking.remove(slot);
         nextTickNanos = ticking.isEmpty() ? Long.MAX_VALUE : nowNanos + TICK_NANOS;
     }
 
-    private final class SlotContext implements ParticipantContext {
+    private boolean tick(ReplicaSlot<?> slot) {
+        boolean hasTransactions = slot.participant().tick();
+        return slot.delayedAnswers().tick(requests) || hasTransactions;
+    }
+
+    private final class SlotContext implements ParticipantContext, DelayedAnswers.Context {
         private final ReplicaSlot<?> slot;
 
         SlotContext(ReplicaSlot<?> slot) {
@@ -107,6 +128,28 @@ public final class Participants {
         @Override
         public boolean isAwaited(Request request) {
             return slot.waiting.contains(request.id());
+        }
+
+        /// Completing no transaction leaves no record, and a full disk accepts it.
+        @Override
+        public void appendEmptyEntry() {
+            RequestTag tag =
+                    new RequestTag(
+                            new RequestId(client, ++lastRequestNumber),
+                            0,
+                            now().hybrid().plusMillis(EMPTY_ENTRY_TIMEOUT_MILLIS));
+            Request request =
+                    new Request(
+                            tag,
+                            requests.self(),
+                            slot.store.descriptor().table(),
+                            slot.shard(),
+                            0,
+                            Consistency.LINEARIZABLE,
+                            SessionToken.NONE,
+                            TraceContext.NONE,
+                            new TransactionCommand.Complete(tag, List.of()));
+            requests.router().requested(now(), request, 0);
         }
 
         @Override

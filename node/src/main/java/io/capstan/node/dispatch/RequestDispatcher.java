@@ -3,6 +3,7 @@ package io.capstan.node.dispatch;
 import io.capstan.core.actor.Input;
 import io.capstan.core.actor.Liveness;
 import io.capstan.core.actor.Timer;
+import io.capstan.core.id.ClientId;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.id.ShardId;
@@ -79,7 +80,13 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
         this.tracer = tracer;
         this.now = now;
         router = new Router(this, catalog, random);
-        participants = new Participants(this, actors, replicas, catalog);
+        participants =
+                new Participants(
+                        this,
+                        actors,
+                        replicas,
+                        catalog,
+                        new ClientId(random.stream("empty entries").nextLong()));
     }
 
     public Participants participants() {

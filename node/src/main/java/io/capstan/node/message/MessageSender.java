@@ -16,6 +16,7 @@ import io.capstan.core.wire.Envelope;
 import io.capstan.core.wire.OutcomeCodec;
 import io.capstan.core.wire.RequestCodec;
 import io.capstan.core.wire.RequestIdCodec;
+import io.capstan.core.wire.RowExpiries;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
 import io.capstan.node.identity.BootstrapCodec;
@@ -46,6 +47,16 @@ public final class MessageSender {
     }
 
     public void sendOutcome(NodeId to, RequestId id, Outcome outcome) {
+        if (to.isClient()
+                && outcome instanceof Outcome.Done done
+                && RowExpiries.occurIn(done.result())) {
+            sendOutcome(to, id, done.withResult(RowExpiries.removeFrom(done.result())));
+            scratch.clear();
+            RowExpiries.write(done.result(), scratch);
+            outgoing.add(
+                    to, Priority.DATA, Envelope.ofNode(Envelope.ROW_EXPIRIES, scratch.bytes()));
+            return;
+        }
         scratch.clear();
         RequestIdCodec.INSTANCE.write(id, scratch);
         OutcomeCodec.INSTANCE.write(outcome, scratch);

@@ -36,7 +36,8 @@ public final class OutgoingFrames {
                     - 2 * FrameCodec.ENVELOPE_BYTES
                     - FrameOrigin.MAX_BYTES;
 
-    /// Leaves room for the [FrameOrigin].
+    /// Leaves room for the [FrameOrigin], or for the expiry times that belong to a client's last
+    /// outcome.
     private static final int MAX_MESSAGES = FrameCodec.MAX_ENVELOPES - 1;
 
     /// The most peers whose empty buffers are kept for the next turn.
@@ -130,7 +131,7 @@ public final class OutgoingFrames {
             Bytes body = batch.envelopes.get(i).body();
             long grown = bytes + body.length() + FrameCodec.ENVELOPE_BYTES;
             boolean full = i > from && (grown > TARGET_BYTES || i - from >= MAX_MESSAGES);
-            if (full) {
+            if (full && batch.envelopes.get(i).kind() != Envelope.ROW_EXPIRIES) {
                 sendFrame(to, priority, batch.envelopes.subList(from, i), hybrid);
                 from = i;
                 grown = (long) body.length() + FrameCodec.ENVELOPE_BYTES;

@@ -88,7 +88,7 @@ public final class ReplicaFactory {
                         ready);
         slot.epoch = Math.max(store.descriptor().epoch(), store.creationEpoch());
         slot.offer(new Input.TimerFired<>(Timer.START));
-        return new ReplicaSlot<>(slot, store);
+        return new ReplicaSlot<>(slot, store, policy.commitWait());
     }
 
     /// A replica named in its shard's first descriptor begins initialized, as long as the log has

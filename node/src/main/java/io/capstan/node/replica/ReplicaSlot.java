@@ -58,6 +58,7 @@ public final class ReplicaSlot<M extends Message> {
 
     public final ActorSlot<M> actor;
     public final WaitingRequests waiting = new WaitingRequests();
+    final boolean commitWait;
 
     /// The applied state; replaced by another object when a snapshot is installed.
     public ShardStore store;
@@ -77,8 +78,10 @@ public final class ReplicaSlot<M extends Message> {
     private VectorClock forgottenKeys = VectorClock.EMPTY;
     private @Nullable Throwable failure;
     private @Nullable Participant participant;
+    private @Nullable DelayedAnswers delayedAnswers;
 
-    ReplicaSlot(ActorSlot<M> actor, ShardStore store) {
+    ReplicaSlot(ActorSlot<M> actor, ShardStore store, boolean commitWait) {
+        this.commitWait = commitWait;
         this.actor = actor;
         this.store = store;
         activeDescriptor = store.descriptor();
@@ -86,8 +89,13 @@ public final class ReplicaSlot<M extends Message> {
     }
 
     /// Called once, before the replica gets its first input.
-    public void attach(Participant its) {
+    public void attach(Participant its, DelayedAnswers.Context context) {
         participant = its;
+        delayedAnswers = new DelayedAnswers(this, context);
+    }
+
+    public DelayedAnswers delayedAnswers() {
+        return Objects.requireNonNull(delayedAnswers);
     }
 
     public Participant participant() {
@@ -261,8 +269,18 @@ public final class ReplicaSlot<M extends Message> {
                 outcomes);
     }
 
-    /// Sends every origin of the request its outcome; there may be none.
+    /// Sends every origin of the request its outcome, now or [later][DelayedAnswers]; there may be
+    /// none.
     public void answer(RequestId id, Outcome outcome, OutcomeReceiver outcomes) {
+        if (outcome instanceof Outcome.Done done && delayedAnswers().concerns(done)) {
+            WaitingRequests.WaitingRequest entry = waiting.get(id);
+            if (entry != null) delayedAnswers().answer(entry, done, outcomes);
+        } else {
+            send(id, outcome, outcomes);
+        }
+    }
+
+    void send(RequestId id, Outcome outcome, OutcomeReceiver outcomes) {
         WaitingRequests.WaitingRequest entry = waiting.remove(id);
         if (entry == null) return;
         for (NodeId origin : entry.origins) outcomes.replicaAnswered(origin, id, outcome);
@@ -289,6 +307,7 @@ public final class ReplicaSlot<M extends Message> {
         } catch (Invariant.Violation | MalformedDataException e) {
             failure = e;
         }
+        delayedAnswers().repeatDueReads(outcomes);
         if (queries.isEmpty()) return;
         queries.removeIf(serve -> {
             if (serve.notBefore().index() > applied) return false;
@@ -317,7 +336,7 @@ public final class ReplicaSlot<M extends Message> {
         };
     }
 
-    private void answerQuery(RequestId id, ReplicaEvidence evidence, OutcomeReceiver outcomes) {
+    void answerQuery(RequestId id, ReplicaEvidence evidence, OutcomeReceiver outcomes) {
         WaitingRequests.WaitingRequest entry = waiting.get(id);
         // The client may have abandoned the query and reused its number for a command.
         if (entry == null || !(entry.request.operation() instanceof Query query)) return;

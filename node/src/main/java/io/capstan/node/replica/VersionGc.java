@@ -1,6 +1,7 @@
 package io.capstan.node.replica;
 
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.consistency.QuorumPolicy;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.time.VectorClock;
@@ -16,12 +17,16 @@ import org.jspecify.annotations.Nullable;
 /// Removes old versions of rows, and tombstones, once they are older than the table's policy keeps
 /// them. Each changed shard is scanned in small steps, one retention period after the change.
 ///
-/// Shards that do not change are not scanned.
+/// Shards that do not change are not scanned. The expiry of a row that a scan has met counts as a
+/// change.
 public final class VersionGc {
     /// The versions checked in one step, and the pause between two steps.
     private static final int VERSIONS_PER_STEP = 1_024;
 
     private static final long PAUSE_NANOS = 20_000_000L;
+
+    /// Expiry times are compared with the clock at least this often, because it may be set.
+    private static final long MAX_EXPIRY_WAIT_MILLIS = 60_000;
 
     /// One scan of a shard with versions to remove.
     private static final class ShardRun {
@@ -47,6 +52,7 @@ public final class VersionGc {
     private final StoreWriter store;
     private final Catalog catalog;
     private final Map<ReplicaSlot<?>, ShardRun> runs = new LinkedHashMap<>();
+    private final Map<ReplicaSlot<?>, HybridTime> nextExpiries = new LinkedHashMap<>();
     private long nextRunNanos = Long.MAX_VALUE;
 
     public VersionGc(StoreWriter store, Catalog catalog) {
@@ -111,6 +117,24 @@ public final class VersionGc {
             }
         }
         over.forEach(this::rescheduleIfChanged);
+        nextExpiries
+                .entrySet()
+                .removeIf(next ->
+                        !next.getKey().runs()
+                                || scheduleIfExpired(
+                                        next.getKey(), next.getValue(), nowNanos, now));
+    }
+
+    private boolean scheduleIfExpired(
+            ReplicaSlot<?> slot, HybridTime expiry, long nowNanos, HybridTime now) {
+        if (expiry.isAfter(now)) {
+            long millis = Math.min(expiry.millis() - now.millis() + 1, MAX_EXPIRY_WAIT_MILLIS);
+            nextRunNanos = Math.min(nextRunNanos, nowNanos + millis * 1_000_000);
+            return false;
+        }
+        if (!slot.store.mergesConcurrentWrites()) slot.delayedAnswers().advanceLogTo(expiry);
+        changed(slot, nowNanos);
+        return true;
     }
 
     /// Schedules another scan if the shard has changed after this one began.
@@ -123,13 +147,23 @@ public final class VersionGc {
     private boolean step(ReplicaSlot<?> slot, ShardRun run, HybridTime now) {
         ShardGc collector = run.collector;
         if (collector == null || run.of != slot.store) {
-            collector = slot.store.rows().garbageCollector(run.stableBefore);
+            collector = slot.store.rows().garbageCollector(run.stableBefore, tableTtl(slot));
             run.collector = collector;
             run.of = slot.store;
         }
         HybridTime horizon = now.plusMillis(-retention(slot).toMillis());
         if (!slot.store.mergesConcurrentWrites()) slot.versionsRemovedUntil(horizon);
-        return collector.runStep(horizon, VERSIONS_PER_STEP, store.nextBatch());
+        if (!collector.runStep(horizon, VERSIONS_PER_STEP, store.nextBatch())) return false;
+        if (collector.nextExpiry().equals(HybridTime.MAX)) nextExpiries.remove(slot);
+        else nextExpiries.put(slot, collector.nextExpiry());
+        return true;
+    }
+
+    private Duration tableTtl(ReplicaSlot<?> slot) {
+        return catalog.table(slot.store.descriptor().table())
+                .flatMap(table -> table.policy().quorum())
+                .map(QuorumPolicy::ttl)
+                .orElse(Duration.ZERO);
     }
 
     public long nextRunNanos() {

@@ -30,6 +30,9 @@ public final class WaitingRequests {
         public final long startNanos;
         private final long deadlineNanos;
 
+        /// Whether this read has waited for the log to reach the expiry of a row.
+        boolean waitedForExpiry;
+
         WaitingRequest(Request request, long startNanos, long deadlineNanos) {
             this.request = request;
             this.startNanos = startNanos;

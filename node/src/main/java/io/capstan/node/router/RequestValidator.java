@@ -1,6 +1,7 @@
 package io.capstan.node.router;
 
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.format.Feature;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
@@ -10,6 +11,7 @@ import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.AdminOperation.MemberChange;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Request;
@@ -41,6 +43,11 @@ public final class RequestValidator {
                             ErrorCode.SYSTEM_TABLE,
                             "clients cannot write the system table; use commands such as capstan"
                                     + " table create, or write to another table"));
+        if (request.operation() instanceof Command command && hasExpiringPut(command)) {
+            Optional<Outcome.Refused> tooEarly =
+                    catalog.versionRefusal(Feature.ROW_EXPIRY, "a row's own expiry");
+            if (tooEarly.isPresent()) return tooEarly;
+        }
         Optional<Outcome.Refused> miscounted =
                 catalog.table(request.table())
                         .flatMap(table -> replicaCountRefusal(table, request));
@@ -57,6 +64,11 @@ public final class RequestValidator {
         if (!atALevel) return Optional.empty();
         return catalog.table(request.table())
                 .flatMap(table -> levelRefusal(table, request, catalog));
+    }
+
+    private static boolean hasExpiringPut(Command command) {
+        for (Mutation write : command.writes()) if (write.expires()) return true;
+        return false;
     }
 
     /// A request that names a shard goes to that shard, whichever table it names.

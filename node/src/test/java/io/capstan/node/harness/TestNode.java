@@ -198,7 +198,7 @@ public final class TestNode implements HostObserver {
         }
     }
 
-    /// The store's keys of the rows with this key, including tombstones, of leaderless tables.
+    /// The store's keys of the rows with this key, including tombstones and old versions.
     public List<Bytes> storedKeys(String key) {
         List<Bytes> places = new ArrayList<>();
         try (KvStore.Cursor all = store.latest().scan(Bytes.EMPTY, Bytes.EMPTY)) {
@@ -208,7 +208,11 @@ public final class TestNode implements HostObserver {
     }
 
     /// The stored key is: shard and generation, the section, eight bytes of hash, the row's key.
+    /// In tables with a log, an end mark and the timestamp follow.
     private static boolean isRow(Bytes stored, String key) {
+        int end = stored.length() - 10;
+        if (end >= 25 + key.length() && stored.at(16) == 'v')
+            return stored.slice(end - key.length(), end).equals(Bytes.utf8(key));
         return stored.length() == 25 + key.length()
                 && stored.at(16) == 'w'
                 && stored.slice(25, stored.length()).equals(Bytes.utf8(key));

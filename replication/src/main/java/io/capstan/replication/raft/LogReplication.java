@@ -79,6 +79,12 @@ final class LogReplication {
         writer.clear();
         CommandCodec.INSTANCE.write(command, writer);
         leader.latestNamedTime = HybridTime.max(leader.latestNamedTime, command.after());
+        // A transaction's coordinator has already named such a time.
+        if (state.commitWait && !command.isTransactional())
+            leader.latestNamedTime =
+                    HybridTime.max(
+                            leader.latestNamedTime,
+                            HybridTime.ofMillis(state.now.wall().latestMillis()));
         append(leader, Entry.Kind.COMMAND, writer.bytes(), command);
     }
 

@@ -39,6 +39,7 @@ final class RaftState {
     final ReplicaId self;
     final NodeId node;
     final ReplicationOptions options;
+    final boolean commitWait;
     final Randomness random;
     final long electionTimeoutNanos;
     final boolean createdWithGroup;
@@ -83,6 +84,7 @@ final class RaftState {
         self = context.self();
         node = context.node();
         options = context.options();
+        commitWait = context.policy().commitWait();
         random = context.random();
         electionTimeoutNanos = options.electionTimeout().toNanos();
         createdWithGroup = recovered.createdWithGroup();

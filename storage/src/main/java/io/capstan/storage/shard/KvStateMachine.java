@@ -58,7 +58,7 @@ public final class KvStateMachine implements StateMachine {
     static Result write(List<Mutation> mutations, RowWrites out) {
         for (Mutation mutation : mutations)
             switch (mutation) {
-                case Mutation.Put put -> out.put(put.key(), put.value());
+                case Mutation.Put put -> out.put(put.key(), put.value(), put.expiry());
                 case Mutation.Delete delete -> out.delete(delete.key());
             }
         return Result.WRITTEN;

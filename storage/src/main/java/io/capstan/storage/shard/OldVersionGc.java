@@ -9,12 +9,17 @@ import io.capstan.core.time.HybridTime;
 /// the newest version at or before the horizon, and that version too if it is a deletion. The
 /// newest state never changes.
 ///
+/// An expired version counts as a deletion only once the stored log has passed its expiry too. A
+/// replica that lags may still have to apply entries for which the row is live.
+///
 /// After a complete pass the next one starts.
 final class OldVersionGc implements ShardGc {
     private static final Bytes ZERO = Bytes.wrap(new byte[1]);
 
     private final KvStore store;
     private final Bytes section;
+    private final HybridTime logTime;
+    private HybridTime nextExpiry = HybridTime.MAX;
     private Bytes from;
     private Bytes row = Bytes.EMPTY;
     private boolean newerVersionKept;
@@ -23,10 +28,16 @@ final class OldVersionGc implements ShardGc {
     private Bytes deletion = Bytes.EMPTY;
 
     /// `section`: the key prefix of the shard's versions in the store.
-    OldVersionGc(KvStore store, Bytes section) {
+    OldVersionGc(KvStore store, Bytes section, HybridTime logTime) {
+        this.logTime = logTime;
         this.store = store;
         this.section = section;
         from = section;
+    }
+
+    @Override
+    public HybridTime nextExpiry() {
+        return nextExpiry;
     }
 
     @Override
@@ -50,10 +61,26 @@ final class OldVersionGc implements ShardGc {
         Bytes key = cursor.key();
         if (row.isEmpty() || !StoreKeys.sameRow(key, row)) finishRow(batch);
         row = key;
-        if (StoreKeys.stamp(key).isAfter(horizon)) return;
+        if (StoreKeys.stamp(key).isAfter(horizon)) {
+            noteExpiry(cursor.value());
+            return;
+        }
         if (newerVersionKept) batch.delete(key);
-        else if (PointInTimeView.isDeleted(cursor.value())) deletion = key;
+        else if (isGone(cursor.value(), horizon)) deletion = key;
+        else noteExpiry(cursor.value());
         newerVersionKept = true;
+    }
+
+    private boolean isGone(Bytes stored, HybridTime horizon) {
+        HybridTime expiry = PointInTimeView.expiry(stored);
+        return expiry.equals(HybridTime.ZERO)
+                ? PointInTimeView.isDeleted(stored)
+                : !expiry.isAfter(HybridTime.min(horizon, logTime));
+    }
+
+    private void noteExpiry(Bytes stored) {
+        HybridTime expiry = PointInTimeView.expiry(stored);
+        if (!expiry.equals(HybridTime.ZERO)) nextExpiry = HybridTime.min(nextExpiry, expiry);
     }
 
     private void finishRow(KvBatch batch) {

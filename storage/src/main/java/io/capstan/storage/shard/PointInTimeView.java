@@ -18,6 +18,11 @@ import org.jspecify.annotations.Nullable;
 /// uses the cache of stored rows and, only for the newest state, an overlay of changes that the
 /// store does not contain yet.
 final class PointInTimeView implements RowView {
+    /// The view has the versions up to `asOf`, without rows that have expired by `liveAt`. `log` is
+    /// the stamp of the shard's last entry: rows that have expired by then are gone for all later
+    /// entries.
+    record Times(HybridTime asOf, HybridTime liveAt, HybridTime log) {}
+
     /// After skipping this many older versions of a row, a scan seeks to the next row instead of
     /// continuing.
     private static final int WALK = 8;
@@ -25,10 +30,14 @@ final class PointInTimeView implements RowView {
     private static final byte DELETED = 0;
     private static final byte PRESENT = 1;
 
+    /// The expiry time precedes the value.
+    private static final byte EXPIRING = 2;
+
     private final KvStore.View store;
     private final Bytes section;
     private final Partitioning partitioning;
     private final HybridTime asOf;
+    private final Times times;
     private final SortedMap<Bytes, Optional<Row>> overlay;
     private final RowCache.CachePartition cache;
     private final DeletedRanges deletedRanges;
@@ -37,21 +46,27 @@ final class PointInTimeView implements RowView {
             KvStore.View store,
             Bytes section,
             Partitioning partitioning,
-            HybridTime asOf,
+            Times times,
             SortedMap<Bytes, Optional<Row>> overlay,
             RowCache.CachePartition cache,
             DeletedRanges deletedRanges) {
         this.store = store;
         this.section = section;
         this.partitioning = partitioning;
-        this.asOf = asOf;
+        this.times = times;
+        asOf = times.asOf();
         this.overlay = overlay;
         this.cache = cache;
         this.deletedRanges = deletedRanges;
     }
 
     /// A version's stored form.
-    static Bytes present(Bytes value) {
+    static Bytes present(Row row) {
+        Bytes value = row.value();
+        if (row.expires())
+            return Bytes.wrap(new byte[] {EXPIRING})
+                    .concat(Bytes.ofLong(row.expiry().value()))
+                    .concat(value);
         byte[] stored = new byte[value.length() + 1];
         stored[0] = PRESENT;
         value.copyTo(stored, 1);
@@ -66,8 +81,21 @@ final class PointInTimeView implements RowView {
         return stored.at(0) == DELETED;
     }
 
+    /// [HybridTime#ZERO] if the stored version has none.
+    static HybridTime expiry(Bytes stored) {
+        return stored.at(0) == EXPIRING ? new HybridTime(stored.longAt(1)) : HybridTime.ZERO;
+    }
+
     @Override
     public Optional<Row> get(Bytes key) {
+        return unlessExpired(version(key), times.liveAt());
+    }
+
+    private static Optional<Row> unlessExpired(Optional<Row> row, HybridTime time) {
+        return row.isPresent() && row.get().isExpiredAt(time) ? Optional.empty() : row;
+    }
+
+    private Optional<Row> version(Bytes key) {
         Bytes routingKey = partitioning.routingKey(key);
         if (overlay.containsKey(routingKey)) return overlay.get(routingKey);
         Optional<Row> newest = newest(routingKey);
@@ -107,7 +135,9 @@ final class PointInTimeView implements RowView {
             boolean more = walk.seek(from);
             while (more) {
                 Bytes key = walk.routingKey;
-                Optional<Row> row = walk.row;
+                Optional<Row> visible = unlessExpired(walk.row, times.liveAt());
+                // Commit checks use the ranges too, so a reader's time must not add rows to them.
+                Optional<Row> row = unlessExpired(walk.row, times.log());
                 DeletedRanges.Range range =
                         isNewest && row.isEmpty() ? deletedRanges.at(key, asOf) : null;
                 if (range != null) {
@@ -116,7 +146,8 @@ final class PointInTimeView implements RowView {
                     more = walk.seek(range.end());
                     continue;
                 }
-                boolean goesOn = row.isPresent() ? visitor.row(row.get()) : visitor.deletedRow(key);
+                boolean goesOn =
+                        visible.isPresent() ? visitor.row(visible.get()) : visitor.deletedRow(key);
                 if (isNewest && (!goesOn || row.isPresent())) run.end(key);
                 if (!goesOn) return;
                 if (row.isEmpty()) run.add(key);
@@ -161,8 +192,11 @@ final class PointInTimeView implements RowView {
         return Optional.of(
                 new Row(
                         partitioning.key(routingKey),
-                        stored.slice(1, stored.length()),
-                        StoreKeys.stamp(cursor.key())));
+                        stored.slice(
+                                stored.at(0) == EXPIRING ? 1 + Long.BYTES : 1, stored.length()),
+                        StoreKeys.stamp(cursor.key()),
+                        Bytes.EMPTY,
+                        expiry(stored)));
     }
 
     /// Walks over the rows, deleted ones included: those of the store, and over them the overlay.

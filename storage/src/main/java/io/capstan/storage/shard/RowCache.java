@@ -122,7 +122,8 @@ public final class RowCache {
     }
 
     private static Row copy(Row row) {
-        return new Row(copy(row.key()), copy(row.value()), row.version());
+        return new Row(
+                copy(row.key()), copy(row.value()), row.version(), Bytes.EMPTY, row.expiry());
     }
 
     private static Bytes copy(Bytes bytes) {

@@ -9,4 +9,8 @@ public interface ShardGc {
     /// Examines up to `limit` rows or versions and adds deletions to `batch`. Returns whether the
     /// pass is complete.
     boolean runStep(HybridTime horizon, int limit, KvBatch batch);
+
+    /// The earliest expiry of its own among the rows that were examined and need another pass;
+    /// [HybridTime#MAX] if there is none.
+    HybridTime nextExpiry();
 }

@@ -16,6 +16,7 @@ import io.capstan.core.time.DotSet;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.time.VectorClock;
 import io.capstan.core.version.ConflictRule;
+import java.time.Duration;
 
 /// The rows of one state of a shard. Their form depends on the protocol. In tables with a log every
 /// row has one version for each change ([UnflushedVersions]). In leaderless tables a row is the
@@ -33,6 +34,9 @@ public final class ShardRows {
     private final UnflushedVersions changes;
     private final MergedRows merged;
     private boolean mergesConcurrentWrites;
+
+    /// The stamp of the last entry whose changes are in the store.
+    private HybridTime writtenStamp = HybridTime.ZERO;
 
     ShardRows(
             KvStore store,
@@ -77,6 +81,16 @@ public final class ShardRows {
         return changes.writesAt(stamp, history);
     }
 
+    /// The log has reached this stamp, which decides which of the newest rows have expired.
+    void advanceTo(HybridTime stamp) {
+        changes.advanceTo(stamp);
+    }
+
+    /// The store has the changes of all entries up to this stamp.
+    void writtenUntil(HybridTime stamp) {
+        writtenStamp = stamp;
+    }
+
     void merge(Command.Merge merge) {
         merged.merge(merge);
     }
@@ -96,7 +110,7 @@ public final class ShardRows {
 
     /// Like [#at], for transactions; [HybridTime#MAX] reads the newest rows, also within a batch.
     TransactionReader readerAt(HybridTime asOf) {
-        return new TransactionReader(changes.viewOver(store.latest(), asOf), partitioning);
+        return new TransactionReader(changes.snapshotOver(store.latest(), asOf), partitioning);
     }
 
     /// A section of records beside the rows.
@@ -112,9 +126,14 @@ public final class ShardRows {
     /// replica knows to be deleted. `everywhere`: the mutations that every replica holds; only in
     /// leaderless tables.
     public ShardGc garbageCollector(VectorClock everywhere) {
+        return garbageCollector(everywhere, Duration.ZERO);
+    }
+
+    /// The same for a table with a `ttl`.
+    public ShardGc garbageCollector(VectorClock everywhere, Duration tableTtl) {
         return mergesConcurrentWrites
-                ? new TombstoneGc(store, merged, section(StoreKeys.MERGED), everywhere)
-                : new OldVersionGc(store, section(StoreKeys.VERSIONS));
+                ? new TombstoneGc(store, merged, section(StoreKeys.MERGED), everywhere, tableTtl)
+                : new OldVersionGc(store, section(StoreKeys.VERSIONS), writtenStamp);
     }
 
     void addTo(KvBatch batch) {

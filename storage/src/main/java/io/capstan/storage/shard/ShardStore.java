@@ -67,6 +67,8 @@ public final class ShardStore {
         this.inStore = applied;
         machine = new KvStateMachine(descriptor.partitioning());
         rows = new ShardRows(store, shard, pointer.generation(), descriptor.partitioning(), cache);
+        rows.advanceTo(applied.stamp());
+        rows.writtenUntil(applied.stamp());
         transactions = new TransactionStateMachine(rows, descriptor.partitioning());
     }
 
@@ -198,6 +200,7 @@ public final class ShardStore {
     public Outcome apply(long index, long term, HybridTime stamp, Command command) {
         RunningDigest history = next(index);
         if (command instanceof Command.Merge merge) return merge(index, term, stamp, merge);
+        rows.advanceTo(stamp);
         Outcome outcome =
                 answerWithoutApplying(index, stamp, command)
                         .or(() -> KeyRangeCheck.refusal(descriptor, command))
@@ -254,6 +257,7 @@ public final class ShardStore {
 
     private void advance(long index, long term, HybridTime stamp, RunningDigest history) {
         applied = new AppliedState(index, term, stamp, history.value());
+        rows.advanceTo(stamp);
     }
 
     private static long digestOf(Outcome outcome) {
@@ -296,7 +300,7 @@ public final class ShardStore {
     /// [pending][#hasPending].
     public TransactionReader readerAt(HybridTime asOf) {
         Invariant.check(!hasPending(), "%s is read within a batch", shard);
-        return rows.readerAt(applied.stamp().isAfter(asOf) ? asOf : HybridTime.MAX);
+        return rows.readerAt(asOf);
     }
 
     /// The newest rows, including everything applied so far.
@@ -341,6 +345,7 @@ public final class ShardStore {
                         Bytes.EMPTY,
                         row -> {
                             digest.add(row.key()).add(row.value()).add(row.version().value());
+                            if (row.expires()) digest.add(row.expiry().value());
                             return true;
                         });
         return digest.value();
@@ -381,6 +386,7 @@ public final class ShardStore {
         Invariant.check(draining, "the changes of %s were not collected", shard);
         draining = false;
         rows.written();
+        rows.writtenUntil(applied.stamp());
         transactions.written();
         descriptorChanged = false;
         inStore = applied;

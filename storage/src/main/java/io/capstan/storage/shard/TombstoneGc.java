@@ -7,6 +7,7 @@ import io.capstan.core.time.HybridTime;
 import io.capstan.core.time.VectorClock;
 import io.capstan.core.version.RowVersion;
 import io.capstan.core.version.VersionedRow;
+import java.time.Duration;
 
 /// Removes deleted and expired rows of leaderless tables. A row may go only once every replica
 /// holds its deletion and no older write can arrive any more; otherwise it could reappear.
@@ -24,15 +25,32 @@ final class TombstoneGc implements ShardGc {
     private final MergedRows rows;
     private final Bytes section;
     private final VectorClock heldByAll;
+    private final Duration tableTtl;
+    private HybridTime nextExpiry = HybridTime.MAX;
     private Bytes from;
 
     /// `everywhere`: the mutations that every replica has held for at least `version_age`.
     TombstoneGc(KvStore store, MergedRows rows, Bytes section, VectorClock everywhere) {
+        this(store, rows, section, everywhere, Duration.ZERO);
+    }
+
+    TombstoneGc(
+            KvStore store,
+            MergedRows rows,
+            Bytes section,
+            VectorClock everywhere,
+            Duration tableTtl) {
+        this.tableTtl = tableTtl;
         this.store = store;
         this.rows = rows;
         this.section = section;
         this.heldByAll = everywhere;
         from = section;
+    }
+
+    @Override
+    public HybridTime nextExpiry() {
+        return nextExpiry;
     }
 
     @Override
@@ -46,11 +64,21 @@ final class TombstoneGc implements ShardGc {
                 from = cursor.key().concat(ZERO);
                 Bytes routingKey = cursor.key().slice(section.length(), cursor.key().length());
                 if (rows.hasChanged(routingKey)) continue;
-                if (isRemovable(MergedRows.decoded(cursor.value()), horizon))
-                    batch.delete(cursor.key());
+                VersionedRow row = MergedRows.decoded(cursor.value());
+                if (isRemovable(row, horizon)) batch.delete(cursor.key());
+                else noteExpiry(row);
             }
         }
         return false;
+    }
+
+    /// A row can go when the last of its values has expired.
+    private void noteExpiry(VersionedRow row) {
+        if (LiveRowScan.isLive(row, HybridTime.MAX)) return;
+        HybridTime last = HybridTime.ZERO;
+        for (RowVersion version : row.versions())
+            last = HybridTime.max(last, version.ownExpiry(tableTtl));
+        if (!last.equals(HybridTime.ZERO)) nextExpiry = HybridTime.min(nextExpiry, last);
     }
 
     private boolean isRemovable(VersionedRow row, HybridTime horizon) {

@@ -4,6 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.port.KvBatch;
 import io.capstan.core.port.KvStore;
 import io.capstan.core.protocol.RowWrites;
+import io.capstan.core.request.Expiry;
 import io.capstan.core.request.Row;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.time.HybridTime;
@@ -22,6 +23,7 @@ final class UnflushedVersions {
     private final TreeMap<Bytes, Optional<Row>> newest = new TreeMap<>();
     private final List<Bytes> keysAndValues = new ArrayList<>();
     private final DeletedRanges deletedRanges = new DeletedRanges();
+    private HybridTime logTime = HybridTime.ZERO;
 
     /// `section`: the key prefix of the shard's versions in the store. `cache`: the cache of stored
     /// rows.
@@ -38,8 +40,29 @@ final class UnflushedVersions {
     /// A view of the shard's rows as of a time, in which the changes here override the store. Must
     /// be [HybridTime#MAX] if there are changes, because they are the newest versions.
     PointInTimeView viewOver(KvStore.View store, HybridTime asOf) {
+        return viewOver(store, asOf, asOf.equals(HybridTime.MAX) ? logTime : asOf);
+    }
+
+    private PointInTimeView viewOver(KvStore.View store, HybridTime asOf, HybridTime liveAt) {
         return new PointInTimeView(
-                store, section, partitioning, asOf, newest, cache, deletedRanges);
+                store,
+                section,
+                partitioning,
+                new PointInTimeView.Times(asOf, liveAt, logTime),
+                newest,
+                cache,
+                deletedRanges);
+    }
+
+    /// Like [#viewOver], but uses the faster view of the newest rows if no entry is later.
+    PointInTimeView snapshotOver(KvStore.View store, HybridTime time) {
+        return time.equals(HybridTime.MAX) || logTime.isAfter(time)
+                ? viewOver(store, time)
+                : viewOver(store, HybridTime.MAX, time);
+    }
+
+    void advanceTo(HybridTime stamp) {
+        logTime = stamp;
     }
 
     void addTo(KvBatch batch) {
@@ -61,8 +84,9 @@ final class UnflushedVersions {
     RowWrites writesAt(HybridTime stamp, RunningDigest history) {
         return new RowWrites() {
             @Override
-            public void put(Bytes key, Bytes value) {
-                add(key, PointInTimeView.present(value), Optional.of(new Row(key, value, stamp)));
+            public void put(Bytes key, Bytes value, Expiry expiry) {
+                Row row = new Row(key, value, stamp, Bytes.EMPTY, expiry.resolve(stamp));
+                add(key, PointInTimeView.present(row), Optional.of(row));
             }
 
             @Override

@@ -18,18 +18,32 @@ record ProposedValue(
         RequestId requestId,
         HybridTime coordinatorTime,
         Optional<Bytes> value,
-        ResultCache resultCache) {
-    /// The current value again.
-    static ProposedValue of(RowVersion version) {
+        ResultCache resultCache,
+        HybridTime expiry) {
+    ProposedValue(
+            RequestId requestId,
+            HybridTime coordinatorTime,
+            Optional<Bytes> value,
+            ResultCache resultCache) {
+        this(requestId, coordinatorTime, value, resultCache, HybridTime.ZERO);
+    }
+
+    /// The current value again, or its deletion if it has expired by this ballot. Once that is
+    /// chosen, no proposer with a slower clock finds the value again.
+    static ProposedValue of(RowVersion version, HybridTime ballot) {
+        if (version.isExpiredAt(ballot))
+            return new ProposedValue(
+                    version.requestId(), ballot, Optional.empty(), ResultCache.of(version));
         return new ProposedValue(
                 version.requestId(),
                 version.coordinatorTime(),
                 version.value(),
-                ResultCache.of(version));
+                ResultCache.of(version),
+                version.expiry());
     }
 
     ProposedValue withResults(ResultCache next) {
-        return new ProposedValue(requestId, coordinatorTime, value, next);
+        return new ProposedValue(requestId, coordinatorTime, value, next, expiry);
     }
 
     RowVersion toVersion(Dot dot, HybridTime ballot) {
@@ -40,7 +54,7 @@ record ProposedValue(
                 coordinatorTime,
                 VectorClock.EMPTY,
                 value,
-                HybridTime.ZERO,
+                expiry,
                 resultCache.encode());
     }
 }

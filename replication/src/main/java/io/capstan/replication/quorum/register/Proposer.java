@@ -166,7 +166,8 @@ public final class Proposer {
                 state.epoch());
         if (!isMajority(operation.heldByMember.keySet())) return;
         if (operation.phase == RegisterOperation.Phase.READING) {
-            if (isQuorum(operation, operation.holdersOfNewest()))
+            if (hasExpired(operation)) registers.readWithBallot(operation);
+            else if (isQuorum(operation, operation.holdersOfNewest()))
                 registers.versionChosen(operation, operation.newest());
             else if (operation.heldByMember.size() == state.replicas())
                 registers.readAgain(operation);
@@ -177,6 +178,11 @@ public final class Proposer {
         HybridTime newest = operation.newest().map(RowVersion::stamp).orElse(HybridTime.ZERO);
         if (newest.compareTo(operation.ballot) >= 0) registers.retry(operation, newest);
         else proposeUnlessOutdated(operation, newest);
+    }
+
+    private boolean hasExpired(RegisterOperation operation) {
+        Optional<RowVersion> newest = operation.newest();
+        return newest.isPresent() && newest.get().isExpiredAt(state.now.hybrid());
     }
 
     /// A proposal never ignores a version that this replica holds. Paxos does not need that, but
@@ -194,7 +200,9 @@ public final class Proposer {
                     registers.versionChosen(operation, Optional.empty());
             case RegisterOperation.Purpose.Read _ -> {
                 state.mark(QuorumMark.READ_FINISHED_ROUND);
-                propose(operation, ProposedValue.of(operation.newest().orElseThrow()));
+                propose(
+                        operation,
+                        ProposedValue.of(operation.newest().orElseThrow(), operation.ballot));
             }
             case RegisterOperation.Purpose.Change(
                             Request request,

@@ -134,6 +134,12 @@ public final class RegisterCoordinator {
         else retry(operation, HybridTime.ZERO);
     }
 
+    /// A read has found an expired value, whose deletion must be chosen first.
+    void readWithBallot(RegisterOperation operation) {
+        proposer.forget(operation);
+        enqueue(operation);
+    }
+
     /// Something became durable: perhaps a promise or a copy of a pending operation.
     public void persisted() {
         for (RegisterOperation each : List.copyOf(open)) proposer.persisted(each);

@@ -75,7 +75,12 @@ public final class RegisterReads {
             if (version.value().isEmpty()) return;
             rows.put(
                     keys.indexOf(key),
-                    new Row(key, version.value().get(), version.visibleTimestamp()));
+                    new Row(
+                            key,
+                            version.value().get(),
+                            version.visibleTimestamp(),
+                            Bytes.EMPTY,
+                            version.expiry()));
             newest = HybridTime.max(newest, version.visibleTimestamp());
             bytes += version.weight();
         }

@@ -4,6 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Expiry;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.RequestTag;
@@ -42,7 +43,7 @@ final class RegisterUpdate {
         RequestTag tag = operation.tag();
         Bytes key = operation.keys().getFirst();
         ProposedValue before =
-                newest.map(ProposedValue::of)
+                newest.map(version -> ProposedValue.of(version, ballot))
                         .orElseGet(() ->
                                 new ProposedValue(
                                         tag.id(), ballot, Optional.empty(), ResultCache.EMPTY));
@@ -61,7 +62,11 @@ final class RegisterUpdate {
                 operation.mutations().isEmpty()
                         ? before.withResults(results)
                         : new ProposedValue(
-                                tag.id(), ballot, value(operation.mutations()), results);
+                                tag.id(),
+                                ballot,
+                                value(operation.mutations()),
+                                results,
+                                expiry(operation.mutations()).resolve(ballot));
         return new Decision.Propose(after, Result.WRITTEN, ballot);
     }
 
@@ -121,7 +126,13 @@ final class RegisterUpdate {
         };
     }
 
+    private static Expiry expiry(List<Mutation> mutations) {
+        return mutations.getLast() instanceof Mutation.Put put ? put.expiry() : Expiry.NONE;
+    }
+
     private static Optional<Row> row(Bytes key, ProposedValue draft) {
-        return draft.value().map(value -> new Row(key, value, draft.coordinatorTime()));
+        return draft.value()
+                .map(value ->
+                        new Row(key, value, draft.coordinatorTime(), Bytes.EMPTY, draft.expiry()));
     }
 }

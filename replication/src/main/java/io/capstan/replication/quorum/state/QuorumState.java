@@ -278,7 +278,8 @@ public final class QuorumState {
                             row.key(),
                             each.value().orElseThrow(),
                             each.visibleTimestamp(),
-                            context));
+                            context,
+                            each.ownExpiry(policy.ttl())));
         return shown;
     }
 

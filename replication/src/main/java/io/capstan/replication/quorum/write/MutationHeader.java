@@ -27,7 +27,7 @@ public record MutationHeader(
                             coordinatorTime,
                             past,
                             Optional.of(put.value()),
-                            expiry);
+                            expiryOf(put));
             case Mutation.Delete _ ->
                     new RowVersion(
                             dot,
@@ -38,5 +38,12 @@ public record MutationHeader(
                             Optional.empty(),
                             HybridTime.ZERO);
         };
+    }
+
+    /// A put's own expiry never equals that of the table, so that [RowVersion#ownExpiry] finds it.
+    private HybridTime expiryOf(Mutation.Put put) {
+        if (!put.expires()) return expiry;
+        HybridTime own = put.expiry().resolve(coordinatorTime);
+        return own.equals(expiry) ? own.next() : own;
     }
 }

@@ -71,7 +71,9 @@ public final class SiblingReplacement {
 
     /// `before`: the row as this coordinator knows it; null if it knows none.
     RowReplacement replace(Mutation change, @Nullable VersionedRow before) {
-        VectorClock context = VectorClock.EMPTY;
+        // Every write also replaces expired values, which would pile up otherwise.
+        VectorClock context =
+                before == null ? VectorClock.EMPTY : before.expiredContext(state.now.hybrid());
         if (!change.context().isEmpty())
             switch (CausalContextCodec.read(
                     state.descriptor.table(), change.key(), change.context())) {
@@ -84,7 +86,8 @@ public final class SiblingReplacement {
                                     + change.key()
                                     + " again and write with the context of that read");
                 }
-                case ParseResult.Value<VectorClock>(VectorClock seen) -> context = seen;
+                case ParseResult.Value<VectorClock>(VectorClock seen) ->
+                        context = seen.merge(context);
             }
         Optional<Dot> unheard = unseenEvent(context, before);
         if (unheard.isPresent()) return refuseUnseen(change, unheard.get());
@@ -139,7 +142,8 @@ public final class SiblingReplacement {
 
     private Optional<Outcome.Refused> checkSize(
             Mutation change, @Nullable VersionedRow before, VectorClock past) {
-        List<RowVersion> had = before == null ? List.of() : before.values(state.now.hybrid());
+        // Expired values take space until they are replaced.
+        List<RowVersion> had = before == null ? List.of() : before.storedValues();
         int values = change instanceof Mutation.Put ? 1 : 0;
         int bytes = change instanceof Mutation.Put put ? put.value().length() : 0;
         int hadBytes = 0;
