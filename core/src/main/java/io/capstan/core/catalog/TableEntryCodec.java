@@ -2,6 +2,7 @@ package io.capstan.core.catalog;
 
 import io.capstan.core.id.TableId;
 import io.capstan.core.wire.Codec;
+import io.capstan.core.wire.MalformedDataException;
 import io.capstan.core.wire.TablePolicyCodec;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
@@ -19,6 +20,11 @@ public enum TableEntryCodec implements Codec<TableEntry> {
 
     @Override
     public TableEntry read(WireReader in) {
-        return new TableEntry(new TableId(in.i64()), in.text(), TablePolicyCodec.INSTANCE.read(in));
+        TableEntry table =
+                new TableEntry(
+                        new TableId(in.i64()), in.text(), TablePolicyCodec.INSTANCE.read(in));
+        if (table.policy().commitWait())
+            throw new MalformedDataException("commit wait in the row of a table");
+        return table;
     }
 }

@@ -118,4 +118,21 @@ public record TablePolicy(
                 quorum,
                 waits);
     }
+
+    /// Leaves out what is not set, as in the golden files of earlier releases.
+    @Override
+    public String toString() {
+        return "TablePolicy[replication=%s, replicas=%s, shards=%s, partitioning=%s, versionAge=%s, consistency=%s, floor=%s, quorum=%s"
+                        .formatted(
+                                replication,
+                                replicas,
+                                shards,
+                                partitioning,
+                                versionAge,
+                                consistency,
+                                floor,
+                                quorum)
+                + (commitWait ? ", commitWait=true" : "")
+                + "]";
+    }
 }

@@ -25,6 +25,14 @@ public sealed interface Mutation {
         public Put(Bytes key, Bytes value) {
             this(key, value, Bytes.EMPTY);
         }
+
+        /// Leaves out what is not set, as in the golden files of earlier releases.
+        @Override
+        public String toString() {
+            return "Put[key=%s, value=%s, context=%s".formatted(key, value, context)
+                    + (expires() ? ", expiry=" + expiry : "")
+                    + "]";
+        }
     }
 
     /// Deletes the key. Deleting an absent key is not an error.

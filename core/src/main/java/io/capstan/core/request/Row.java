@@ -38,4 +38,13 @@ public record Row(Bytes key, Bytes value, HybridTime version, Bytes context, Hyb
     public Row withExpiry(HybridTime time) {
         return new Row(key, value, version, context, time);
     }
+
+    /// Leaves out what is not set, as in the golden files of earlier releases.
+    @Override
+    public String toString() {
+        return "Row[key=%s, value=%s, version=%s, context=%s"
+                        .formatted(key, value, version, context)
+                + (expires() ? ", expiry=" + expiry : "")
+                + "]";
+    }
 }

@@ -16,6 +16,7 @@ import io.capstan.core.id.TableId;
 import io.capstan.core.log.Entry;
 import io.capstan.core.quorum.ReplicaCount;
 import io.capstan.core.random.Randomness;
+import io.capstan.core.request.Expiry;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.shard.ShardDescriptor;
@@ -82,6 +83,7 @@ public final class RandomValues {
         generators.put(ShardDescriptor.class, RandomDescriptors::draw);
         generators.put(Entry.class, this::entry);
         generators.put(TablePolicy.class, this::policy);
+        generators.put(Expiry.At.class, r -> new Expiry.At(new HybridTime(Math.max(1, number(r)))));
     }
 
     /// Creates a value of the type, which may be a record, an enum, a sealed interface, or a list,
