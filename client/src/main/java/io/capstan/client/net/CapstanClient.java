@@ -29,6 +29,7 @@ import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Administer;
 import io.capstan.core.request.Ask;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Expiry;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
@@ -158,12 +159,15 @@ public final class CapstanClient implements AutoCloseable {
 
     public CompletionStage<Table> tableAsync(String name, ReadOptions options) {
         return systemTable()
-                .read(Requests.get(CatalogKeys.table(name)), options)
+                .read(
+                        new Query.Get(
+                                List.of(CatalogKeys.table(name), CatalogKeys.commitWait(name))),
+                        options)
                 .thenCompose(done ->
                         first(done)
-                                .map(row ->
-                                        CompletableFuture.completedStage(
-                                                table(ClusterCatalog.table(row))))
+                                .map(ClusterCatalog::table)
+                                .map(entry -> table(entry.withCommitWait(rows(done).size() > 1)))
+                                .map(CompletableFuture::completedStage)
                                 .orElseGet(() -> missing(name, options)));
     }
 
@@ -181,7 +185,8 @@ public final class CapstanClient implements AutoCloseable {
     }
 
     private Table table(TableEntry entry) {
-        return new Table(this, entry, TraceContext.NONE, deadline, ReplicaCount.AS_TABLE);
+        return new Table(
+                this, entry, TraceContext.NONE, deadline, ReplicaCount.AS_TABLE, Expiry.NONE);
     }
 
     /// Creates a table; an existing name is refused with `CAP-1302`.

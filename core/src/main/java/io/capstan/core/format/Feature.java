@@ -19,7 +19,13 @@ public enum Feature {
     FINAL_DELETIONS(3),
 
     /// The requests, log entries and stored records of transactions.
-    TRANSACTIONS(4);
+    TRANSACTIONS(4),
+
+    /// Tables with `commit_wait=on`. An older leader would answer their writes without waiting.
+    COMMIT_WAIT(4),
+
+    /// Puts with an expiry of their own, their stored versions, and results with such rows.
+    ROW_EXPIRY(4);
 
     private final int since;
 

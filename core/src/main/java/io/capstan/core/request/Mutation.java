@@ -12,9 +12,26 @@ public sealed interface Mutation {
 
     Bytes context();
 
-    record Put(Bytes key, Bytes value, Bytes context) implements Mutation {
+    /// Whether this is a put with an expiry of its own.
+    default boolean expires() {
+        return this instanceof Put put && !(put.expiry() instanceof Expiry.None);
+    }
+
+    record Put(Bytes key, Bytes value, Bytes context, Expiry expiry) implements Mutation {
+        public Put(Bytes key, Bytes value, Bytes context) {
+            this(key, value, context, Expiry.NONE);
+        }
+
         public Put(Bytes key, Bytes value) {
             this(key, value, Bytes.EMPTY);
+        }
+
+        /// Leaves out what is not set, as in the golden files of earlier releases.
+        @Override
+        public String toString() {
+            return "Put[key=%s, value=%s, context=%s".formatted(key, value, context)
+                    + (expires() ? ", expiry=" + expiry : "")
+                    + "]";
         }
     }
 
