@@ -124,7 +124,7 @@ for round in $(seq "$rounds"); do
     done
 done
 echo
-awk -f "$here/medians.awk" -v ops=put,get -v calls="$(tr , '\n' <<<"$replies" | tac | paste -sd,)" "$rows" | cut -d'|' -f 1-8,11- |
+awk -f "$here/statistics.awk" -f "$here/medians.awk" -v ops=put,get -v calls="$(tr , '\n' <<<"$replies" | tac | paste -sd,)" "$rows" | cut -d'|' -f 1-8,11- |
     sed 's/in flight/replies/'
 echo
 echo "Medians of $rounds round(s); $in_flight calls in flight, 256-byte values, $keys keys, 12 shards; Cassandra's commit log: $commit_log."

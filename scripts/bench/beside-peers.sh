@@ -29,14 +29,7 @@ here=$(cd -P "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 nodes=3 rounds=3 ops=put,get in_flight=256,64,1 warm=5 count=10 shards=1 connections=1 contact=leader jraft_runner='' profile=''
 value_bytes=256 keys=100000
 
-usage() {
-    echo "$1; the options are listed at the top of $0" >&2
-    exit 64
-}
-
-number() { # NAME VALUE LEAST MOST
-    [[ $2 =~ ^[0-9]{1,6}$ ]] && [ "$2" -ge "$3" ] && [ "$2" -le "$4" ] || usage "$1 takes $3 to $4, not '$2'"
-}
+. "$here/cells.sh"
 
 while [ $# -gt 0 ]; do
     [ $# -ge 2 ] || usage "'$1' is no option, or has no value"
@@ -81,79 +74,6 @@ finish() {
 trap finish EXIT
 : >"$rows"
 
-# Seconds of processor time that these processes have used so far, together.
-processor_seconds() { # PID...
-    local process line used=0
-    for process in "$@"; do
-        line=$(<"/proc/$process/stat")
-        line=${line##*) }
-        # shellcheck disable=SC2086
-        set -- $line
-        used=$((used + ${12} + ${13}))
-    done
-    awk -v ticks="$used" -v hz="$(getconf CLK_TCK)" 'BEGIN { printf "%.2f", ticks / hz }'
-}
-
-# Flushes that the machine's disks have completed: what shows that fsync is on.
-flushes() {
-    cat /sys/block/*/stat 2>/dev/null | awk '{ sum += $16 } END { print sum + 0 }'
-}
-
-row() { # OP CALLS SYSTEM THROUGHPUT P50 P99 SERVERS CLIENT ERRORS
-    local IFS=$'\t'
-    printf '%s\n' "$*" >>"$rows"
-    printf '%6d s  %-3s %4s in flight  %-16s %9.0f/s  p50 %8.3f ms  p99 %8.3f ms  CPU s/1,000: servers %s, client %s  errors %s\n' \
-        "$SECONDS" "$@"
-}
-
-per_thousand() { # SECONDS OPERATIONS
-    awk -v used="$1" -v done="$2" 'BEGIN { if (done > 0) printf "%.4f", used * 1000 / done; else print "-" }'
-}
-
-begin_capstan() {
-    CAPSTAN_JAVA_OPTS=${CAPSTAN_JAVA_OPTS:--Xms1g -Xmx1g} begin_cluster
-    "$capstan" table create bench --replicas "$nodes" --shards "$shards" --server "$servers" >"$work/card"
-    capstan_pids=$(IFS=,; echo "${pid[*]}")
-}
-
-capstan_cells() { # OP
-    local line asked=$servers
-    [ "$contact" = any ] || asked=127.0.0.1:${native[$(leader_of bench)]}
-    while read -r line; do
-        # shellcheck disable=SC2046
-        row $(figures "$line")
-    done < <(timeout "$limit" "$capstan" bench kv --op "$1" --table bench --server "$asked" --json \
-        --in-flight "$in_flight" --connections "$connections" --value-size "$value_bytes" --keys "$keys" \
-        --warm "${warm}s" --count "${count}s" --server-pids "$capstan_pids")
-}
-
-# Cells once more, with the leader's recording; their figures do not count.
-profile_capstan() { # OP
-    local leader=${pid[$(leader_of bench)]} file rows=/dev/null
-    file=$(cd "$profile" && pwd)/$1.jfr
-    "$JDK25/bin/jcmd" "$leader" JFR.start name=bench settings=profile >/dev/null
-    capstan_cells "$1"
-    "$JDK25/bin/jcmd" "$leader" JFR.stop name=bench filename="$file" >/dev/null
-    echo "$1: the leader's recording is $file"
-    "$JDK25/bin/jfr" view --width 120 --truncate beginning hot-methods "$file" | head -n 20
-    "$JDK25/bin/jfr" view --width 120 --truncate beginning native-methods "$file" | head -n 12
-}
-
-# The fields of one line of JSON that a row has.
-figures() {
-    local name value
-    printf '%s %s capstan' "$(field op "$1")" "$(field in_flight "$1")"
-    for name in throughput p50_millis p99_millis server_cpu_seconds_per_1000 client_cpu_seconds_per_1000; do
-        value=$(field "$name" "$1")
-        printf ' %s' "${value:--}"
-    done
-    printf ' %s\n' "$(sed -E 's/.*"errors":\{([^}]*)\}.*/\1/; s/"//g; s/ /_/g; s/^$/0/' <<<"$1")"
-}
-
-field() { # NAME LINE
-    sed -nE "s/.*\"$1\":\"?([^\",}]*).*/\1/p" <<<"$2"
-}
-
 # What a system that nobody asks costs, in hundredths of a core, over five seconds.
 idle_cost() { # NAME PID...
     local name=$1 before after
@@ -169,8 +89,7 @@ idle_cost() { # NAME PID...
 cells=$(wc -w <<<"${in_flight//,/ }")
 limit=$((300 + cells * (warm + count + 30)))
 
-printf 'Commit %s, %s, %s cores (%s), load %s.\n' "$(git -C "$root" rev-parse --short HEAD 2>/dev/null || echo '?')" \
-    "$(date -u +%F)" "$(nproc)" "$(sed -n 's/^model name[^:]*: //p' /proc/cpuinfo | head -n 1)" "$(cut -d' ' -f1-3 /proc/loadavg)"
+describe_machine
 begin_capstan
 begin_etcd
 begin_jraft
@@ -195,7 +114,7 @@ sleep 10 # what the load left to do in the background is done
     [ -z "$jraft_pids" ] || idle_cost jraft $jraft_pids
 }
 echo
-awk -f "$here/medians.awk" -v ops="$ops" -v calls="$in_flight" "$rows"
+awk -f "$here/statistics.awk" -f "$here/medians.awk" -v ops="$ops" -v calls="$in_flight" "$rows"
 echo
 echo "Medians of $rounds round(s); $nodes processes each; ${value_bytes}-byte values; $shards shard(s) of Capstan's table, asked: $contact; $warm s of warming, $count s counted."
 [ -z "$left_out" ] || printf '%s' "$left_out"

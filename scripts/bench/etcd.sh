@@ -1,4 +1,4 @@
-# Sourced by beside-peers.sh: etcd with its defaults (fsync on), and a load of unary gRPC calls from h2load.
+# Sourced by beside-peers.sh and transactions.sh: etcd with its defaults (fsync on), and a load of unary gRPC calls from h2load.
 # Gives begin_etcd, etcd_cells OP and end_etcd; sets etcd_pids, and adds itself to peers or left_out.
 
 etcd_pids='' etcd_leader=''
@@ -30,6 +30,7 @@ begin_etcd() {
     peers+=${peers:+ }etcd
     etcd_message put >"$work/etcd-put"
     etcd_message get >"$work/etcd-get"
+    etcd_message txn >"$work/etcd-txn"
     timeout 30 h2load -n 1 -c 1 -m 1 "${grpc[@]}" -d "$work/etcd-put" "$(etcd_method put)" >/dev/null
 }
 
@@ -53,16 +54,30 @@ find_etcd_leader() { # PORT...
 }
 
 etcd_method() {
-    if [ "$1" = put ]; then method=Put; else method=Range; fi
+    case $1 in put) method=Put ;; get) method=Range ;; txn) method=Txn ;; esac
     echo "http://127.0.0.1:$etcd_leader/etcdserverpb.KV/$method"
 }
 
-# A gRPC frame with a PutRequest or a RangeRequest (linearizable, the default), as protobuf has them.
+# A gRPC frame with a PutRequest, a RangeRequest (linearizable, the default), or a TxnRequest of two puts.
 etcd_message() { # OP
-    local key=key000000000001 body
-    body=$(octal 10)$(octal ${#key})$key
-    [ "$1" != put ] || body+=$(octal 18)$(varint "$value_bytes")$(printf '%*s' "$value_bytes" '' | tr ' ' x)
+    local key=key000000000001 body=''
+    case $1 in
+        get) body=$(protobuf_field 1 "$key") ;;
+        put) body=$(etcd_put "$key") ;;
+        txn) # TxnRequest.success and RequestOp.request_put both have the number 2
+            for key in "$key" key000000000002; do body+=$(protobuf_field 2 "$(protobuf_field 2 "$(etcd_put "$key")")"); done
+            ;;
+    esac
     printf '%b' "$(octal 0)$(octal 0)$(octal 0)$(octal $(($(length "$body") / 256)))$(octal $(($(length "$body") % 256)))$body"
+}
+
+etcd_put() { # KEY
+    protobuf_field 1 "$1"
+    protobuf_field 2 "$(printf '%*s' "$value_bytes" '' | tr ' ' x)"
+}
+
+protobuf_field() { # NUMBER CONTENT
+    printf '%s' "$(octal $(($1 * 8 + 2)))$(varint "$(length "$2")")$2"
 }
 
 octal() {
@@ -119,10 +134,10 @@ etcd_cell() { # OP CALLS
 }
 
 # h2load takes any answer for a good one. That these did what was asked shows in the revision, which
-# each put raises, and in the bytes that gets brought back.
+# each put or transaction raises, and in the bytes that gets brought back.
 etcd_did() { # OP DONE REVISION
     local bytes
-    if [ "$1" = put ]; then
+    if [ "$1" != get ]; then
         [ $(($(etcd_revision) - $3)) -ge "$2" ] && return 0
     else
         bytes=$(sed -nE 's/^traffic:.*\(([0-9]+)\) data$/\1/p' "$work/etcd-out")

@@ -77,12 +77,13 @@ public record BenchResult(
         return lines;
     }
 
-    /// One JSON object on one line; figures that are unavailable are left out.
+    /// One JSON object on one line; figures that are unavailable are left out. With results by
+    /// second, `seconds` is their list, and the duration is `measured_seconds`.
     public String json() {
         return String.format(
                         Locale.ROOT,
                         "{\"op\":\"%s\",\"in_flight\":%d,\"connections\":%d,\"value_bytes\":%d,"
-                                + "\"keys\":%d,\"seconds\":%.3f,\"operations\":%d,"
+                                + "\"keys\":%d,\"%s\":%.3f,\"operations\":%d,"
                                 + "\"throughput\":%.1f,\"p50_millis\":%.4f,\"p99_millis\":%.4f,"
                                 + "\"p999_millis\":%.4f,\"max_millis\":%.4f",
                         load.operation().word(),
@@ -90,6 +91,7 @@ public record BenchResult(
                         connections,
                         load.valueBytes(),
                         load.keys(),
+                        perSecond.isEmpty() ? "seconds" : "measured_seconds",
                         seconds,
                         operations,
                         throughput(),

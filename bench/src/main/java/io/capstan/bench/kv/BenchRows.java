@@ -2,6 +2,7 @@ package io.capstan.bench.kv;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.random.Randomness;
+import io.capstan.core.shard.ShardDescriptor;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,6 +15,12 @@ record BenchRows(List<Bytes> keys, Bytes value) {
         for (int i = 0; i < load.keys(); i++)
             keys.add(Bytes.utf8(String.format(Locale.ROOT, "key%012d", i)));
         return new BenchRows(keys, value(load));
+    }
+
+    List<Bytes> keysIn(ShardDescriptor shard) {
+        return keys.stream()
+                .filter(key -> shard.range().contains(shard.partitioning().routingKey(key)))
+                .toList();
     }
 
     /// Random bytes, so that nothing on the way can compress them.

@@ -1,14 +1,7 @@
 package io.capstan.bench.kv;
 
-import io.capstan.client.RequestResult;
-import io.capstan.client.Requests;
 import io.capstan.client.net.CapstanClient;
-import io.capstan.core.Bytes;
-import io.capstan.core.id.TableId;
 import io.capstan.core.random.Randomness;
-import io.capstan.core.request.Operation;
-import io.capstan.core.request.Outcome;
-import io.capstan.core.request.Result;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,9 +19,6 @@ import java.util.concurrent.TimeUnit;
 final class ClosedLoop {
     private static final Duration PAUSE = Duration.ofMillis(10);
 
-    /// A read that succeeded but did not return the stored value.
-    private static final String WRONG_ANSWER = "wrong answer";
-
     /// A request without a result even though the session's deadline had passed.
     private static final String NO_ANSWER = "unsettled";
 
@@ -36,9 +26,8 @@ final class ClosedLoop {
             CompletableFuture.delayedExecutor(PAUSE.toMillis(), TimeUnit.MILLISECONDS);
 
     private final List<CapstanClient> sessions;
-    private final TableId table;
     private final KvLoad load;
-    private final BenchRows rows;
+    private final BenchCall call;
     private final LatencyRecorder counts = new LatencyRecorder();
     private final List<LatencyRecorder> seconds = new ArrayList<>();
     private final long countFromNanos;
@@ -46,11 +35,10 @@ final class ClosedLoop {
     private CountDownLatch runningSlots = new CountDownLatch(0);
 
     /// The warm-up begins now.
-    ClosedLoop(List<CapstanClient> sessions, TableId table, KvLoad load, BenchRows rows) {
+    ClosedLoop(List<CapstanClient> sessions, KvLoad load, BenchCall call) {
         this.sessions = sessions;
-        this.table = table;
         this.load = load;
-        this.rows = rows;
+        this.call = call;
         this.countFromNanos = System.nanoTime() + load.warmup().toNanos();
         this.countUntilNanos = countFromNanos + load.measured().toNanos();
         for (long second = 0; load.bySecond() && second < load.measured().toSeconds(); second++)
@@ -119,21 +107,11 @@ final class ClosedLoop {
                 runningSlots.countDown();
                 return;
             }
-            session.submit(table, load.level(), load.replicaCount(), nextOperation())
-                    .whenComplete((finished, _) -> completed(finished));
+            call.start(session, chance, this::completed);
         }
 
-        private Operation nextOperation() {
-            Bytes key = rows.keys().get(chance.below(rows.keys().size()));
-            return switch (load.operation()) {
-                case PUT -> Requests.put(key, rows.value());
-                case GET -> Requests.get(key);
-            };
-        }
-
-        private void completed(RequestResult finished) {
+        private void completed(String error) {
             long now = System.nanoTime();
-            String error = error(finished.outcome());
             if (error.isEmpty()) {
                 for (LatencyRecorder each : recordersAt(now)) each.recordSuccess(now - sentNanos);
                 sendNext();
@@ -141,26 +119,6 @@ final class ClosedLoop {
                 for (LatencyRecorder each : recordersAt(now)) each.recordErrors(error, 1);
                 AFTER_PAUSE.execute(this::sendNext);
             }
-        }
-
-        /// The error code; empty on success.
-        private String error(Outcome outcome) {
-            return switch (outcome) {
-                case Outcome.Done done -> isExpected(done.result()) ? "" : WRONG_ANSWER;
-                case Outcome.Refused refused -> refused.code().toString();
-                case Outcome.Unknown _ -> "unknown";
-                case Outcome.Redirected _ -> "redirected";
-            };
-        }
-
-        private boolean isExpected(Result result) {
-            return switch (load.operation()) {
-                case PUT -> result instanceof Result.Written;
-                case GET ->
-                        result instanceof Result.Rows found
-                                && found.rows().size() == 1
-                                && found.rows().getFirst().value().equals(rows.value());
-            };
         }
     }
 }

@@ -3,6 +3,10 @@ package io.capstan.bench.kv;
 import io.capstan.client.RequestResult;
 import io.capstan.client.Requests;
 import io.capstan.client.net.CapstanClient;
+import io.capstan.client.net.CapstanException;
+import io.capstan.client.net.Table;
+import io.capstan.client.transaction.TransactionOptions;
+import io.capstan.core.catalog.TransactionalTables;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.Outcome;
 import java.time.Duration;
@@ -25,29 +29,53 @@ public final class KvBench {
     private final TableId table;
     private final KvLoad load;
     private final BenchRows rows;
+    private final BenchCall call;
     private final Duration deadline;
     private final CpuMeter client = CpuMeter.ofThisProcess();
     private final CpuMeter servers;
 
     /// `sessions`: at least one. `deadline`: the deadline of the sessions, after which every
-    /// request has a result.
+    /// request has a result. Throws a [CapstanException] if the table does not suit the load.
     public KvBench(
             List<CapstanClient> sessions,
-            TableId table,
+            Table table,
             KvLoad load,
             Duration deadline,
             CpuMeter servers) {
         this.sessions = List.copyOf(sessions);
-        this.table = table;
+        this.table = table.id();
         this.load = load;
         this.rows = BenchRows.of(load);
         this.deadline = deadline;
         this.servers = servers;
+        this.call = callOn(table);
+    }
+
+    private BenchCall callOn(Table target) {
+        Optional<Outcome.Refused> refusal = TransactionalTables.refusal(target.entry());
+        if (load.operation().isTransaction() && refusal.isPresent())
+            throw CapstanException.refused(refusal.get().code(), refusal.get().message());
+        TransactionOptions options = TransactionOptions.DEFAULT.withDeadline(deadline);
+        return switch (load.operation()) {
+            case PUT, GET -> new SingleRowCall(table, load, rows);
+            case TXN_ONE_SHARD ->
+                    new TwoWritesCall(target, sessions.getFirst().shards(), rows, false);
+            case TXN_TWO_SHARDS ->
+                    new TwoWritesCall(target, sessions.getFirst().shards(), rows, true);
+            case TXN_READ -> new SnapshotReadCall(target, rows, options.asReadOnly());
+            case TXN_COUNTER -> CounterCall.startingAtZero(target, options);
+        };
+    }
+
+    /// How the table contradicts the answers of the measurements so far; empty if it does not.
+    public Optional<String> findContradiction() {
+        return call.findContradiction();
     }
 
     /// Stores every key once. If a key cannot be stored, it stops and returns the reason; the table
     /// may then hold any subset of the keys.
     public Optional<String> loadKeys() throws InterruptedException {
+        if (load.operation() == KvLoad.LoadOperation.TXN_COUNTER) return Optional.empty();
         Semaphore room = new Semaphore(MAX_CONCURRENT_LOADS);
         AtomicReference<Optional<String>> problem = new AtomicReference<>(Optional.empty());
         for (int i = 0; i < rows.keys().size() && problem.get().isEmpty(); i++) {
@@ -77,7 +105,7 @@ public final class KvBench {
     /// Keeps `inFlight` requests in flight, at least 1, for as long as the load says. Runs
     /// `counting` when the measured time begins.
     public BenchResult measure(int inFlight, Runnable counting) throws InterruptedException {
-        ClosedLoop loop = new ClosedLoop(sessions, table, load, rows);
+        ClosedLoop loop = new ClosedLoop(sessions, load, call);
         loop.start(inFlight);
         loop.awaitWarmupEnd();
         counting.run();

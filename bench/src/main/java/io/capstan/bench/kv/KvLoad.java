@@ -30,10 +30,18 @@ public record KvLoad(
     /// The operation that every slot repeats.
     public enum LoadOperation {
         PUT,
-        GET;
+        GET,
+        TXN_ONE_SHARD,
+        TXN_TWO_SHARDS,
+        TXN_READ,
+        TXN_COUNTER;
+
+        public boolean isTransaction() {
+            return this != PUT && this != GET;
+        }
 
         public String word() {
-            return name().toLowerCase(Locale.ROOT);
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
         }
     }
 

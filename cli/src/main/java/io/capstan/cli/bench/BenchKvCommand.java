@@ -28,8 +28,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/// `capstan bench kv`: a closed-loop load of puts or gets on a running cluster. It prints one line
-/// for each number of calls in flight.
+/// `capstan bench kv`: a closed-loop load of puts, gets or transactions on a running cluster. It
+/// prints one line for each number of calls in flight.
 @Command(
         name = "kv",
         description = {
@@ -58,8 +58,18 @@ final class BenchKvCommand implements Callable<Integer> {
 
     @Mixin private TableOptions common = new TableOptions();
 
-    @Option(names = "--op", paramLabel = "OP", required = true, description = "put or get.")
-    private KvLoad.LoadOperation operation = KvLoad.LoadOperation.PUT;
+    @Option(
+            names = "--op",
+            paramLabel = "OP",
+            required = true,
+            description = {
+                "put or get, or a transaction:",
+                "txn-one-shard: two writes in one shard;",
+                "txn-two-shards: two writes in different shards;",
+                "txn-read: read-only, ten rows;",
+                "txn-counter: locks and increments one row."
+            })
+    private String operation = "put";
 
     @Option(
             names = "--consistency",
@@ -135,7 +145,21 @@ final class BenchKvCommand implements Callable<Integer> {
         return server.withClient(terminal, first -> measure(first, processes));
     }
 
+    private KvLoad.LoadOperation operation() {
+        List<KvLoad.LoadOperation> all = List.of(KvLoad.LoadOperation.values());
+        for (KvLoad.LoadOperation each : all)
+            if (each.word().equalsIgnoreCase(operation)) return each;
+        throw usage(
+                "--op takes "
+                        + all.stream().map(KvLoad.LoadOperation::word).toList()
+                        + ", not '"
+                        + operation
+                        + "'");
+    }
+
     private void check() {
+        if (operation().isTransaction() && !consistency.isEmpty())
+            throw usage("--consistency does not apply to transactions; omit it");
         check("--connections", connections, MAX_CONNECTIONS);
         int most = connections * ClientOptions.WINDOW;
         for (int calls : inFlight)
@@ -154,7 +178,7 @@ final class BenchKvCommand implements Callable<Integer> {
 
     private KvLoad load(Table table) {
         return new KvLoad(
-                operation,
+                operation(),
                 level(table.policy().consistency()),
                 table.replicaCount(),
                 valueBytes,
@@ -211,8 +235,7 @@ final class BenchKvCommand implements Callable<Integer> {
         try {
             while (sessions.size() < connections) sessions.add(server.client());
             return measure(
-                    new KvBench(
-                            sessions, table.id(), load(table), server.requestTimeout(), servers));
+                    new KvBench(sessions, table, load(table), server.requestTimeout(), servers));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return ExitCode.FAILED;
@@ -235,7 +258,9 @@ final class BenchKvCommand implements Callable<Integer> {
             terminal.out().flush();
             whole &= cell.operations() > 0;
         }
-        return whole ? ExitCode.OK : ExitCode.FAILED;
+        Optional<String> contradiction = bench.findContradiction();
+        contradiction.ifPresent(what -> terminal.err().println("capstan bench kv: " + what));
+        return whole && contradiction.isEmpty() ? ExitCode.OK : ExitCode.FAILED;
     }
 
     /// Tells scripts that disturb the cluster during the measurement when its first second begins.

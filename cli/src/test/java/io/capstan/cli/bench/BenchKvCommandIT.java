@@ -18,6 +18,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Runs `capstan bench kv` briefly on three real nodes in this process. Checks the output's format,
 /// not the measured values.
@@ -36,6 +38,8 @@ class BenchKvCommandIT {
         BenchKvCommandIT first = new BenchKvCommandIT();
         assertThat(first.run("table", "create", "bench", "--shards", "1", "--deadline", "60"))
                 .as(first.err.toString())
+                .isZero();
+        assertThat(first.run("table", "create", "three", "--shards", "3", "--deadline", "60"))
                 .isZero();
     }
 
@@ -95,6 +99,35 @@ class BenchKvCommandIT {
                 .contains("\"client_cpu_seconds_per_1000\":", "\"server_cpu_seconds_per_1000\":")
                 .endsWith("\"errors\":{}}\n");
         assertThat(run("kv", "get", "key000000000199", "--table", "bench")).isEqualTo(ExitCode.OK);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"txn-one-shard", "txn-two-shards", "txn-read", "txn-counter"})
+    void transactionsRunWithoutErrors(String operation) {
+        int code =
+                run(
+                        ("bench kv --table three --keys 200 --warm 0s --count 500ms --in-flight 4"
+                             + " --op "
+                                        + operation)
+                                .split(" "));
+        assertThat(code).as("%s%s", out, err).isEqualTo(ExitCode.OK);
+        assertThat(out.toString()).startsWith(operation).endsWith("errors 0\n");
+    }
+
+    @Test
+    void writesInTwoShardsNeedTwoShards() {
+        assertThat(bench("--op", "txn-two-shards")).isEqualTo(ExitCode.FAILED);
+        assertThat(err.toString()).contains("all keys are in one shard");
+    }
+
+    @Test
+    void resultsBySecondRepeatNoJsonName() {
+        run(
+                "bench kv --table bench --keys 9 --warm 0s --count 1s --in-flight 1 --op put --by-second --json"
+                        .split(" "));
+        assertThat(out.toString())
+                .containsOnlyOnce("\"seconds\":")
+                .contains("\"seconds\":[{", "\"measured_seconds\":1.000");
     }
 
     @Test
