@@ -6,21 +6,18 @@ import io.capstan.cli.common.TemporaryFolders;
 import io.capstan.cli.common.Terminal;
 import io.capstan.cli.common.Version;
 import io.capstan.cli.mutant.InvalidMutant;
-import io.capstan.core.policy.GuaranteeCard;
 import io.capstan.server.port.IoErrorText;
 import io.capstan.sim.scenario.Scenario;
-import io.capstan.sim.workload.ClientOperation;
-import io.capstan.verify.judge.ExpectedGuarantees;
 import io.capstan.verify.judge.RunRecord;
 import io.capstan.verify.judge.RunSummary;
 import io.capstan.verify.judge.RunVerdict;
 import io.capstan.verify.live.LiveRunException;
 import io.capstan.verify.live.LiveScenario;
+import io.capstan.verify.live.LiveWorkload;
 import io.capstan.verify.live.NodeCommandLine;
+import io.capstan.verify.live.TransactionLoad;
 import io.capstan.verify.live.VerifyRun;
 import io.capstan.verify.plan.RunSettings;
-import io.capstan.verify.record.HistorySlice;
-import io.capstan.verify.record.OperationMix;
 import io.capstan.verify.record.RunHistory;
 import io.capstan.verify.report.ReportPage;
 import io.capstan.verify.report.RunMetadata;
@@ -35,7 +32,6 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -131,13 +127,11 @@ public final class VerifyCommand implements Callable<Integer> {
     }
 
     private int run() throws IOException, InterruptedException {
-        OperationMix chosen = flags.workload();
         RunSettings settings = flags.settings(this::tell);
-        ExpectedGuarantees judged = flags.claim(settings.policy());
+        LiveWorkload workload = flags.workload(settings.policy());
         return withFolder((launch, folder) -> {
-            RunRecord runRecord =
-                    VerifyRun.of(settings, chosen, judged, launch, folder, this::tell);
-            return writeResults(runRecord, judged, facts(settings, chosen, judged));
+            RunRecord runRecord = VerifyRun.of(settings, workload, launch, folder, this::tell);
+            return writeResults(runRecord, workload, facts(settings, workload));
         });
     }
 
@@ -207,8 +201,7 @@ public final class VerifyCommand implements Callable<Integer> {
         terminal.err().println(line);
     }
 
-    private RunMetadata facts(
-            RunSettings settings, OperationMix chosen, ExpectedGuarantees judged) {
+    private RunMetadata facts(RunSettings settings, LiveWorkload workload) {
         List<String> given = new ArrayList<>(List.of("./capstan", "verify"));
         given.addAll(spec.commandLine().getParseResult().originalArgs());
         if (!given.contains("--seed"))
@@ -218,15 +211,17 @@ public final class VerifyCommand implements Callable<Integer> {
                 String.join(" ", given),
                 new Version().getVersion()[0],
                 began,
-                chosen.label(),
-                judged.toString(),
-                GuaranteeCard.format(RunHistory.TABLE, judged.table()),
+                workload.label(),
+                workload.claim(),
+                flags.guaranteeCard(settings.policy()),
                 mutant == null ? "" : "The nodes ran the mutant " + mutant + ".");
     }
 
-    private int writeResults(RunRecord runRecord, ExpectedGuarantees judged, RunMetadata facts)
+    private int writeResults(RunRecord runRecord, LiveWorkload workload, RunMetadata facts)
             throws IOException {
-        if (history != null) write(runRecord.history(), judged, history);
+        if (history != null) write(runRecord.history(), workload, history);
+        if (history != null && workload instanceof TransactionLoad transactions)
+            tell("history: capstan check " + transactions.checkOptions() + " " + history);
         if (report != null) {
             Files.writeString(report, ReportPage.of(runRecord, facts));
             terminal.err().println("report: " + report.toAbsolutePath());
@@ -239,18 +234,12 @@ public final class VerifyCommand implements Callable<Integer> {
         };
     }
 
-    /// For a table with a single order, writes only the operations that belong to that order, so
-    /// that the history can be checked as a whole.
-    private static void write(RunHistory runHistory, ExpectedGuarantees judged, Path file)
+    private static void write(RunHistory runHistory, LiveWorkload workload, Path file)
             throws IOException {
-        boolean ordered = judged.table().policy().quorum().isEmpty();
-        Predicate<ClientOperation> part = operation -> !ordered || operation.isLinearizable();
         try (Writer out = Files.newBufferedWriter(file)) {
             EdnHistoryWriter edn = new EdnHistoryWriter(out);
-            HistorySlice.events(
+            workload.events(
                     runHistory,
-                    part,
-                    judged.keepsSiblings(),
                     event -> {
                         try {
                             edn.write(event);

@@ -1,15 +1,25 @@
 package io.capstan.cli.verify;
 
+import io.capstan.checker.transaction.IsolationLevel;
+import io.capstan.cli.common.IsolationConverter;
 import io.capstan.cli.table.PolicyFlags;
 import io.capstan.core.consistency.Durations;
 import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.policy.GuaranteeCard;
 import io.capstan.core.policy.PolicyCheck;
 import io.capstan.core.policy.PolicyOptions;
+import io.capstan.core.transaction.Isolation;
 import io.capstan.verify.judge.ExpectedGuarantees;
+import io.capstan.verify.live.LiveWorkload;
+import io.capstan.verify.live.SingleKeyLoad;
+import io.capstan.verify.live.TransactionLoad;
 import io.capstan.verify.plan.FaultKind;
 import io.capstan.verify.plan.RunSettings;
 import io.capstan.verify.record.OperationMix;
+import io.capstan.verify.record.RunHistory;
+import io.capstan.verify.transaction.TransactionCheck;
+import io.capstan.verify.transaction.TransactionWorkload;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -47,8 +57,16 @@ final class VerifyOptions {
             names = "--workload",
             paramLabel = "NAME",
             description =
-                    "register: few keys; kv: many keys, with deletes (default: ${DEFAULT-VALUE}).")
+                    "register: few keys; kv: many keys, with deletes; bank, list-append:"
+                        + " transactions (default: ${DEFAULT-VALUE}).")
     private String workload = "kv";
+
+    @Option(
+            names = "--isolation",
+            paramLabel = "LEVEL",
+            converter = IsolationConverter.class,
+            description = "For transactions: serializable (default), snapshot or read-committed.")
+    private Isolation isolation = Isolation.SERIALIZABLE;
 
     @Option(
             names = "--faults",
@@ -82,8 +100,8 @@ final class VerifyOptions {
             names = "--claim",
             paramLabel = "LEVEL",
             description =
-                    "Check this consistency level (default: the table's own, at which clients"
-                            + " read). A stronger level shows what the table does not guarantee.")
+                    "Check this consistency or isolation level (default: the one that clients"
+                            + " use). A stronger level shows what the table does not guarantee.")
     private String claim = "";
 
     @Option(
@@ -97,17 +115,43 @@ final class VerifyOptions {
         return policyFlags;
     }
 
-    /// The workload of the clients.
-    OperationMix workload() {
-        return OperationMix.fromLabel(workload)
-                .orElseThrow(() ->
-                        usageError(
-                                "--workload takes " + OperationMix.labels() + ", not " + workload));
+    /// The workload of the clients, with the guarantees to check on a table with this policy.
+    LiveWorkload workload(TablePolicy policy) {
+        Optional<TransactionWorkload> transactions = TransactionWorkload.named(workload, isolation);
+        if (transactions.isPresent()) return transactionLoad(transactions.get(), policy);
+        OperationMix mix =
+                OperationMix.fromLabel(workload)
+                        .orElseThrow(() ->
+                                usageError(
+                                        "--workload takes "
+                                                + String.join(", ", OperationMix.labels())
+                                                + ", bank or list-append, not "
+                                                + workload));
+        if (mixee.commandLine().getParseResult().hasMatchedOption("--isolation"))
+            throw usageError("--isolation needs --workload bank or list-append");
+        return new SingleKeyLoad(mix, value(ExpectedGuarantees.of(policy, claim)));
     }
 
-    /// The guarantees to check on a table with this policy.
-    ExpectedGuarantees claim(TablePolicy policy) {
-        return value(ExpectedGuarantees.of(policy, claim));
+    private LiveWorkload transactionLoad(TransactionWorkload transactions, TablePolicy policy) {
+        if (policy.quorum().isPresent())
+            throw usageError(
+                    "quorum tables have no transactions; use --replication raft, or --workload kv");
+        IsolationLevel level =
+                claim.isEmpty()
+                        ? transactions.expectedLevel()
+                        : IsolationLevel.named(claim)
+                                .orElseThrow(() ->
+                                        usageError(
+                                                "--claim takes "
+                                                        + IsolationLevel.labels()
+                                                        + ", not "
+                                                        + claim));
+        return new TransactionLoad(new TransactionCheck(transactions, level));
+    }
+
+    String guaranteeCard(TablePolicy policy) {
+        return GuaranteeCard.format(
+                RunHistory.TABLE, value(ExpectedGuarantees.of(policy, "")).table());
     }
 
     /// The settings of the run; `notes` receives notices about the table's policy.

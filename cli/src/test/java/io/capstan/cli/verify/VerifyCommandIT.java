@@ -53,6 +53,31 @@ class VerifyCommandIT {
                 .isEqualTo(ExitCode.OK);
     }
 
+    @Test
+    void snapshotIsolationShowsWriteSkewAndSatisfiesItsOwnLevel() throws IOException {
+        Path page = folder.resolve("out.html");
+        String history = folder.resolve("history.edn").toString();
+        int code =
+                verify(
+                        "--workload list-append --isolation snapshot --claim serializable --nodes 1"
+                            + " --clients 24 --faults none --duration 4s",
+                        "--work=" + folder.resolve("nodes"),
+                        "--report=" + page,
+                        "--history=" + history);
+        assertThat(code).as("%s%n%s", out, err).isEqualTo(ExitCode.FAILED);
+        assertThat(Files.readString(page))
+                .contains("Violated: serializable", "G2-item", "scroll cycle");
+        assertThat(
+                        Capstan.run(
+                                terminal,
+                                "check",
+                                history,
+                                "--workload=list-append",
+                                "--isolation=snapshot-isolation"))
+                .as("%s", out)
+                .isEqualTo(ExitCode.OK);
+    }
+
     /// A paused leader has often committed writes that it has not acknowledged yet, and clients
     /// retry those. This is random, so it may take up to three runs.
     @Test

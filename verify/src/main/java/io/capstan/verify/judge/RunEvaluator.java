@@ -52,6 +52,23 @@ public final class RunEvaluator {
                         bands.size()));
     }
 
+    /// Turns a valid verdict into unknown if too few reads or writes succeeded before healing.
+    public static RunVerdict requireSuccesses(
+            RunVerdict seen, long required, RunHistory runHistory, long healedNanos) {
+        long reads = successes(runHistory, healedNanos, true);
+        long writes = successes(runHistory, healedNanos, false);
+        if (!(seen instanceof RunVerdict.Valid) || Math.min(reads, writes) >= required) return seen;
+        return new RunVerdict.Unknown(
+                String.format(
+                        Locale.ROOT,
+                        "only %d reads and %d writes succeeded before the cluster was healed, and a"
+                            + " verdict needs %d of each; use a longer --duration or fewer"
+                            + " --faults",
+                        reads,
+                        writes,
+                        required));
+    }
+
     private static long successes(RunHistory runHistory, long healedNanos, boolean reads) {
         return runHistory.entries().stream()
                 .map(RunHistory.Entry::operation)

@@ -20,7 +20,8 @@ public final class RunSummary {
     public static List<String> of(RunRecord runRecord) {
         List<String> lines = new ArrayList<>();
         lines.add(runRecord.verdict().label() + ": " + runRecord.verdict().sentence());
-        if (runRecord.verdict() instanceof RunVerdict.Violated(var _, List<String> story, var _))
+        if (runRecord.verdict()
+                instanceof RunVerdict.Violated(var _, List<String> story, var _, var _))
             story.stream().skip(1).limit(MAX_STORY).forEach(s -> lines.add("  " + s));
         lines.add("  reads   " + line(OutcomeCounts.of(runRecord.history(), true)));
         lines.add("  writes  " + line(OutcomeCounts.of(runRecord.history(), false)));

@@ -1,5 +1,6 @@
 package io.capstan.verify.judge;
 
+import io.capstan.checker.report.Anomaly;
 import java.util.List;
 import java.util.Optional;
 
@@ -9,14 +10,24 @@ public sealed interface RunVerdict {
     record Valid(String summary) implements RunVerdict {}
 
     /// A guarantee is violated: its name and the explanation, one sentence per line.
-    /// `counterexample` is the counter-example, if there is one.
+    /// `counterexample` is the counter-example, if there is one; transactions have `cycles`
+    /// instead.
     record Violated(
             String guarantee,
             List<String> explanation,
-            Optional<TimedCounterexample> counterexample)
+            Optional<TimedCounterexample> counterexample,
+            List<Anomaly.Cycle> cycles)
             implements RunVerdict {
         public Violated {
             explanation = List.copyOf(explanation);
+            cycles = List.copyOf(cycles);
+        }
+
+        public Violated(
+                String guarantee,
+                List<String> explanation,
+                Optional<TimedCounterexample> counterexample) {
+            this(guarantee, explanation, counterexample, List.of());
         }
     }
 
@@ -36,7 +47,7 @@ public sealed interface RunVerdict {
     default String sentence() {
         return switch (this) {
             case Valid(String summary) -> summary;
-            case Violated(String law, var story, var _) ->
+            case Violated(String law, var story, var _, var _) ->
                     law + " is broken" + (story.isEmpty() ? "" : ": " + story.getFirst());
             case Unknown(String reason) -> reason;
         };

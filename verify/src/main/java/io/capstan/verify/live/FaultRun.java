@@ -2,8 +2,8 @@ package io.capstan.verify.live;
 
 import io.capstan.checker.linearizability.CheckLimits;
 import io.capstan.client.net.Address;
+import io.capstan.client.net.Table;
 import io.capstan.core.id.TableId;
-import io.capstan.verify.judge.ExpectedGuarantees;
 import io.capstan.verify.judge.RunEvaluator;
 import io.capstan.verify.judge.RunRecord;
 import io.capstan.verify.judge.RunVerdict;
@@ -12,8 +12,6 @@ import io.capstan.verify.plan.FaultSchedule;
 import io.capstan.verify.plan.PlannedFault;
 import io.capstan.verify.plan.RunSettings;
 import io.capstan.verify.record.FaultInterval;
-import io.capstan.verify.record.OperationGenerator;
-import io.capstan.verify.record.OperationMix;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -41,36 +39,29 @@ final class FaultRun {
     private static final Duration JUDGE_PATIENCE = Duration.ofMinutes(5);
 
     private final RunSettings settings;
-    private final OperationMix workload;
-    private final ExpectedGuarantees claim;
+    private final LiveWorkload workload;
     private final LiveCluster cluster;
     private final TableId table;
     private final Consumer<String> progress;
     private final OperationRecorder recorder = new OperationRecorder();
     private final CountDownLatch over = new CountDownLatch(1);
     private final ConcurrentLinkedQueue<FaultInterval> bands = new ConcurrentLinkedQueue<>();
-    private final List<ClientLoop> clients = new ArrayList<>();
+    private final List<WorkloadClient> clients = new ArrayList<>();
 
     FaultRun(
             RunSettings settings,
-            OperationMix workload,
-            ExpectedGuarantees claim,
+            LiveWorkload workload,
             LiveCluster cluster,
-            TableId table,
+            Table table,
             Consumer<String> progress) {
         this.settings = settings;
         this.workload = workload;
-        this.claim = claim;
         this.cluster = cluster;
-        this.table = table;
+        this.table = table.id();
         this.progress = progress;
-        for (int number = 1; number <= settings.clients(); number++) clients.add(client(number));
-    }
-
-    private ClientLoop client(int number) {
-        OperationGenerator script =
-                new OperationGenerator(number, workload, claim.table(), settings.seed());
-        return new ClientLoop(number, contacts(number), script, recorder, table, over);
+        var context = new LiveWorkload.RunContext(table, settings.seed(), recorder, over);
+        for (int number = 1; number <= settings.clients(); number++)
+            clients.add(workload.client(number, new ClientSessions(contacts(number)), context));
     }
 
     /// Every other client uses a single node, like an application with one address. Of the rest,
@@ -92,7 +83,7 @@ final class FaultRun {
             unserved = recovery.check(workers, clients);
         } finally {
             over.countDown();
-            clients.forEach(ClientLoop::close);
+            clients.forEach(WorkloadClient::close);
         }
         progress.accept("checking " + recorder.count().begun() + " operations");
         return new RunRecord(
@@ -118,7 +109,7 @@ final class FaultRun {
 
     private void play(ExecutorService workers) throws InterruptedException {
         List<Future<?>> work = new ArrayList<>();
-        for (ClientLoop client : clients) work.add(workers.submit(callable(client::work)));
+        for (WorkloadClient client : clients) work.add(workers.submit(callable(client::work)));
         FaultSchedule schedule =
                 FaultSchedule.draw(
                         settings.seed(),
@@ -199,7 +190,12 @@ final class FaultRun {
         CheckLimits limits =
                 new CheckLimits(
                         CheckLimits.STEPS_PER_KEY, JUDGE_BYTES, () -> System.nanoTime() > deadline);
-        RunVerdict seen = claim.check(recorder.chronicle(), limits);
+        RunVerdict seen =
+                RunEvaluator.requireSuccesses(
+                        workload.check(recorder.chronicle(), limits),
+                        workload.requiredSuccesses(settings.duration()),
+                        recorder.chronicle(),
+                        healedNanos);
         return RunEvaluator.evaluate(
                 seen, unserved, settings.faults(), ordered(), recorder.chronicle(), healedNanos);
     }

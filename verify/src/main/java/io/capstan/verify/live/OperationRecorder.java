@@ -1,9 +1,11 @@
 package io.capstan.verify.live;
 
 import io.capstan.core.request.Outcome;
+import io.capstan.core.time.HybridTime;
 import io.capstan.sim.workload.ClientOperation;
 import io.capstan.verify.record.RunHistory;
 import io.capstan.verify.record.WorkloadRequests;
+import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 
@@ -62,6 +64,20 @@ public final class OperationRecorder {
             runHistory.end(what.number, reason, attempts);
             ended++;
             if (what.operation.result() == ClientOperation.Result.OK) succeeded++;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /// Records the commit of a transaction whose program ran `runs` times.
+    void endCommitted(StartedOperation what, String result, int runs) {
+        lock.lock();
+        try {
+            what.operation.complete(
+                    ClientOperation.Result.OK, Optional.of(result), HybridTime.ZERO, now());
+            runHistory.end(what.number, "", runs);
+            ended++;
+            succeeded++;
         } finally {
             lock.unlock();
         }

@@ -37,7 +37,7 @@ final class RecoveryCheck {
     }
 
     /// Heals the cluster; returns the violation if it does not recover in time.
-    Optional<RunVerdict> check(ExecutorService workers, List<ClientLoop> clients)
+    Optional<RunVerdict> check(ExecutorService workers, List<WorkloadClient> clients)
             throws InterruptedException {
         Optional<RunVerdict> finding = checkService(workers, clients);
         if (finding.isEmpty()) finding = checkReplicas();
@@ -56,7 +56,7 @@ final class RecoveryCheck {
 
     /// Ends all faults; then each client must be served in time. Returns the violation if one is
     /// not.
-    private Optional<RunVerdict> checkService(ExecutorService workers, List<ClientLoop> clients)
+    private Optional<RunVerdict> checkService(ExecutorService workers, List<WorkloadClient> clients)
             throws InterruptedException {
         progress.accept("healing: restoring all links, starting all nodes");
         cluster.proxies().healAll();
@@ -68,7 +68,7 @@ final class RecoveryCheck {
         }
         healedNanos = recorder.now();
         List<Future<Boolean>> served = new ArrayList<>();
-        for (ClientLoop client : clients)
+        for (WorkloadClient client : clients)
             served.add(workers.submit(() -> client.isServedWithin(settings.recoveryTimeout())));
         List<Integer> left = new ArrayList<>();
         for (int i = 0; i < served.size(); i++) if (!answer(served.get(i))) left.add(i + 1);
@@ -118,13 +118,13 @@ final class RecoveryCheck {
 
     /// Reads every key once more. Returns the violation if a key cannot be read, because its final
     /// value could not be checked.
-    private Optional<RunVerdict> checkKeys(ExecutorService workers, List<ClientLoop> clients)
+    private Optional<RunVerdict> checkKeys(ExecutorService workers, List<WorkloadClient> clients)
             throws InterruptedException {
         List<String> keys = recorder.chronicle().keys();
         progress.accept("reading " + keys.size() + " keys");
         List<Future<Optional<String>>> work = new ArrayList<>();
         for (int i = 0; i < clients.size(); i++) {
-            ClientLoop client = clients.get(i);
+            WorkloadClient client = clients.get(i);
             List<String> part = new ArrayList<>();
             for (int k = i; k < keys.size(); k += clients.size()) part.add(keys.get(k));
             work.add(

@@ -3,15 +3,14 @@ package io.capstan.verify.live;
 import io.capstan.client.ClientOptions;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
+import io.capstan.client.net.Table;
 import io.capstan.core.Bytes;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.ErrorCode;
-import io.capstan.verify.judge.ExpectedGuarantees;
 import io.capstan.verify.judge.RunRecord;
 import io.capstan.verify.plan.FaultKind;
 import io.capstan.verify.plan.RunSettings;
-import io.capstan.verify.record.OperationMix;
 import io.capstan.verify.record.RunHistory;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,8 +28,7 @@ public final class VerifyRun {
     /// to time. Throws a [LiveRunException] if the run cannot start.
     public static RunRecord of(
             RunSettings settings,
-            OperationMix workload,
-            ExpectedGuarantees claim,
+            LiveWorkload workload,
             NodeCommandLine launch,
             Path folder,
             Consumer<String> progress)
@@ -42,10 +40,23 @@ public final class VerifyRun {
         try (cluster) {
             progress.accept("starting " + settings.nodes() + " nodes");
             cluster.startAll();
-            TableId table = table(cluster, RunHistory.TABLE, settings.policy());
-            return new FaultRun(settings, workload, claim, cluster, table, progress).run();
+            table(cluster, RunHistory.TABLE, settings.policy());
+            return new FaultRun(settings, workload, cluster, prepare(cluster, workload), progress)
+                    .run();
         } finally {
             Runtime.getRuntime().removeShutdownHook(hook);
+        }
+    }
+
+    /// The result only names the table, since its client is closed.
+    private static Table prepare(LiveCluster cluster, LiveWorkload workload) {
+        try (CapstanClient client =
+                new CapstanClient(cluster.addresses(), ClientOptions.DEFAULT, TABLE_PATIENCE)) {
+            Table table = client.table(RunHistory.TABLE);
+            workload.prepare(client, table);
+            return table;
+        } catch (CapstanException e) {
+            throw new LiveRunException("cannot prepare the table: " + e.getMessage(), e);
         }
     }
 

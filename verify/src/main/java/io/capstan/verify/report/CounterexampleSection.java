@@ -2,6 +2,8 @@ package io.capstan.verify.report;
 
 import io.capstan.checker.history.HistoryOperation;
 import io.capstan.checker.linearizability.Counterexample;
+import io.capstan.checker.report.Anomaly;
+import io.capstan.checker.report.CycleDiagram;
 import io.capstan.verify.judge.RunVerdict;
 import io.capstan.verify.judge.TimedCounterexample;
 import java.util.List;
@@ -21,7 +23,10 @@ final class CounterexampleSection {
     void draw(HtmlBuilder out) {
         out.raw("<h2 id=story>Counter-example</h2><p class=lead>");
         out.text("The smallest part found that violates " + broken.guarantee() + ", in words");
-        out.raw(broken.counterexample().isPresent() ? " and as a picture.</p>" : ".</p>");
+        out.raw(
+                broken.counterexample().isPresent() || !broken.cycles().isEmpty()
+                        ? " and as a picture.</p>"
+                        : ".</p>");
         out.raw("<div class=card><ol class=story>");
         List<String> told = broken.explanation();
         for (int i = 0; i < Math.min(told.size(), MAX_LISTED); i++) {
@@ -34,6 +39,12 @@ final class CounterexampleSection {
         if (told.size() > MAX_LISTED) out.form("<li>… and %d more</li>", told.size() - MAX_LISTED);
         out.raw("</ol>");
         if (broken.counterexample().isPresent()) picture(out, broken.counterexample().get());
+        for (Anomaly.Cycle cycle : broken.cycles())
+            if (cycle.edges().size() <= MAX_LISTED)
+                out.raw(
+                        "<div class='scroll cycle' tabindex=0>"
+                                + CycleDiagram.svg(cycle)
+                                + "</div>");
         out.raw("</div>");
     }
 

@@ -92,7 +92,7 @@ public final class ReportPage {
         String title =
                 switch (finding) {
                     case RunVerdict.Valid _ -> "Valid: " + facts.expectedLevel() + " held";
-                    case RunVerdict.Violated(String law, var _, var _) -> "Violated: " + law;
+                    case RunVerdict.Violated(String law, var _, var _, var _) -> "Violated: " + law;
                     case RunVerdict.Unknown _ -> "Unknown";
                 };
         out.raw("<section class='verdict " + finding.label() + "'>")
@@ -110,7 +110,7 @@ public final class ReportPage {
     }
 
     private static String sentence(RunVerdict finding) {
-        return finding instanceof RunVerdict.Violated(var _, List<String> story, var _)
+        return finding instanceof RunVerdict.Violated(var _, List<String> story, var _, var _)
                         && !story.isEmpty()
                 ? story.getFirst()
                 : finding.sentence();

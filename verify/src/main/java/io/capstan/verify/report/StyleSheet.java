@@ -53,6 +53,7 @@ final class StyleSheet {
             @media (max-width:760px){.facts{grid-template-columns:repeat(2,1fr)} main,header,footer{padding-left:16px;padding-right:16px}
               h1{font-size:26px} .verdict{padding:18px 18px;gap:6px 14px} .verdict svg{width:42px;height:42px}}
             .card{background:var(--card);border:1px solid var(--hair);border-radius:12px;padding:18px 20px;margin:0 0 14px}
+            .cycle{--ink:#1f2933;background:#fff;margin-top:12px}
             .scroll{overflow-x:auto} .scroll>svg{min-width:860px}
             pre,code,kbd{font-family:ui-monospace,SFMono-Regular,Menlo,Consolas,monospace;font-size:13px}
             pre{background:var(--code);border-radius:9px;padding:13px 15px;margin:0 0 10px;white-space:pre-wrap;overflow-wrap:anywhere}

@@ -1,0 +1,62 @@
+package io.capstan.verify.live;
+
+import io.capstan.checker.history.HistoryEvent;
+import io.capstan.checker.linearizability.CheckLimits;
+import io.capstan.verify.judge.ExpectedGuarantees;
+import io.capstan.verify.judge.RunVerdict;
+import io.capstan.verify.record.HistorySlice;
+import io.capstan.verify.record.OperationGenerator;
+import io.capstan.verify.record.OperationMix;
+import io.capstan.verify.record.RunHistory;
+import java.time.Duration;
+import java.util.function.Consumer;
+
+/// Reads and writes of single keys, judged by the table's consistency level.
+public final class SingleKeyLoad extends LiveWorkload {
+    private final OperationMix mix;
+    private final ExpectedGuarantees expected;
+
+    public SingleKeyLoad(OperationMix mix, ExpectedGuarantees expected) {
+        this.mix = mix;
+        this.expected = expected;
+    }
+
+    @Override
+    WorkloadClient client(int number, ClientSessions sessions, RunContext run) {
+        OperationGenerator script =
+                new OperationGenerator(number, mix, expected.table(), run.seed());
+        return new ClientLoop(sessions, script, run.recorder(), run.table().id(), run.stop());
+    }
+
+    @Override
+    RunVerdict check(RunHistory history, CheckLimits limits) {
+        return expected.check(history, limits);
+    }
+
+    @Override
+    long requiredSuccesses(Duration duration) {
+        return 1;
+    }
+
+    @Override
+    public String label() {
+        return mix.label();
+    }
+
+    @Override
+    public String claim() {
+        return expected.toString();
+    }
+
+    /// For a table with a single order, gives only the operations that belong to that order, so
+    /// that the history can be checked as a whole.
+    @Override
+    public void events(RunHistory history, Consumer<HistoryEvent> sink) {
+        boolean ordered = expected.table().policy().quorum().isEmpty();
+        HistorySlice.events(
+                history,
+                operation -> !ordered || operation.isLinearizable(),
+                expected.keepsSiblings(),
+                sink);
+    }
+}
