@@ -42,7 +42,7 @@ per_thousand() { # SECONDS OPERATIONS
 
 begin_capstan() {
     CAPSTAN_JAVA_OPTS=${CAPSTAN_JAVA_OPTS:--Xms1g -Xmx1g} begin_cluster
-    "$capstan" table create bench --replicas "$nodes" --shards "$shards" --server "$servers" >"$work/card"
+    "$capstan" table create bench --replicas "$nodes" --shards "$shards" --deadline 60 --server "$servers" >"$work/card"
     capstan_pids=$(IFS=,; echo "${pid[*]}")
 }
 

@@ -46,7 +46,7 @@ for_each_cell() { # FUNCTION
 
 describe_machine
 begin_capstan
-"$capstan" table create three --shards 3 --server "$servers" >/dev/null
+"$capstan" table create three --shards 3 --deadline 60 --server "$servers" >/dev/null
 begin_etcd
 
 for round in $(seq "$rounds"); do

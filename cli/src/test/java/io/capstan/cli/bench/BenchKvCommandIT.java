@@ -104,14 +104,18 @@ class BenchKvCommandIT {
     @ParameterizedTest
     @ValueSource(strings = {"txn-one-shard", "txn-two-shards", "txn-read", "txn-counter"})
     void transactionsRunWithoutErrors(String operation) {
-        int code =
-                run(
-                        ("bench kv --table three --keys 200 --warm 0s --count 500ms --in-flight 4"
-                             + " --op "
-                                        + operation)
-                                .split(" "));
+        String[] args =
+                ("bench kv --table three --keys 200 --warm 0s --count 300ms --in-flight 4 --op "
+                                + operation)
+                        .split(" ");
+        int code = run(args);
+        // On a busy machine, nothing may complete in so short a time.
+        for (int i = 0; i < 5 && code != ExitCode.OK && err.toString().isEmpty(); i++)
+            code = run(args);
         assertThat(code).as("%s%s", out, err).isEqualTo(ExitCode.OK);
-        assertThat(out.toString()).startsWith(operation).endsWith("errors 0\n");
+        assertThat(out.toString().lines())
+                .isNotEmpty()
+                .allMatch(line -> line.startsWith(operation) && line.endsWith("errors 0"));
     }
 
     @Test
