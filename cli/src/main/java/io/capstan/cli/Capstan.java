@@ -19,6 +19,8 @@ import io.capstan.cli.start.StartCommand;
 import io.capstan.cli.status.StatusCommand;
 import io.capstan.cli.table.TableCommand;
 import io.capstan.cli.trace.TraceCommand;
+import io.capstan.cli.txn.KvTxnCommand;
+import io.capstan.cli.txn.TxnCommand;
 import io.capstan.cli.verify.FuzzCommand;
 import io.capstan.cli.verify.TourCommand;
 import io.capstan.cli.verify.VerifyCommand;
@@ -127,7 +129,12 @@ public final class Capstan {
         verbs.put("doctor", () -> DoctorCommand.with(terminal, System.getenv()));
         verbs.put("status", () -> new StatusCommand(terminal));
         verbs.put("table", () -> TableCommand.with(terminal));
-        verbs.put("kv", () -> KvCommand.with(terminal));
+        verbs.put(
+                "kv",
+                () ->
+                        KvCommand.with(terminal)
+                                .addSubcommand(new KvTxnCommand(terminal, System.in)));
+        verbs.put("txn", () -> TxnCommand.with(terminal));
         verbs.put("shard", () -> ShardCommand.with(terminal));
         verbs.put("node", () -> NodeCommand.with(terminal));
         verbs.put("cluster", () -> ClusterCommand.with(terminal));

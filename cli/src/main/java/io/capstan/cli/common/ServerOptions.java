@@ -41,6 +41,9 @@ public final class ServerOptions {
                     "scan",
                     "shard verify",
                     "bench kv",
+                    "kv txn",
+                    "txn list",
+                    "txn show",
                     "node replace",
                     "node remove");
 

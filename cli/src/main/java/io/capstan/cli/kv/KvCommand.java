@@ -54,7 +54,7 @@ public final class KvCommand implements Runnable {
     public void run() {
         throw new ParameterException(
                 spec.commandLine(),
-                "a command is missing: put, get, delete, cas, scan, import or export");
+                "a command is missing: put, get, delete, cas, scan, txn, import or export");
     }
 
     @Command(

@@ -1,0 +1,105 @@
+package io.capstan.cli.txn;
+
+import io.capstan.cli.common.JsonText;
+import io.capstan.cli.common.TextTable;
+import io.capstan.cli.kv.RowJson;
+import io.capstan.client.net.Transactions.ShardActivity;
+import io.capstan.core.consistency.Durations;
+import io.capstan.core.transaction.TransactionActivity;
+import io.capstan.core.transaction.TransactionId;
+import io.capstan.core.transaction.TransactionLimits;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/// Formats what transactions hold and wait for, with advice for each state.
+final class ActivityFormatter {
+    private ActivityFormatter() {}
+
+    static List<String> text(List<ShardActivity> activities) {
+        TextTable table =
+                new TextTable(
+                        "TRANSACTION",
+                        "STARTED",
+                        "STATE",
+                        "TABLE",
+                        "SHARD",
+                        "ROWS",
+                        "KEY",
+                        "BLOCKED BY");
+        Set<TransactionActivity.State> states = EnumSet.noneOf(TransactionActivity.State.class);
+        for (ShardActivity each : activities) {
+            TransactionActivity activity = each.activity();
+            states.add(activity.state());
+            table.row(
+                    activity.transaction().toString(),
+                    started(activity),
+                    label(activity.state()),
+                    each.table().name(),
+                    each.shard().toString(),
+                    Integer.toString(activity.rows()),
+                    activity.key().isEmpty() ? "-" : Words.excerpt(activity.key()),
+                    activity.blockers().stream()
+                            .map(TransactionId::toString)
+                            .collect(Collectors.joining(", ")));
+        }
+        List<String> lines = new ArrayList<>(table.lines());
+        lines.add("");
+        states.forEach(state -> lines.add(label(state) + ": " + advice(state)));
+        return lines;
+    }
+
+    static String json(ShardActivity each) {
+        TransactionActivity activity = each.activity();
+        return String.format(
+                Locale.ROOT,
+                "{\"transaction\":\"%s\",\"started\":\"%s\",\"state\":\"%s\",\"table\":%s,\"shard\":\"%s\",\"rows\":%d,\"blocked_by\":[%s],%s",
+                activity.transaction(),
+                started(activity),
+                label(activity.state()),
+                JsonText.quoted(each.table().name()),
+                each.shard(),
+                activity.rows(),
+                activity.blockers().stream()
+                        .map(id -> "\"" + id + "\"")
+                        .collect(Collectors.joining(",")),
+                RowJson.writeKey(activity.key()).substring(1));
+    }
+
+    private static String started(TransactionActivity activity) {
+        return Instant.ofEpochMilli(activity.transaction().startMillis())
+                .truncatedTo(ChronoUnit.SECONDS)
+                .toString();
+    }
+
+    private static String label(TransactionActivity.State state) {
+        return switch (state) {
+            case HOLDS_LOCKS -> "holding";
+            case WAITING -> "waiting";
+            case PREPARED -> "prepared";
+            case FINISHING -> "finishing";
+        };
+    }
+
+    private static String advice(TransactionActivity.State state) {
+        return switch (state) {
+            case HOLDS_LOCKS ->
+                    "end it in its client, or stop that client; the locks then expire after "
+                            + Durations.format(TransactionLimits.LOCK_LEASE)
+                            + ".";
+            case WAITING ->
+                    "it continues when its blockers end. Deadlocks are resolved automatically.";
+            case PREPARED ->
+                    "it is committing, and is settled within seconds even if its coordinator"
+                        + " failed. If it stays, check `capstan status`.";
+            case FINISHING ->
+                    "it has committed, and other shards are still applying it. If it stays, check"
+                        + " `capstan status`.";
+        };
+    }
+}
