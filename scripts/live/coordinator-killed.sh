@@ -1,0 +1,76 @@
+#!/usr/bin/env bash
+# A coordinator and its client are killed between prepare and decision. Another transaction on the same rows must
+# commit within two seconds, and nothing of the killed one may remain.
+#   scripts/live/coordinator-killed.sh
+# The coordinator is a fourth node without replicas, so the time includes no election. Its links are delayed, which
+# leaves time to see the prepared part before the decision leaves the node.
+# The last line is `N passed, N failed`.
+set -eu
+. "$(dirname "${BASH_SOURCE[0]}")/cluster.sh"
+limit_millis=2000 link_delay=400ms
+export CAPSTAN_JAVA_OPTS="${CAPSTAN_JAVA_OPTS:-} -Dcapstan.links=$work/links"
+
+now_millis() {
+    echo $((${EPOCHREALTIME/[.,]/} / 1000))
+}
+
+await_lines() { # NAME PATTERN [COUNT]
+    local until=$((SECONDS + 90))
+    until [ "$(grep -cE "$2" "$work/$1.out")" -ge "${3:-1}" ]; do
+        [ "$SECONDS" -lt "$until" ] || fail "$1 did not print '$2': $(cat "$work/$1.out")"
+        sleep 0.02
+    done
+}
+
+start_command() { # NAME INPUT NODE COMMAND...
+    : >"$work/$1.out"
+    "$capstan" "${@:4}" --server "127.0.0.1:${native[$3]}" <"$2" >"$work/$1.out" 2>&1 &
+    background+=" $!"
+    disown
+}
+
+transfer() { # AMOUNT
+    printf '%s\n' 'table debits' "add alice -$1" 'table credits' "add bob $1" commit
+}
+
+begin_cluster
+for table in debits credits; do on 1 table create "$table" --shards 1 --deadline 60 >/dev/null; done
+add_node 4
+await_readiness
+
+# All clients run and are connected beforehand, so that the time includes no start of a JVM.
+mkfifo "$work/victim.in" "$work/other.in"
+start_command victim "$work/victim.in" 4 kv txn
+victim=$!
+start_command other "$work/other.in" 1 kv txn
+exec 3>"$work/victim.in" 4>"$work/other.in"
+transfer 1 >&3
+await_lines victim '^committed'
+transfer 1 >&4
+await_lines other '^committed'
+start_command watcher /dev/null 2 txn list --watch
+await_lines watcher '^no transaction'
+
+# Without locks, only the prepared part stands in the way. The shard of the first write decides.
+echo "127.0.0.1:${native[4]} $link_delay" >"$work/links"
+sleep 0.2
+printf '%s\n' 'table debits' 'put alice -1000' 'table credits' 'put bob 1000' commit >&3
+await_lines watcher ' prepared +credits '
+killed=$(now_millis)
+kill -9 "${pid[4]}" "$victim"
+transfer 1 >&4
+await_lines other '^committed' 2
+took=$(($(now_millis) - killed))
+
+prepared=$(grep -m 1 -E ' prepared +credits ' "$work/watcher.out")
+id=${prepared%% *}
+said "before the kill: $prepared"
+waiting=$(grep -m 1 -E " waiting .*$id" "$work/watcher.out") || fail "nobody was seen waiting for $id"
+said "after the kill:  $waiting"
+outcome=$(on 1 txn show "$id") || true
+said "$id: $outcome"
+[[ $outcome == 'not committed'* ]] || fail "the kill did not come before the decision"
+balances="$(on 1 kv get alice --table debits) $(on 1 kv get bob --table credits)"
+[ "$balances" = '-3 3' ] || fail "the balances are $balances, not -3 3"
+said "the other transaction committed $took ms after the kill"
+[ "$took" -le "$limit_millis" ] || fail "that is more than $limit_millis ms"
