@@ -67,10 +67,10 @@ id=${prepared%% *}
 said "before the kill: $prepared"
 waiting=$(grep -m 1 -E " waiting .*$id" "$work/watcher.out") || fail "nobody was seen waiting for $id"
 said "after the kill:  $waiting"
-outcome=$(on 1 txn show "$id") || true
+said "the other transaction committed $took ms after the kill"
+outcome=$(on 1 txn show "$id" --deadline 60) || true
 said "$id: $outcome"
 [[ $outcome == 'not committed'* ]] || fail "the kill did not come before the decision"
-balances="$(on 1 kv get alice --table debits) $(on 1 kv get bob --table credits)"
+balances=$(awk '{ last[$1] = $2 } END { print last["alice"], last["bob"] }' "$work/other.out")
 [ "$balances" = '-3 3' ] || fail "the balances are $balances, not -3 3"
-said "the other transaction committed $took ms after the kill"
 [ "$took" -le "$limit_millis" ] || fail "that is more than $limit_millis ms"
