@@ -134,10 +134,10 @@ public final class Capstan {
                 () ->
                         KvCommand.with(terminal)
                                 .addSubcommand(new KvTxnCommand(terminal, System.in)));
-        verbs.put("txn", () -> TxnCommand.with(terminal));
         verbs.put("shard", () -> ShardCommand.with(terminal));
         verbs.put("node", () -> NodeCommand.with(terminal));
         verbs.put("cluster", () -> ClusterCommand.with(terminal));
+        verbs.put("txn", () -> TxnCommand.with(terminal));
         verbs.put("trace", () -> new TraceCommand(terminal));
         verbs.put("sim", () -> SimCommand.with(terminal));
         verbs.put("check", CheckCommand::new);
