@@ -53,6 +53,31 @@ class VerifyCommandIT {
                 .isEqualTo(ExitCode.OK);
     }
 
+    /// On a busy machine too little commits in so short a run, and the verdict is unknown.
+    @Test
+    void transactionsLeaveAReportAndAValidHistory() throws IOException {
+        Path page = folder.resolve("out.html");
+        String history = folder.resolve("history.edn").toString();
+        int code =
+                verify(
+                        "--workload list-append --isolation snapshot --nodes 1"
+                                + " --faults none --duration 4s",
+                        "--work=" + folder.resolve("nodes"),
+                        "--report=" + page,
+                        "--history=" + history);
+        assertThat(code).as("%s%n%s", out, err).isIn(ExitCode.OK, ExitCode.UNKNOWN);
+        assertThat(Files.readString(page)).contains("list-append");
+        assertThat(
+                        Capstan.run(
+                                terminal,
+                                "check",
+                                history,
+                                "--workload=list-append",
+                                "--isolation=snapshot-isolation"))
+                .as("%s", out)
+                .isEqualTo(ExitCode.OK);
+    }
+
     /// A paused leader has often committed writes that it has not acknowledged yet, and clients
     /// retry those. This is random, so it may take up to three runs.
     @Test
