@@ -13,6 +13,7 @@ import io.capstan.core.log.Entry;
 import io.capstan.core.log.SnapshotChunk;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Command;
+import io.capstan.core.request.CommitRequest;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Outcome;
@@ -20,6 +21,7 @@ import io.capstan.core.request.Query;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.Result;
 import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.core.transaction.ReadTarget;
 import java.util.List;
 
 /// All types that have a codec in this module, for tests that apply to every codec.
@@ -39,6 +41,8 @@ final class CodecCases {
     static final List<CodecCase<?>> ALL =
             List.of(
                     new CodecCase<>(Command.class, CommandCodec.INSTANCE),
+                    new CodecCase<>(CommitRequest.class, CommitRequestCodec.INSTANCE),
+                    new CodecCase<>(ReadTarget.class, ReadTargetCodec.INSTANCE),
                     new CodecCase<>(Condition.class, ConditionCodec.INSTANCE),
                     new CodecCase<>(Mutation.class, MutationCodec.INSTANCE),
                     new CodecCase<>(Query.class, QueryCodec.INSTANCE),
