@@ -20,6 +20,8 @@
     <module>transaction</module>
     <module>node</module>
     <module>client</module>
+    <module>sql</module>
+    <module>gateway</module>
     <module>checker</module>
     <module>sim</module>
     <module>server</module>
@@ -54,6 +56,10 @@
     <micrometer.version>1.17.2</micrometer.version>
     <opentelemetry.version>1.67.0</opentelemetry.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
+    <pgjdbc.version>42.7.14</pgjdbc.version>
+    <jline.version>4.5.0</jline.version>
+    <hikari.version>7.1.0</hikari.version>
+    <hibernate.version>7.1.0.Final</hibernate.version>
     <jmh.version>1.37</jmh.version>
   </properties>
 
@@ -71,6 +77,8 @@
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-transaction</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-node</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-client</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.capstan</groupId><artifactId>capstan-sql</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.capstan</groupId><artifactId>capstan-gateway</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-checker</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-sim</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-server</artifactId><version>${project.version}</version></dependency>
@@ -86,6 +94,8 @@
       <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><version>${hdrhistogram.version}</version></dependency>
       <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId><version>${jmh.version}</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
+      <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><version>${pgjdbc.version}</version></dependency>
+      <dependency><groupId>org.jline</groupId><artifactId>jline</artifactId><version>${jline.version}</version></dependency>
       <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><version>${assertj.version}</version></dependency>
       <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><version>${archunit.version}</version></dependency>
     </dependencies>

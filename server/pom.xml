@@ -12,6 +12,8 @@
   <name>Capstan server: the real world</name>
   <dependencies>
     <dependency><groupId>io.capstan</groupId><artifactId>capstan-node</artifactId></dependency>
+    <dependency><groupId>io.capstan</groupId><artifactId>capstan-client</artifactId></dependency>
+    <dependency><groupId>io.capstan</groupId><artifactId>capstan-gateway</artifactId></dependency>
     <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-handler</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-transport</artifactId></dependency>
@@ -30,6 +32,5 @@
     </dependency>
     <dependency><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-exporter-sender-jdk</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-core</artifactId><version>${jackson.version}</version></dependency>
-    <dependency><groupId>io.capstan</groupId><artifactId>capstan-client</artifactId><scope>test</scope></dependency>
   </dependencies>
 </project>

@@ -9,6 +9,8 @@
 #   make_rows COUNT FILE         see rows.sh
 #   said TEXT...                 one line of the log, with the seconds since it began
 #   fail TEXT...                 the last line of a failed test
+#   sql_url N...                 the postgresql:// URL of these nodes
+#   skip TEXT...                 ends a test that cannot run here
 #   on N COMMAND...              a command put to node N
 
 root=$(cd -P "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
@@ -51,15 +53,27 @@ on() {
     "$capstan" "$@" --server "127.0.0.1:${native[$node]}"
 }
 
+skip() {
+    trap 'rm -rf "$work"' EXIT
+    printf '%s\n0 passed, 0 failed, 1 skipped\n' "$*"
+    exit 0
+}
+
+sql_url() {
+    local n hosts=
+    for n in "$@"; do hosts+=${hosts:+,}$(sed -n 's/^ready .* sql=//p' "$work/n$n.out"); done
+    echo "postgresql://capstan@$hosts/capstan"
+}
+
 listens() {
     (: </dev/tcp/127.0.0.1/"$1") 2>/dev/null
 }
 
-# A port nobody listens on, nor on the one that a node's admin address then has by default; below the
+# A port nobody listens on, nor on those that a node's admin and SQL addresses then have by default; below the
 # range that the system hands out by itself. CAPSTAN_FIRST_PORT and CAPSTAN_PORTS name another range.
 free_port() {
     local port=
-    while [ -z "$port" ] || listens "$port" || listens $((port - 320)); do
+    while [ -z "$port" ] || listens "$port" || listens $((port - 320)) || listens $((port + 32)); do
         port=$((${CAPSTAN_FIRST_PORT:-10400} + RANDOM % ${CAPSTAN_PORTS:-20000}))
     done
     echo "$port"

@@ -14,6 +14,7 @@ import io.capstan.cli.mutant.MutantsCommand;
 import io.capstan.cli.node.NodeCommand;
 import io.capstan.cli.shard.ShardCommand;
 import io.capstan.cli.sim.SimCommand;
+import io.capstan.cli.sql.SqlCommand;
 import io.capstan.cli.start.DemoCommand;
 import io.capstan.cli.start.StartCommand;
 import io.capstan.cli.status.StatusCommand;
@@ -128,6 +129,7 @@ public final class Capstan {
         verbs.put("config", () -> ConfigCommand.with(terminal, System.getenv()));
         verbs.put("doctor", () -> DoctorCommand.with(terminal, System.getenv()));
         verbs.put("status", () -> new StatusCommand(terminal));
+        verbs.put("sql", () -> new SqlCommand(terminal));
         verbs.put("table", () -> TableCommand.with(terminal));
         verbs.put(
                 "kv",

@@ -44,6 +44,8 @@ class ArchitectureTest {
         ALLOWED_IMPORTS.put("transaction", List.of("core", "storage"));
         ALLOWED_IMPORTS.put("checker", List.of("core"));
         ALLOWED_IMPORTS.put("client", List.of("core"));
+        ALLOWED_IMPORTS.put("sql", List.of("core"));
+        ALLOWED_IMPORTS.put("gateway", withTransitiveImports("sql"));
         ALLOWED_IMPORTS.put(
                 "node",
                 List.of(
@@ -54,7 +56,7 @@ class ArchitectureTest {
                         "storage",
                         "transaction"));
         ALLOWED_IMPORTS.put("sim", withTransitiveImports("node", "client", "checker"));
-        ALLOWED_IMPORTS.put("server", withTransitiveImports("node", "client"));
+        ALLOWED_IMPORTS.put("server", withTransitiveImports("node", "client", "gateway"));
         ALLOWED_IMPORTS.put("bench", withTransitiveImports("sim"));
         ALLOWED_IMPORTS.put("verify", withTransitiveImports("client", "sim", "checker"));
         ALLOWED_IMPORTS.put("cli", withTransitiveImports("verify", "server", "bench"));
@@ -71,6 +73,8 @@ class ArchitectureTest {
                             "io.capstan.transaction..",
                             "io.capstan.node..",
                             "io.capstan.client..",
+                            "io.capstan.sql..",
+                            "io.capstan.gateway..",
                             "io.capstan.checker..",
                             "io.capstan.sim..",
                             "io.capstan.verify..")

@@ -1,5 +1,6 @@
 package io.capstan.server;
 
+import io.capstan.client.net.Address;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.format.ClusterVersion;
 import io.capstan.core.format.SupportedVersions;
@@ -34,9 +35,12 @@ import io.capstan.server.port.SystemClock;
 import io.capstan.server.port.SystemEntropy;
 import io.capstan.server.port.Transport;
 import io.capstan.server.port.UnsyncedLossDisk;
+import io.capstan.server.postgres.ClusterSessions;
+import io.capstan.server.postgres.PostgresPort;
 import io.capstan.server.telemetry.NodeMetrics;
 import io.capstan.server.telemetry.Telemetry;
 import io.capstan.storage.log.NodeLog;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -49,7 +53,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 
-/// One running node: a host with its five ports, its thread and its admin port.
+/// One running node: a host with its five ports, its thread, its admin port and its SQL port.
 ///
 /// Starting first takes what can be refused (folder, addresses), then bootstraps or joins a cluster
 /// if the folder has none, then recovers. A start that fails releases everything it took. The owner
@@ -72,6 +76,10 @@ public final class NodeRunner implements AutoCloseable {
     private final Host host;
     private final AdminHttp admin;
     private final Telemetry telemetry;
+    private final ClusterSessions sqlSessions;
+
+    /// Opened last, so that clients with several hosts pass over a node that is not ready.
+    private volatile Optional<PostgresPort> sqlPort = Optional.empty();
 
     /// Starts the node. When this returns, the node belongs to a cluster, has recovered and
     /// listens. It may wait for other founding nodes. Throws a [io.capstan.server.port.PortFailure]
@@ -136,6 +144,8 @@ public final class NodeRunner implements AutoCloseable {
                             new StartOptions(joinList(), folder.isCopy(), trustData));
             admin = register(AdminHttp.serve(settings.admin(), this::status, telemetry, transport));
             metrics.registerConnections("admin", admin, AdminHttp::connections);
+            Address advertised = Address.parse(settings.host().address());
+            sqlSessions = register(new ClusterSessions(sockets.listenLocally(advertised, inbox)));
             joinVerifier.ifPresent(JoinVerifier::verify);
             loop.start(host, store::releaseIterators);
         } catch (Throwable failure) {
@@ -156,8 +166,20 @@ public final class NodeRunner implements AutoCloseable {
             LockSupport.parkNanos(this, POLL_NANOS);
         }
         folder.markAsOriginal();
+        if (sqlPort.isEmpty()) openSqlPort();
         admin.markStarted();
         telemetry.logReady();
+    }
+
+    private void openSqlPort() {
+        PostgresPort port = PostgresPort.open(settings.sql(), sqlSessions, telemetry);
+        sqlPort = Optional.of(port);
+        telemetry.metrics().registerConnections("sql", port, PostgresPort::connections);
+    }
+
+    /// Where the node listens for PostgreSQL clients, once it is ready.
+    public InetSocketAddress sqlAddress() {
+        return sqlPort.orElseThrow().address();
     }
 
     private Optional<String> waitsFor() {
@@ -284,6 +306,7 @@ public final class NodeRunner implements AutoCloseable {
     public void drain() {
         admin.markStopping();
         telemetry.logStopping();
+        sqlPort.ifPresent(PostgresPort::close);
         long until = System.nanoTime() + MAX_DRAIN.toNanos();
         try {
             loop.query(
@@ -314,6 +337,8 @@ public final class NodeRunner implements AutoCloseable {
     /// Stops the loop after its current turn, then releases everything in reverse order.
     @Override
     public void close() {
+        // Sessions need the loop to roll back.
+        sqlPort.ifPresent(PostgresPort::close);
         loop.stop();
         loop.ended().exceptionally(_ -> null).join();
         closeResources();

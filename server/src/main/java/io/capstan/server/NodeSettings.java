@@ -1,6 +1,7 @@
 package io.capstan.server;
 
 import io.capstan.node.host.HostOptions;
+import io.capstan.server.postgres.PostgresSettings;
 import io.capstan.server.telemetry.LogFormat;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -13,6 +14,7 @@ import java.util.Optional;
 /// - `bootstrapSource`: how it finds its cluster.
 /// - `listen`: where it listens for peers and clients.
 /// - `admin`: where it listens for HTTP requests of people and tools.
+/// - `sql`: its port for PostgreSQL clients.
 /// - `data`: its folder.
 /// - `loseUnsyncedWrites`: keep unsynced bytes in process memory, so that `kill -9` reveals a
 ///   missing sync ([io.capstan.server.port.UnsyncedLossDisk]).
@@ -25,6 +27,7 @@ public record NodeSettings(
         BootstrapSource bootstrapSource,
         InetSocketAddress listen,
         InetSocketAddress admin,
+        PostgresSettings sql,
         Path data,
         boolean loseUnsyncedWrites,
         int loops,
@@ -33,6 +36,32 @@ public record NodeSettings(
         Map<String, String> dialOverrides) {
     public NodeSettings {
         dialOverrides = Map.copyOf(dialOverrides);
+    }
+
+    /// Settings with the SQL port on any free loopback port.
+    public NodeSettings(
+            HostOptions host,
+            BootstrapSource bootstrapSource,
+            InetSocketAddress listen,
+            InetSocketAddress admin,
+            Path data,
+            boolean loseUnsyncedWrites,
+            int loops,
+            LogFormat logFormat,
+            Optional<String> otlpEndpoint,
+            Map<String, String> dialOverrides) {
+        this(
+                host,
+                bootstrapSource,
+                listen,
+                admin,
+                PostgresSettings.onLoopback(0),
+                data,
+                loseUnsyncedWrites,
+                loops,
+                logFormat,
+                otlpEndpoint,
+                dialOverrides);
     }
 
     /// The address to dial for a peer that is known by this one.

@@ -75,7 +75,7 @@ final class CounterCall implements BenchCall {
                 String.format(
                         Locale.ROOT,
                         "the counter is %d after %d acknowledged increments and %d of unknown"
-                            + " outcome",
+                                + " outcome",
                         count,
                         acknowledged.sum(),
                         notRefused.sum() - acknowledged.sum()));

@@ -42,7 +42,8 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         footer = {
             "",
-            "Node i listens on base port + i; its HTTP admin port is 320 below (7080, ..).",
+            "Node i listens on base port + i; its HTTP admin port is 320 below (7080, ..),",
+            "and its port for PostgreSQL clients 32 above (7432, ..).",
             "Exit codes: 0 stopped by a signal, 1 failed, 64 wrong usage."
         })
 public final class DemoCommand implements Callable<Integer> {
@@ -157,8 +158,14 @@ public final class DemoCommand implements Callable<Integer> {
                 usesDefaultPort(cluster)
                         ? ""
                         : " --server " + cluster.entries().getFirst().address();
+        String url =
+                "postgresql://capstan@" + String.join(",", cluster.sqlAddresses()) + "/capstan";
+        boolean defaultSqlPort = url.contains("@127.0.0.1:" + LocalPorts.SQL);
+        terminal.out().println("sql: " + url);
         terminal.out().println();
         terminal.out().println("Try:");
+        terminal.out().println("  ./capstan sql" + (defaultSqlPort ? "" : " " + url));
+        terminal.out().println("  psql " + url);
         terminal.out().println("  ./capstan kv put hello world" + server);
         terminal.out().println("  ./capstan kv get hello" + server);
         terminal.out().println("  ./capstan kv put ann milk --table carts" + server);

@@ -9,6 +9,7 @@ import io.capstan.cli.config.ConfigFlags;
 import io.capstan.client.net.Address;
 import io.capstan.core.Invariant;
 import io.capstan.node.host.NodeExcluded;
+import io.capstan.server.Addresses;
 import io.capstan.server.NodeRunner;
 import io.capstan.server.NodeSettings;
 import io.capstan.server.ProgramClasses;
@@ -51,7 +52,7 @@ import picocli.CommandLine.Spec;
             "founding nodes get the same list, and the cluster forms once all of them run.",
             "Any other node joins the cluster. Later starts need --join only if all nodes",
             "have new addresses.",
-            "The line 'ready name=.. native=.. admin=.. pid=..' means that the node serves.",
+            "The line 'ready name=.. native=.. admin=.. pid=.. sql=..' means that it serves.",
             "Flags override the environment (CAPSTAN_LISTEN, ..), which overrides the file,",
             "which overrides the defaults. docs/configuration.md lists all settings.",
             "Exit codes: 0 stopped by a signal, 1 failed or removed, 64 wrong usage."
@@ -127,7 +128,7 @@ public final class StartCommand implements Callable<Integer> {
             AsyncLogHandler.install(settings.logFormat(), settings.host().name());
             Transport transport = new Transport();
             NodeRunner node = start(settings, transport, shutdown);
-            printReady(settings);
+            printReady(settings, node);
             ProgramClasses.loadInBackground();
             while (mustRestart(node, shutdown)) {
                 node.close();
@@ -168,7 +169,7 @@ public final class StartCommand implements Callable<Integer> {
         }
     }
 
-    private void printReady(NodeSettings settings) {
+    private void printReady(NodeSettings settings, NodeRunner node) {
         terminal.out()
                 .println(
                         "ready name="
@@ -178,7 +179,9 @@ public final class StartCommand implements Callable<Integer> {
                                 + " admin="
                                 + addressText(settings.admin())
                                 + " pid="
-                                + ProcessHandle.current().pid());
+                                + ProcessHandle.current().pid()
+                                + " sql="
+                                + Addresses.print(node.sqlAddress()));
         terminal.out().flush();
     }
 

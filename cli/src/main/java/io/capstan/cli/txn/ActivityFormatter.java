@@ -96,10 +96,10 @@ final class ActivityFormatter {
                     "it continues when its blockers end. Deadlocks are resolved automatically.";
             case PREPARED ->
                     "it is committing, and is settled within seconds even if its coordinator"
-                        + " failed. If it stays, check `capstan status`.";
+                            + " failed. If it stays, check `capstan status`.";
             case FINISHING ->
                     "it has committed, and other shards are still applying it. If it stays, check"
-                        + " `capstan status`.";
+                            + " `capstan status`.";
         };
     }
 }

@@ -111,7 +111,7 @@ public final class KvTxnCommand implements Callable<Integer> {
                         terminal.err()
                                 .println(
                                         "Type one step per line, then `commit` or `rollback`."
-                                            + " Ctrl-D leaves.");
+                                                + " Ctrl-D leaves.");
                     runner.runStepByStep(reader(in, options));
                 });
     }

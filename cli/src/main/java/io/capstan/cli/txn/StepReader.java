@@ -1,6 +1,5 @@
 package io.capstan.cli.txn;
 
-import io.capstan.cli.kv.MalformedRow;
 import io.capstan.cli.kv.TextLines;
 import io.capstan.core.Bytes;
 import io.capstan.core.request.ErrorCode;
@@ -94,7 +93,7 @@ final class StepReader {
                     String.format(
                             Locale.ROOT,
                             "%s: the steps have more than %,d words or %d MiB; split the"
-                                + " transaction, or use `capstan kv import`",
+                                    + " transaction, or use `capstan kv import`",
                             ErrorCode.TRANSACTION_TOO_LARGE,
                             MAX_WORDS,
                             MAX_BYTES >> 20));
@@ -105,7 +104,7 @@ final class StepReader {
         if (readOnly && step.writesOrLocks())
             throw lines.malformed(
                     "a read-only transaction cannot write or lock; omit --read-only and"
-                        + " --staleness");
+                            + " --staleness");
         open.writesOrLocks |= step.writesOrLocks();
         if (action instanceof Step.SetSavepoint(Bytes name)) open.savepoints.addLast(name);
         if (action instanceof Step.RollbackTo(Bytes name)) dropSavepointsAfter(name);

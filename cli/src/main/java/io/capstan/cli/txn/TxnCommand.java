@@ -60,7 +60,7 @@ public final class TxnCommand implements Runnable {
                             names = "--watch",
                             description =
                                     "Ask all shards ten times a second, and print each changed"
-                                        + " list.")
+                                            + " list.")
                     boolean watch) {
         return server.withClient(
                 terminal,

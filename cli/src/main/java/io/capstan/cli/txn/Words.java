@@ -76,7 +76,7 @@ final class Words {
         if (!endsWord(at))
             throw source.malformed(
                     "text follows a closing quote; add a blank, or write \\\" inside double"
-                        + " quotes");
+                            + " quotes");
         return new Word(Bytes.wrap(bytes.toByteArray()), true);
     }
 

@@ -58,7 +58,7 @@ final class VerifyOptions {
             paramLabel = "NAME",
             description =
                     "register: few keys; kv: many keys, with deletes; bank, list-append:"
-                        + " transactions (default: ${DEFAULT-VALUE}).")
+                            + " transactions (default: ${DEFAULT-VALUE}).")
     private String workload = "kv";
 
     @Option(

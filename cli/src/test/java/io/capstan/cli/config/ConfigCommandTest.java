@@ -102,7 +102,8 @@ class ConfigCommandTest {
                 .containsExactly(
                         "listen: 127.0.0.1:7400 -> 127.0.0.1:7401",
                         "admin.listen: 127.0.0.1:7080 -> 127.0.0.1:7081",
-                        "advertise: 127.0.0.1:7400 -> 127.0.0.1:7401");
+                        "advertise: 127.0.0.1:7400 -> 127.0.0.1:7401",
+                        "sql.listen: 127.0.0.1:7432 -> 127.0.0.1:7433");
         assertThat(run("config", "diff", file, file)).isEqualTo(ExitCode.OK);
         assertThat(out.toString()).isEmpty();
         assertThat(err.toString()).contains("no differences");

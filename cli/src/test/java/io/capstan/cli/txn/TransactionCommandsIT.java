@@ -102,13 +102,13 @@ class TransactionCommandsIT {
                         "txn",
                         file(
                                 "add a1 1.50\n"
-                                    + "savepoint s\n"
-                                    + "delete a1\n"
-                                    + "rollback to s\n"
-                                    + "require a1 > 1\n"
-                                    + "table other\n"
-                                    + "put a2 'x y'\n"
-                                    + "commit"));
+                                        + "savepoint s\n"
+                                        + "delete a1\n"
+                                        + "rollback to s\n"
+                                        + "require a1 > 1\n"
+                                        + "table other\n"
+                                        + "put a2 'x y'\n"
+                                        + "commit"));
         assertThat(done.out()).as(done.err()).startsWith("a1\t1.50\ncommitted ");
         assertThat(pipe("prefix a\ntable other\nscan a b\nget a1", "--read-only", "--linearizable"))
                 .isEqualTo(new Run(0, "a1\t1.50\na2\t\"x y\"\na1\t(no row)\n", ""));
@@ -143,7 +143,7 @@ class TransactionCommandsIT {
         assertThat(run("kv", "txn", "--json", file("add c 2\nrollback")).out())
                 .startsWith(
                         "{\"line\":1,\"table\":\"demo\",\"key\":\"c\",\"value\":\"2\"}\n"
-                            + "{\"outcome\":\"rolled back\"");
+                                + "{\"outcome\":\"rolled back\"");
         assertThat(pipe("get c").out()).contains("(no row)");
     }
 

@@ -87,7 +87,11 @@ public final class CapstanClient implements AutoCloseable {
             Duration deadline,
             Optional<Consistency> level,
             Optional<Duration> total) {
-        this.connection = new ClientEventLoop(contacts, options, total);
+        this(new ClientEventLoop(contacts, options, total), deadline, level);
+    }
+
+    CapstanClient(ClientEventLoop connection, Duration deadline, Optional<Consistency> level) {
+        this.connection = connection;
         this.deadline = deadline;
         this.level = level;
         transactions = new Transactions(this, connection, deadline);

@@ -4,10 +4,12 @@ import io.capstan.client.ClientOptions;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.Durations;
 import io.capstan.core.request.RequestLimits;
+import io.capstan.core.trace.TraceContext;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /// Configures and creates a client:
 /// `CapstanClient.builder().contact("127.0.0.1:7400").deadline(Duration.ofSeconds(2)).build()`.
@@ -84,6 +86,13 @@ public final class ClientBuilder {
     public ClientBuilder options(ClientOptions clientOptions) {
         options = clientOptions;
         return this;
+    }
+
+    /// Creates a client of a node in this process, which is then its only contact. Each request
+    /// belongs to the trace that `callerTrace` gives on the thread that submits it.
+    public CapstanClient buildFor(LocalNode node, Supplier<TraceContext> callerTrace) {
+        return new CapstanClient(
+                new ClientEventLoop(node, callerTrace, options, total), deadline, level);
     }
 
     /// Creates the client, which connects at its first request.

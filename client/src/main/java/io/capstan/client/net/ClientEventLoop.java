@@ -16,6 +16,7 @@ import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.time.HybridTime;
+import io.capstan.core.trace.TraceContext;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
@@ -40,11 +41,12 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Runs a session ([ClientCore]) on an event loop of its own, with a [connection][NodeConnection]
-/// to each contact.
+/// to each contact. The client of a [LocalNode] runs on that node's loop instead.
 ///
 /// Requests that several threads submit at the same time leave in one frame: the loop sends once it
 /// has taken all waiting ones.
@@ -61,8 +63,12 @@ final class ClientEventLoop implements NodeConnection.Listener, AutoCloseable {
     private static final int MAX_UNSENT_READS = 32;
 
     private final List<Address> contacts;
-    private final EventLoopGroup group;
+
+    /// Empty if the loop is a node's.
+    private final Optional<EventLoopGroup> ownGroup;
+
     private final io.netty.channel.EventLoop loop;
+    private final Supplier<TraceContext> callerTrace;
     private final long origin = System.nanoTime();
 
     /// When everything that this client does must be over, on the clock of [#now].
@@ -70,7 +76,7 @@ final class ClientEventLoop implements NodeConnection.Listener, AutoCloseable {
 
     // Used only on the loop:
     private final ClientCore core;
-    private final TreeMap<NodeId, NodeConnection> connections = new TreeMap<>();
+    private final TreeMap<NodeId, ContactConnection> connections = new TreeMap<>();
     private final Map<Long, CompletableFuture<RequestResult>> pending = new HashMap<>();
     private int unsentReads;
     private boolean drainScheduled;
@@ -83,11 +89,13 @@ final class ClientEventLoop implements NodeConnection.Listener, AutoCloseable {
         this.contacts = List.copyOf(contacts);
         endNanos = total.map(Duration::toNanos).orElse(Long.MAX_VALUE);
         boolean epoll = Epoll.isAvailable();
-        group =
+        EventLoopGroup group =
                 new MultiThreadIoEventLoopGroup(
                         1,
                         new DefaultThreadFactory("capstan-client", true),
                         epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
+        ownGroup = Optional.of(group);
+        callerTrace = () -> TraceContext.NONE;
         loop = group.next();
         Bootstrap common =
                 new Bootstrap()
@@ -102,14 +110,38 @@ final class ClientEventLoop implements NodeConnection.Listener, AutoCloseable {
             ids.add(id);
             connections.put(id, new NodeConnection(id, common, loop, address, this));
         }
+        core = newCore(newSenderId(), ids, options);
+    }
+
+    ClientEventLoop(
+            LocalNode node,
+            Supplier<TraceContext> callerTrace,
+            ClientOptions options,
+            Optional<Duration> total) {
+        contacts = List.of(node.address());
+        endNanos = total.map(Duration::toNanos).orElse(Long.MAX_VALUE);
+        ownGroup = Optional.empty();
+        this.callerTrace = callerTrace;
+        loop = node.loop();
+        NodeId sender = newSenderId();
+        NodeId contact = new NodeId(FIRST_CONTACT);
+        core = newCore(sender, List.of(contact), options);
+        connections.put(contact, new LocalConnection(node, sender));
+        node.connect(sender, frame -> received(contact, frame));
+    }
+
+    private static NodeId newSenderId() {
+        return NodeId.client(new SecureRandom().nextLong());
+    }
+
+    private static ClientCore newCore(NodeId sender, List<NodeId> ids, ClientOptions options) {
         SecureRandom entropy = new SecureRandom();
-        core =
-                new ClientCore(
-                        NodeId.client(entropy.nextLong()),
-                        new ClientId(entropy.nextLong()),
-                        ids,
-                        new Randomness(entropy.nextLong()),
-                        options);
+        return new ClientCore(
+                sender,
+                new ClientId(entropy.nextLong()),
+                ids,
+                new Randomness(entropy.nextLong()),
+                options);
     }
 
     private static Class<? extends Channel> channel(boolean epoll) {
@@ -117,7 +149,8 @@ final class ClientEventLoop implements NodeConnection.Listener, AutoCloseable {
     }
 
     /// From any thread.
-    CompletableFuture<RequestResult> submit(ClientRequest request) {
+    CompletableFuture<RequestResult> submit(ClientRequest given) {
+        ClientRequest request = withCallerTrace(given);
         CompletableFuture<RequestResult> future = new CompletableFuture<>();
         try {
             loop.execute(() -> {
@@ -146,6 +179,19 @@ final class ClientEventLoop implements NodeConnection.Listener, AutoCloseable {
         return future;
     }
 
+    private ClientRequest withCallerTrace(ClientRequest request) {
+        TraceContext trace = callerTrace.get();
+        if (trace.isNone()) return request;
+        return new ClientRequest(
+                request.table(),
+                request.shard(),
+                request.levels(),
+                request.replicaCount(),
+                request.ask(),
+                trace,
+                request.deadline());
+    }
+
     private static Outcome closed() {
         return new Outcome.Refused(ErrorCode.OVERLOADED, "this client is closed; open another one");
     }
@@ -172,6 +218,8 @@ final class ClientEventLoop implements NodeConnection.Listener, AutoCloseable {
 
     /// From any thread.
     HybridTime clusterTime() {
+        // A local client reads its node's own clock, and need not wait for the loop.
+        if (ownGroup.isEmpty()) return HybridTime.ofMillis(System.currentTimeMillis());
         return onLoop(() -> core.clusterTime(now(), System.currentTimeMillis()));
     }
 
@@ -264,8 +312,8 @@ final class ClientEventLoop implements NodeConnection.Listener, AutoCloseable {
         return contacts.stream().map(Address::toString).collect(Collectors.joining(", "));
     }
 
-    private NodeConnection connection(NodeId contact) {
-        NodeConnection connection = connections.get(contact);
+    private ContactConnection connection(NodeId contact) {
+        ContactConnection connection = connections.get(contact);
         if (connection == null) throw new IllegalStateException("no contact " + contact);
         return connection;
     }
@@ -284,8 +332,8 @@ final class ClientEventLoop implements NodeConnection.Listener, AutoCloseable {
         // A frame whose attempt is given up now must not be sent afterwards.
         if (core.givesUp(now))
             connections.values().stream()
-                    .filter(NodeConnection::isWaiting)
-                    .forEach(NodeConnection::dropWaiting);
+                    .filter(ContactConnection::isWaiting)
+                    .forEach(ContactConnection::dropWaiting);
         core.elapsed(now);
         drain();
     }
@@ -297,7 +345,7 @@ final class ClientEventLoop implements NodeConnection.Listener, AutoCloseable {
     @Override
     public void close() {
         Invariant.check(!loop.inEventLoop(), "a client closed from its own thread");
-        if (group.isShuttingDown()) return;
+        if (loop.isShuttingDown()) return;
         try {
             loop.execute(() -> {
                 // Whatever is submitted from now on is refused, also what another thread has put
@@ -305,11 +353,12 @@ final class ClientEventLoop implements NodeConnection.Listener, AutoCloseable {
                 closed = true;
                 core.close(now());
                 completeFinished();
-                connections.values().forEach(NodeConnection::close);
+                connections.values().forEach(ContactConnection::close);
             });
         } catch (RejectedExecutionException e) {
             return; // Another thread closes it, too.
         }
-        group.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
+        ownGroup.ifPresent(
+                group -> group.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly());
     }
 }

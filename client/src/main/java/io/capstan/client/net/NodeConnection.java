@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// While it is being opened, frames wait: at most [#MAX_WAITING] for at most [#CONNECT_WAIT].
 /// Beyond that, and if no connection can be made, frames are dropped, and the session sends them
 /// again.
-final class NodeConnection {
+final class NodeConnection implements ContactConnection {
     static final int MAX_WAITING = 256;
 
     /// Shorter than an attempt's timeout. So when a machine is silent, the session knows that
@@ -82,7 +82,8 @@ final class NodeConnection {
                 true);
     }
 
-    void send(Bytes frame) {
+    @Override
+    public void send(Bytes frame) {
         if (closed) return;
         Channel open = channel;
         if (open != null && open.isActive()) {
@@ -101,14 +102,16 @@ final class NodeConnection {
     }
 
     /// Drops the frames that wait for the connection. Connecting continues, for later frames.
-    void dropWaiting() {
+    @Override
+    public void dropWaiting() {
         if (waitTimer != null) waitTimer.cancel(false);
         waiting.clear();
         listener.notConnected(contact);
     }
 
     /// Whether frames wait for the connection.
-    boolean isWaiting() {
+    @Override
+    public boolean isWaiting() {
         return !waiting.isEmpty();
     }
 
@@ -131,7 +134,8 @@ final class NodeConnection {
         var _ = open.writeAndFlush(Unpooled.wrappedBuffer(frame.asBuffer()), open.voidPromise());
     }
 
-    void close() {
+    @Override
+    public void close() {
         closed = true;
         if (channel != null) {
             var _ = channel.close();

@@ -207,8 +207,8 @@ public final class TestNode implements HostObserver {
         return places;
     }
 
-    /// The stored key is: shard and generation, the section, eight bytes of hash, the row's key.
-    /// In tables with a log, an end mark and the timestamp follow.
+    /// The stored key is: shard and generation, the section, eight bytes of hash, the row's key. In
+    /// tables with a log, an end mark and the timestamp follow.
     private static boolean isRow(Bytes stored, String key) {
         int end = stored.length() - 10;
         if (end >= 25 + key.length() && stored.at(16) == 'v')

@@ -17,6 +17,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /// Checks between settings. The components enforce the same rules as invariants; here people learn
 /// what to change.
@@ -57,7 +58,13 @@ final class CrossChecks {
                             given -> checkConfiguredExposure(given, LISTEN)),
                     new CrossCheck(
                             List.of(ADMIN, INSECURE),
-                            given -> checkConfiguredExposure(given, ADMIN)));
+                            given -> checkConfiguredExposure(given, ADMIN)),
+                    new CrossCheck(
+                            List.of(SqlSchema.LISTEN, LISTEN, ADMIN),
+                            CrossChecks::checkDistinctSqlAddress),
+                    new CrossCheck(
+                            List.of(SqlSchema.LISTEN, INSECURE),
+                            given -> checkConfiguredExposure(given, SqlSchema.LISTEN)));
 
     private CrossChecks() {}
 
@@ -110,6 +117,18 @@ final class CrossChecks {
         return given.find(ADMIN).equals(given.find(LISTEN))
                 ? Optional.of(given.describe(LISTEN) + " must differ from " + given.describe(ADMIN))
                 : Optional.empty();
+    }
+
+    /// The default is exempt: it gives way if it is taken.
+    private static Optional<String> checkDistinctSqlAddress(Configuration given) {
+        if (given.source(SqlSchema.LISTEN) instanceof ConfigSource.Default) return Optional.empty();
+        return Stream.of(LISTEN, ADMIN)
+                .filter(other -> given.find(other).equals(given.find(SqlSchema.LISTEN)))
+                .findFirst()
+                .map(other ->
+                        given.describe(SqlSchema.LISTEN)
+                                + " must differ from "
+                                + given.describe(other));
     }
 
     /// Host names are resolved only at the start, where [#checkExposure] runs again: the machine

@@ -7,6 +7,7 @@ import io.capstan.server.Addresses;
 import io.capstan.server.BootstrapSource;
 import io.capstan.server.NodeSettings;
 import io.capstan.server.port.PortFailure;
+import io.capstan.server.postgres.PostgresSettings;
 import io.capstan.storage.log.LogOptions;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -47,12 +48,23 @@ public final class NodeSettingsFactory {
                 new BootstrapSource.JoinList(given.find(NodeSchema.JOIN).orElse(List.of())),
                 resolveListenAddress(given, NodeSchema.LISTEN),
                 resolveListenAddress(given, NodeSchema.ADMIN),
+                sql(given),
                 given.of(NodeSchema.DATA),
                 heldDisk,
                 number(given, NodeSchema.LOOPS),
                 given.of(TelemetrySchema.LOG_FORMAT),
                 given.find(TelemetrySchema.OTLP_ENDPOINT),
                 via);
+    }
+
+    private static PostgresSettings sql(Configuration given) {
+        return new PostgresSettings(
+                given.find(SqlSchema.LISTEN).isPresent()
+                        ? resolveListenAddress(given, SqlSchema.LISTEN)
+                        : Addresses.loopback(0),
+                given.source(SqlSchema.LISTEN) instanceof ConfigSource.Default,
+                number(given, SqlSchema.MAX_CONNECTIONS),
+                given.of(SqlSchema.WRITE_TIMEOUT));
     }
 
     private static InetSocketAddress resolveListenAddress(

@@ -15,6 +15,7 @@ import io.capstan.server.port.IoErrorText;
 import io.capstan.server.port.PortFailure;
 import io.capstan.server.port.SystemEntropy;
 import io.capstan.server.port.Transport;
+import io.capstan.server.postgres.PostgresSettings;
 import io.capstan.server.telemetry.LogFormat;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -130,6 +131,7 @@ public final class LocalCluster implements AutoCloseable {
                         new BootstrapSource.KnownCluster(initialCluster),
                         listen,
                         admin,
+                        PostgresSettings.onLoopback(LocalPorts.sqlOf(listen.getPort())),
                         plan.folder().resolve(entry.name()),
                         plan.heldDisk(),
                         plan.loops(),
@@ -143,6 +145,11 @@ public final class LocalCluster implements AutoCloseable {
     /// The nodes, ordered by name.
     public List<NodeEntry> entries() {
         return initialCluster.founders();
+    }
+
+    /// The SQL addresses of the running nodes, as `HOST:PORT`, ordered by name.
+    public List<String> sqlAddresses() {
+        return nodes.values().stream().map(node -> Addresses.print(node.sqlAddress())).toList();
     }
 
     /// Stops this node cleanly while the others keep running. Does nothing if it is already

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// Ports of a local cluster. Node i listens on base port + i. A node's admin port is below its
-/// native port by the same distance as 7080 is below 7400.
+/// native port by the same distance as 7080 is below 7400, and its SQL port above like 7432.
 public final class LocalPorts {
     /// The default native port of the first node.
     public static final int NATIVE = 7400;
@@ -16,6 +16,10 @@ public final class LocalPorts {
     /// The default admin port of the first node.
     public static final int ADMIN = 7080;
 
+    /// The default SQL port of the first node.
+    public static final int SQL = 7432;
+
+    private static final int MAX_PORT = 65_535;
     private static final int TRIES = 100;
 
     private LocalPorts() {}
@@ -25,19 +29,28 @@ public final class LocalPorts {
         return nativePort - NATIVE + ADMIN;
     }
 
+    /// The default SQL port that belongs to a native port; 0 if it would be too high.
+    public static int sqlOf(int nativePort) {
+        int port = nativePort - NATIVE + SQL;
+        return port <= MAX_PORT ? port : 0;
+    }
+
     static List<Integer> from(int base, int nodes) {
         List<Integer> ports = new ArrayList<>();
         for (int i = 0; i < nodes; i++) ports.add(base + i);
         return ports;
     }
 
-    /// Ports that are free at the moment, each together with its admin port.
+    /// Ports that are free at the moment, each together with its admin and SQL ports.
     public static List<Integer> free(int nodes) {
         List<Integer> found = new ArrayList<>();
+        List<Integer> used = new ArrayList<>();
         for (int i = 0; i < TRIES && found.size() < nodes; i++) {
             int port = freePort();
-            if (!found.contains(port) && !found.contains(adminOf(port)) && isFree(adminOf(port)))
-                found.add(port);
+            List<Integer> ports = List.of(port, adminOf(port), sqlOf(port));
+            if (ports.stream().anyMatch(one -> used.contains(one) || !isFree(one))) continue;
+            found.add(port);
+            used.addAll(ports);
         }
         if (found.size() < nodes) throw new PortFailure("the system has no free ports");
         return found;

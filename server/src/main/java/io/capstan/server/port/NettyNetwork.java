@@ -1,5 +1,7 @@
 package io.capstan.server.port;
 
+import io.capstan.client.net.Address;
+import io.capstan.client.net.LocalNode;
 import io.capstan.core.Bytes;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.port.Network.Priority;
@@ -72,6 +74,7 @@ public final class NettyNetwork implements Inbox.Reader, AutoCloseable {
     private final AddressProbes probes;
     private @Nullable Inbox inbox;
     private @Nullable Channel listener;
+    private volatile @Nullable LocalClients localClients;
 
     /// `refusals` is notified of refused connections.
     public NettyNetwork(EventLoops loops, ConnectionLimits bounds, RefusalListener refusals) {
@@ -129,6 +132,13 @@ public final class NettyNetwork implements Inbox.Reader, AutoCloseable {
         listener = bound.channel();
         AcceptFailures.log(listener);
         return ((InetSocketAddress) listener.localAddress()).getPort();
+    }
+
+    /// Starts to accept clients in this process, which know the node as `address`. Called once.
+    public LocalNode listenLocally(Address address, Inbox into) {
+        LocalClients clients = new LocalClients(address, loops.hostLoop(), into);
+        localClients = clients;
+        return clients;
     }
 
     private void accept(SocketChannel made) {
@@ -217,6 +227,8 @@ public final class NettyNetwork implements Inbox.Reader, AutoCloseable {
     }
 
     private void answer(NodeId caller, Bytes frame) {
+        LocalClients local = localClients;
+        if (local != null && local.answer(caller, frame)) return;
         InboundConnection connection = connectionsBySender.get(caller);
         if (connection == null || !connection.sendAnswer(frame)) dropped.incrementAndGet();
     }

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 /// by a client becomes a label.
 public final class NodeMetrics implements AutoCloseable {
     private static final double MILLIS_A_SECOND = 1_000;
-    private static final List<String> PORTS = List.of("admin", "native");
+    private static final List<String> PORTS = List.of("admin", "native", "sql");
 
     private final PrometheusMeterRegistry registry =
             new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);

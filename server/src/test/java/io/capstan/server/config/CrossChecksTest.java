@@ -66,6 +66,21 @@ class CrossChecksTest {
     }
 
     @Test
+    void theSqlAddressFollowsTheRulesOfTheOtherAddresses() {
+        assertThat(errors("sql.listen = 0.0.0.0:7432").toString()).contains("--insecure");
+        assertThat(errors("sql.listen = 0.0.0.0:7432", "insecure = on")).isEmpty();
+        assertThat(errors("sql.listen = 127.0.0.1:7400").toString()).contains("must differ");
+    }
+
+    @Test
+    void theDefaultSqlAddressNeverRefusesAConfiguration() {
+        assertThat(errors("admin.listen = 127.0.0.1:7432")).isEmpty();
+        Configuration high = accepted("name = n1", "listen = 127.0.0.1:65535");
+        assertThat(NodeSettingsFactory.create(high, false, Map.of()).sql().listen().getPort())
+                .isZero();
+    }
+
+    @Test
     void hostNamesAreResolvedAtStart() {
         Configuration unknown = accepted("name = n1", "listen = no-such-host.invalid:7400");
         assertThatThrownBy(() -> NodeSettingsFactory.create(unknown, false, Map.of()))

@@ -62,8 +62,8 @@ public final class RunEvaluator {
                 String.format(
                         Locale.ROOT,
                         "only %d reads and %d writes succeeded before the cluster was healed, and a"
-                            + " verdict needs %d of each; use a longer --duration or fewer"
-                            + " --faults",
+                                + " verdict needs %d of each; use a longer --duration or fewer"
+                                + " --faults",
                         reads,
                         writes,
                         required));

@@ -1,0 +1,94 @@
+package io.capstan.cli.sql;
+
+import io.capstan.cli.common.JsonText;
+import io.capstan.cli.sql.ResultTable.Column;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.StringJoiner;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// The ways to print a result.
+enum OutputFormat {
+    TABLE,
+    /// One line for each value, for rows that are wider than the screen.
+    EXPANDED,
+    /// NULL is an empty field, and an empty string is `""`, as `COPY` reads them.
+    CSV,
+    /// One object for each row. Numbers, Booleans and JSON values keep their type.
+    JSON;
+
+    private static final Pattern NEEDS_QUOTES = Pattern.compile("^$|^\\\\\\.$|[\",\r\n]");
+
+    /// Whether row counts and confirmations belong in the output.
+    boolean isForPeople() {
+        return this == TABLE || this == EXPANDED;
+    }
+
+    void print(ResultTable table, PrintWriter out) {
+        switch (this) {
+            case TABLE -> new AlignedTable(table).print(out);
+            case EXPANDED -> printExpanded(table, out);
+            case CSV -> printCsv(table, out);
+            case JSON -> {
+                for (List<@Nullable String> row : table.rows())
+                    out.println(jsonObject(table.columns(), row));
+            }
+        }
+        if (isForPeople()) out.println("(" + rowCount(table.rows().size()) + ")");
+    }
+
+    static String rowCount(long rows) {
+        return rows == 1 ? "1 row" : rows + " rows";
+    }
+
+    private static void printExpanded(ResultTable table, PrintWriter out) {
+        List<String> names =
+                table.columns().stream()
+                        .map(column -> AlignedTable.visible(column.name()))
+                        .toList();
+        int width = names.stream().mapToInt(AlignedTable::width).max().orElse(0);
+        int number = 0;
+        for (List<@Nullable String> row : table.rows()) {
+            out.println("-- row " + ++number);
+            for (int i = 0; i < names.size(); i++) {
+                String padding = " ".repeat(width - AlignedTable.width(names.get(i)));
+                out.println(names.get(i) + padding + " | " + AlignedTable.visible(row.get(i)));
+            }
+        }
+    }
+
+    private static void printCsv(ResultTable table, PrintWriter out) {
+        out.println(
+                table.columns().stream()
+                        .map(column -> csvField(column.name()))
+                        .collect(Collectors.joining(",")));
+        for (List<@Nullable String> row : table.rows())
+            out.println(row.stream().map(OutputFormat::csvField).collect(Collectors.joining(",")));
+    }
+
+    private static String csvField(@Nullable String value) {
+        if (value == null) return "";
+        return NEEDS_QUOTES.matcher(value).find() ? '"' + value.replace("\"", "\"\"") + '"' : value;
+    }
+
+    private static String jsonObject(List<Column> columns, List<@Nullable String> row) {
+        StringJoiner object = new StringJoiner(",", "{", "}");
+        for (int i = 0; i < columns.size(); i++)
+            object.add(
+                    JsonText.quoted(columns.get(i).name())
+                            + ":"
+                            + jsonValue(columns.get(i), row.get(i)));
+        return object.toString();
+    }
+
+    private static String jsonValue(Column column, @Nullable String value) {
+        if (value == null) return "null";
+        if (column.type().equals("bool")) return String.valueOf(value.equals("t"));
+        if (column.type().startsWith("json")) return value.replace('\n', ' ').replace('\r', ' ');
+        boolean isFiniteNumber =
+                column.isNumber() && !value.equals("NaN") && !value.endsWith("Infinity");
+        return isFiniteNumber ? value : JsonText.quoted(value);
+    }
+}

@@ -1,0 +1,65 @@
+package io.capstan.cli.sql;
+
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.Properties;
+import org.postgresql.copy.CopyManager;
+import org.postgresql.core.BaseConnection;
+import org.postgresql.core.TransactionState;
+
+/// The shell's connection to a node, which it can replace after that node has gone.
+final class ShellConnection implements AutoCloseable {
+    private final SqlUrl url;
+    private volatile BaseConnection connection;
+
+    ShellConnection(SqlUrl url) throws SQLException {
+        this.url = url;
+        connection = connect(url);
+    }
+
+    private static BaseConnection connect(SqlUrl url) throws SQLException {
+        Properties properties = new Properties();
+        properties.setProperty("user", url.user());
+        properties.setProperty("ApplicationName", "capstan sql");
+        // Statements are sent as typed, so error positions fit, and values arrive as text.
+        properties.setProperty("preferQueryMode", "simple");
+        properties.setProperty("maxResultBuffer", "10percent");
+        return DriverManager.getConnection(url.jdbc(), properties).unwrap(BaseConnection.class);
+    }
+
+    Statement createStatement() throws SQLException {
+        Statement statement = connection.createStatement();
+        statement.setEscapeProcessing(false);
+        return statement;
+    }
+
+    CopyManager copyManager() throws SQLException {
+        return connection.getCopyAPI();
+    }
+
+    TransactionState transactionState() {
+        return connection.getTransactionState();
+    }
+
+    /// Connects anew if the connection is lost, and returns whether it did.
+    boolean reconnectIfLost() throws SQLException {
+        if (!connection.isClosed()) return false;
+        connection = connect(url);
+        return true;
+    }
+
+    /// Cancels the running statement. From any thread.
+    void cancel() {
+        try {
+            connection.cancelQuery();
+        } catch (SQLException _) {
+            // The connection is closed, so nothing runs.
+        }
+    }
+
+    @Override
+    public void close() throws SQLException {
+        connection.close();
+    }
+}

@@ -1,0 +1,149 @@
+package io.capstan.cli.sql;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.capstan.cli.common.ExitCode;
+import io.capstan.cli.common.Terminal;
+import io.capstan.client.net.Address;
+import io.capstan.server.port.IoErrorText;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.nio.charset.CharacterCodingException;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/// `capstan sql`: runs SQL from the command line, a file, a pipe or an interactive shell.
+@Command(
+        name = "sql",
+        description = "Runs SQL: in a shell, or from -c, -f or standard input.",
+        mixinStandardHelpOptions = true,
+        footer = {
+            "",
+            "In the shell, \\? lists its commands. A script stops at its first error.",
+            "Exit codes: 0 ok, 1 failed, 2 outcome unknown, 64 wrong usage."
+        })
+public final class SqlCommand implements Callable<Integer> {
+    private final Terminal terminal;
+    private final InputStream standardInput;
+    private final boolean onTerminal;
+
+    @Spec private CommandSpec spec = CommandSpec.create();
+
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "URL",
+            description =
+                    "postgresql://[USER@]HOST[:PORT][,..][/DATABASE] (default: the SQL ports of"
+                            + " --server).")
+    private @Nullable String url;
+
+    @Option(
+            names = "--server",
+            paramLabel = "HOST:PORT[,..]",
+            description =
+                    "Nodes as other commands name them; their default SQL ports are used (default:"
+                            + " what CAPSTAN_SERVER names, else the demo's nodes).")
+    private @Nullable String server;
+
+    @Option(
+            names = {"-c", "--command"},
+            paramLabel = "SQL",
+            description = "Run these statements. May be repeated.")
+    private List<String> commands = new ArrayList<>();
+
+    @Option(
+            names = {"-f", "--file"},
+            paramLabel = "FILE",
+            description = "Run this script; - is standard input.")
+    private @Nullable Path file;
+
+    @Option(names = "--csv", description = "Print rows as CSV, with a header line.")
+    private boolean csv;
+
+    @Option(names = "--json", description = "Print each row as a JSON object on one line.")
+    private boolean json;
+
+    public SqlCommand(Terminal terminal) {
+        this(terminal, System.in, InteractiveShell.isPossible());
+    }
+
+    SqlCommand(Terminal terminal, InputStream standardInput, boolean onTerminal) {
+        this.onTerminal = onTerminal;
+        this.terminal = terminal;
+        this.standardInput = standardInput;
+    }
+
+    @Override
+    public Integer call() {
+        if (csv && json) throw usage("give either --csv or --json");
+        if (file != null && !commands.isEmpty()) throw usage("give either -c or -f");
+        SqlUrl target = target();
+        OutputFormat format =
+                csv ? OutputFormat.CSV : json ? OutputFormat.JSON : OutputFormat.TABLE;
+        try (var connection = new ShellConnection(target)) {
+            return run(new Interpreter(connection, terminal, format), connection);
+        } catch (SQLException e) {
+            String hint =
+                    "08001".equals(e.getSQLState())
+                            ? "no node answers; start a cluster with ./capstan demo, or give a URL"
+                            : e.getMessage();
+            return failed("cannot connect to " + target.hosts() + ": " + hint);
+        } catch (IOException e) {
+            String why =
+                    e instanceof CharacterCodingException ? "it is not UTF-8" : IoErrorText.of(e);
+            return failed((file == null ? "standard input" : file) + " cannot be read: " + why);
+        }
+    }
+
+    private int run(Interpreter interpreter, ShellConnection connection) throws IOException {
+        var input = new BufferedReader(new InputStreamReader(standardInput, UTF_8.newDecoder()));
+        if (!commands.isEmpty()) return runCommands(interpreter, input);
+        if (file == null && onTerminal)
+            return new InteractiveShell(interpreter, connection, terminal).run();
+        if (file == null || file.toString().equals("-"))
+            return interpreter.runScript(new Script("<stdin>", input));
+        return interpreter.runFile(file);
+    }
+
+    private int runCommands(Interpreter interpreter, BufferedReader copyData) throws IOException {
+        for (String command : commands) {
+            int code = interpreter.runScript(Script.ofText(command, LineSource.of(copyData)));
+            if (code != ExitCode.OK) return code;
+        }
+        return ExitCode.OK;
+    }
+
+    private SqlUrl target() {
+        if (url != null && server != null) throw usage("give either a URL or --server");
+        try {
+            if (url != null) return SqlUrl.parse(url);
+            String nodes = server != null ? server : System.getenv("CAPSTAN_SERVER");
+            return nodes == null || nodes.isBlank()
+                    ? SqlUrl.DEMO
+                    : SqlUrl.ofNodes(Address.parseAll(nodes));
+        } catch (IllegalArgumentException e) {
+            throw usage(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private int failed(String why) {
+        terminal.err().println("capstan sql: " + why);
+        return ExitCode.FAILED;
+    }
+
+    private ParameterException usage(String problem) {
+        return new ParameterException(spec.commandLine(), problem);
+    }
+}

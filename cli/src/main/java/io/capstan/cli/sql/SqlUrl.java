@@ -1,0 +1,71 @@
+package io.capstan.cli.sql;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.capstan.client.net.Address;
+import io.capstan.server.local.LocalPorts;
+import java.net.URLDecoder;
+import java.util.List;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/// Where the shell connects.
+///
+/// @param hosts `HOST:PORT` of one or more SQL ports, separated by commas and tried in order
+/// @param query the parameters for the driver, with their `?`, or empty
+record SqlUrl(String user, String hosts, String database, String query) {
+    private static final String DEFAULT_NAME = "capstan";
+    private static final Pattern URL =
+            Pattern.compile(
+                    "(?:jdbc:)?postgres(?:ql)?://(?:([^:@/]+)(?::[^@/]*)?@)?([^/?]+)(?:/([^?]+)?)?(\\?.*|)");
+
+    static final SqlUrl DEMO =
+            ofNodes(
+                    IntStream.range(0, 3)
+                            .mapToObj(i -> new Address("127.0.0.1", LocalPorts.NATIVE + i))
+                            .toList());
+
+    /// Throws an [IllegalArgumentException] with a message for people.
+    static SqlUrl parse(String text) {
+        Matcher url = URL.matcher(text);
+        if (!url.matches())
+            throw new IllegalArgumentException(
+                    "'"
+                            + text
+                            + "' is not a URL such as postgresql://127.0.0.1:7432; SQL goes after"
+                            + " -c");
+        Stream<Address> hosts =
+                Stream.of(url.group(2).split(",", -1))
+                        .map(host ->
+                                Address.parse(
+                                        host.matches(".*:\\w+")
+                                                ? host
+                                                : host + ":" + LocalPorts.SQL));
+        String user =
+                URLDecoder.decode(Objects.requireNonNullElse(url.group(1), DEFAULT_NAME), UTF_8);
+        return new SqlUrl(
+                user,
+                join(hosts),
+                Objects.requireNonNullElse(url.group(3), DEFAULT_NAME),
+                url.group(4));
+    }
+
+    /// The default SQL ports of the nodes with these native addresses.
+    static SqlUrl ofNodes(List<Address> nodes) {
+        Stream<Address> hosts =
+                nodes.stream().map(node -> new Address(node.host(), LocalPorts.sqlOf(node.port())));
+        return new SqlUrl(DEFAULT_NAME, join(hosts), DEFAULT_NAME, "");
+    }
+
+    private static String join(Stream<Address> hosts) {
+        return hosts.map(Address::toString).collect(Collectors.joining(","));
+    }
+
+    String jdbc() {
+        return "jdbc:postgresql://" + hosts + "/" + database + query;
+    }
+}

@@ -1,0 +1,4 @@
+package io.capstan.gateway.session;
+
+/// A client's identity, as established by [ClientConnection#authenticate].
+public record User(String name) {}

@@ -1,0 +1,175 @@
+package io.capstan.gateway.postgres;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.trace.TraceContext;
+import io.capstan.core.wire.WireWriter;
+import io.capstan.sql.api.ParsedStatement;
+import io.capstan.sql.api.PreparedStatement;
+import io.capstan.sql.api.SessionRequest;
+import io.capstan.sql.api.SqlEngine;
+import io.capstan.sql.api.SqlSession;
+import io.capstan.sql.api.TransactionStatus;
+import io.capstan.sql.type.TypeContext;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/// The rules of the protocol that need no SQL. The server's `ProtocolIT` has those that do.
+class PostgresSessionTest {
+    private static final Bytes HELLO = startup(Handshake.VERSION_3_0, "user\0ann\0");
+    private static final Bytes PIPELINE =
+            join(
+                    message('P', "s\0\0\0\0"),
+                    message('B', "\0s\0\0\0\0\0\0\0"),
+                    message('D', "P\0"),
+                    message('E', "\0\0\0\0\0"),
+                    message('C', "Ss\0"),
+                    message('S', ""));
+
+    private final List<SessionRequest> requests = new ArrayList<>();
+    private int openSessions;
+
+    @Test
+    void messagesMayArriveInPieces() {
+        assertThat(run(HELLO, PIPELINE).answers()).isEqualTo("R K Z 1 2 n I 3 Z");
+    }
+
+    @Test
+    void aRefusedUserGetsNoSession() {
+        assertThat(run(startup(Handshake.VERSION_3_0, "user\0bob\0"), PIPELINE).answers())
+                .isEqualTo("28000");
+        assertThat(requests).isEmpty();
+    }
+
+    @Test
+    void aNewerMinorVersionIsNegotiatedAndAnotherMajorOneRefused() {
+        assertThat(run(startup(Handshake.VERSION_3_0 + 2, "user\0ann\0")).answers())
+                .isEqualTo("v R K Z");
+        assertThat(run(startup(2 << 16, "user\0ann\0")).answers()).isEqualTo("0A000");
+    }
+
+    @Test
+    void startupOptionsBecomeSettings() {
+        run(
+                startup(
+                        Handshake.VERSION_3_0,
+                        "user\0ann\0TimeZone\0UTC\0options\0-c a=x\\ y --b-c=2\0"));
+        assertThat(requests.getFirst().settings())
+                .isEqualTo(Map.of("TimeZone", "UTC", "a", "x y", "b_c", "2"));
+    }
+
+    @Test
+    void aMessageWithoutCreditIsSkippedAndCreditIsReturned() {
+        Bytes fits = query(" ".repeat(60_000));
+        assertThat(run(HELLO, fits, query(" ".repeat(110_000)), fits).answers())
+                .isEqualTo("R K Z I Z 53200 Z I Z");
+    }
+
+    @Test
+    void aDefectOrAnExhaustedStackEndsOnlyTheStatement() {
+        RecordedConnection client = run(HELLO, query("defect"), query("deep"), query(""));
+        assertThat(client.answers()).isEqualTo("R K Z XX000 Z 54001 Z I Z");
+        assertThat(client.defects).hasSize(1);
+    }
+
+    @Test
+    void aTraceCommentAppliesUntilReadyForQuery() {
+        var trace = new TraceContext(1, 2, 3);
+        String comment = "/*traceparent='00-" + trace.id() + "-" + trace.spanId() + "-01'*/";
+        assertThat(run(HELLO, query(comment)).traces).endsWith(trace, TraceContext.NONE);
+        assertThat(run(HELLO, query(comment.replace("-01'", "-00'"))).traces)
+                .containsOnly(TraceContext.NONE);
+    }
+
+    @Test
+    void damagedInputNeverCausesADefectOrLeavesASessionOpen() {
+        Random random = new Random(1);
+        for (int i = 0; i < 3_000; i++) {
+            byte[] input = join(HELLO, PIPELINE, query("")).toArray();
+            input[random.nextInt(input.length)] = (byte) random.nextInt();
+            assertThat(run(Bytes.wrap(input)).defects).isEmpty();
+            assertThat(openSessions).isZero();
+        }
+    }
+
+    private RecordedConnection run(Bytes... input) {
+        var connection = new RecordedConnection(join(input));
+        SqlEngine engine =
+                (request, _) -> {
+                    requests.add(request);
+                    openSessions++;
+                    return new SessionWithoutStatements();
+                };
+        var _ = new PostgresSession(connection, engine, new BackendKey(1, 2), _ -> {}).run();
+        return connection;
+    }
+
+    private static Bytes startup(int version, String parameters) {
+        return new WireWriter()
+                .i32(parameters.length() + 9)
+                .i32(version)
+                .raw(Bytes.utf8(parameters))
+                .u8(0)
+                .bytes();
+    }
+
+    private static Bytes query(String text) {
+        return message('Q', text + "\0");
+    }
+
+    private static Bytes message(char type, String body) {
+        return new WireWriter().u8(type).i32(body.length() + 4).raw(Bytes.utf8(body)).bytes();
+    }
+
+    private static Bytes join(Bytes... parts) {
+        return Stream.of(parts).reduce(Bytes.EMPTY, Bytes::concat);
+    }
+
+    private final class SessionWithoutStatements implements SqlSession {
+        private final Map<String, PreparedStatement> statements = new TreeMap<>();
+
+        @Override
+        public List<ParsedStatement> parse(String text) {
+            if (text.equals("defect")) throw new IllegalStateException();
+            if (text.equals("deep")) throw new StackOverflowError();
+            return List.of();
+        }
+
+        @Override
+        public Map<String, PreparedStatement> preparedStatements() {
+            return statements;
+        }
+
+        @Override
+        public void sync() {}
+
+        @Override
+        public void fail() {}
+
+        @Override
+        public TransactionStatus transactionStatus() {
+            return TransactionStatus.IDLE;
+        }
+
+        @Override
+        public TypeContext typeContext() {
+            return TypeContext.UTC;
+        }
+
+        @Override
+        public long idleTimeoutMillis() {
+            return 0;
+        }
+
+        @Override
+        public void close() {
+            openSessions--;
+        }
+    }
+}

@@ -1,0 +1,49 @@
+package io.capstan.server.config;
+
+import io.capstan.server.local.LocalPorts;
+import io.capstan.server.postgres.PostgresSettings;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/// Settings of the SQL port.
+final class SqlSchema {
+    static final Setting<String> LISTEN =
+            Setting.of(
+                    "sql.listen",
+                    "--sql",
+                    new EndpointType(),
+                    new DefaultValue.Derived<>(
+                            "the host of listen, with a port "
+                                    + (LocalPorts.SQL - LocalPorts.NATIVE)
+                                    + " above: "
+                                    + LocalPorts.SQL
+                                    + " for "
+                                    + LocalPorts.NATIVE,
+                            SqlSchema::sqlOfListen),
+                    "The address for PostgreSQL clients. If the default is taken, the node warns"
+                            + " and uses a free loopback port.");
+    static final Setting<Long> MAX_CONNECTIONS =
+            Setting.of(
+                    "sql.max_connections",
+                    RangeType.count("connections", 1, 10_000),
+                    (long) PostgresSettings.DEFAULT_MAX_CONNECTIONS,
+                    "The most SQL sessions on this node. One more is refused with SQLSTATE 53300.");
+    static final Setting<Duration> WRITE_TIMEOUT =
+            Setting.of(
+                    "sql.write_timeout",
+                    RangeType.time(Duration.ofSeconds(1), Duration.ofHours(1)),
+                    PostgresSettings.DEFAULT_WRITE_TIMEOUT,
+                    "A SQL client that reads none of its answers for this long is disconnected.");
+
+    static final List<Setting<?>> ALL = List.of(LISTEN, MAX_CONNECTIONS, WRITE_TIMEOUT);
+
+    private SqlSchema() {}
+
+    /// Empty if the port of `listen` is too high.
+    private static Optional<String> sqlOfListen(Configuration given) {
+        String listen = given.of(NodeSchema.LISTEN);
+        int port = LocalPorts.sqlOf(EndpointType.port(listen));
+        return port > 0 ? Optional.of(EndpointType.host(listen) + ":" + port) : Optional.empty();
+    }
+}

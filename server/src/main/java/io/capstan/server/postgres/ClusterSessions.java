@@ -1,0 +1,47 @@
+package io.capstan.server.postgres;
+
+import io.capstan.client.net.CapstanClient;
+import io.capstan.client.net.LocalNode;
+import io.capstan.core.trace.TraceContext;
+import io.capstan.server.postgres.store.ClusterStore;
+import io.capstan.server.postgres.store.Keyspaces;
+import io.capstan.sql.api.SessionRequest;
+import io.capstan.sql.api.SqlClient;
+import io.capstan.sql.api.SqlSession;
+import io.capstan.sql.session.Engine;
+import java.util.function.Supplier;
+
+/// Opens SQL sessions on the data of the node's cluster.
+///
+/// They share one client. So each sees the commits of the others, as the connections of a pool
+/// expect, and their requests travel in common frames.
+public final class ClusterSessions implements SessionFactory, AutoCloseable {
+    /// Each session has a thread of its own.
+    private static final ThreadLocal<Supplier<TraceContext>> SESSION_TRACE =
+            ThreadLocal.withInitial(() -> () -> TraceContext.NONE);
+
+    private final Engine engine = new Engine(new SystemEnvironment());
+    private final CapstanClient client;
+    private final ClusterStore store;
+    private final StorageCleanup cleanup;
+
+    public ClusterSessions(LocalNode node) {
+        client = CapstanClient.builder().buildFor(node, () -> SESSION_TRACE.get().get());
+        Keyspaces keyspaces = new Keyspaces(client);
+        cleanup = new StorageCleanup(engine, new ClusterStore(client, keyspaces, () -> {}));
+        store = new ClusterStore(client, keyspaces, cleanup::request);
+    }
+
+    @Override
+    public SqlSession open(
+            SessionRequest request, SqlClient sqlClient, Supplier<TraceContext> trace) {
+        SESSION_TRACE.set(trace);
+        return engine.open(store, request, sqlClient);
+    }
+
+    @Override
+    public void close() {
+        cleanup.stop();
+        client.close();
+    }
+}

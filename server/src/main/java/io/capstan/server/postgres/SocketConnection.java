@@ -1,0 +1,195 @@
+package io.capstan.server.postgres;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.trace.TraceContext;
+import io.capstan.gateway.session.ClientConnection;
+import io.capstan.gateway.session.ConnectionEnded;
+import io.capstan.gateway.session.ConnectionEnded.Reason;
+import io.capstan.gateway.session.User;
+import java.io.IOException;
+import java.net.SocketAddress;
+import java.net.StandardSocketOptions;
+import java.nio.ByteBuffer;
+import java.nio.channels.SocketChannel;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+
+/// A client's socket, read and written by the session's thread with blocking calls.
+///
+/// Those calls set no timers. They publish their deadlines, and the port's thread ends the ones
+/// that are overdue. The package-private methods are for other threads, unless stated otherwise.
+final class SocketConnection implements ClientConnection {
+    /// A write makes progress whenever this much has been taken.
+    private static final int WRITE_BYTES = 64 << 10;
+
+    /// How long a refused client has to read the reason.
+    private static final long LINGER_MILLIS = 1_000;
+
+    private static final long NEVER = Long.MAX_VALUE;
+
+    private final SocketChannel channel;
+    private final SocketAddress peer;
+    private final Semaphore creditBytes;
+    private final long originNanos = System.nanoTime();
+
+    private long readDeadlineNanos = NEVER;
+    private int reservedBytes;
+    private TraceContext trace = TraceContext.NONE;
+
+    private volatile long readingUntilNanos = NEVER;
+    private volatile long writingSinceNanos = NEVER;
+    private volatile Reason endReason = Reason.CLOSED;
+    private volatile boolean cancelled;
+
+    SocketConnection(SocketChannel channel, Semaphore creditBytes) throws IOException {
+        this.channel = channel;
+        this.creditBytes = creditBytes;
+        peer = channel.getRemoteAddress();
+        channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
+        channel.setOption(StandardSocketOptions.SO_KEEPALIVE, true);
+    }
+
+    /// Believes the client: the port is on loopback, or the node was started with `--insecure`.
+    @Override
+    public Optional<User> authenticate(String claimedName) {
+        return Optional.of(new User(claimedName));
+    }
+
+    @Override
+    public int read(byte[] into, int offset, int length) {
+        readingUntilNanos = readDeadlineNanos;
+        try {
+            int count = channel.read(ByteBuffer.wrap(into, offset, length));
+            if (count < 0) throw new ConnectionEnded(endReason);
+            return count;
+        } catch (IOException _) {
+            throw new ConnectionEnded(Reason.CLOSED);
+        } finally {
+            readingUntilNanos = NEVER;
+        }
+    }
+
+    @Override
+    public void write(Bytes bytes) {
+        ByteBuffer rest = bytes.asBuffer();
+        try {
+            while (rest.position() < bytes.length()) {
+                writingSinceNanos = ageNanos();
+                channel.write(rest.limit(Math.min(bytes.length(), rest.position() + WRITE_BYTES)));
+            }
+        } catch (IOException _) {
+            throw new ConnectionEnded(Reason.CLOSED);
+        } finally {
+            writingSinceNanos = NEVER;
+        }
+    }
+
+    @Override
+    public boolean reserve(int bytes) {
+        if (!creditBytes.tryAcquire(bytes)) return false;
+        reservedBytes += bytes;
+        return true;
+    }
+
+    @Override
+    public void release(int bytes) {
+        reservedBytes -= bytes;
+        creditBytes.release(bytes);
+    }
+
+    @Override
+    public void setReadDeadline(long timeoutMillis) {
+        readDeadlineNanos =
+                timeoutMillis == NO_DEADLINE
+                        ? NEVER
+                        : ageNanos() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
+    }
+
+    @Override
+    public boolean isCancelled() {
+        return cancelled || !channel.isOpen();
+    }
+
+    @Override
+    public void clearCancellation() {
+        cancelled = false;
+    }
+
+    @Override
+    public void setTrace(TraceContext trace) {
+        this.trace = trace;
+    }
+
+    @Override
+    public void reportDefect(Throwable defect) {
+        System.getLogger("capstan.sql")
+                .log(
+                        System.Logger.Level.ERROR,
+                        "internal error in the SQL session of " + peer,
+                        defect);
+    }
+
+    /// Only for the session's thread.
+    TraceContext trace() {
+        return trace;
+    }
+
+    /// Discards input until the client closes. Closing a socket with unread input resets it, and
+    /// the client could lose the last message. Only for the session's thread.
+    void linger() {
+        setReadDeadline(LINGER_MILLIS);
+        byte[] discarded = new byte[4096];
+        try {
+            channel.shutdownOutput();
+            while (ageNanos() < readDeadlineNanos) read(discarded, 0, discarded.length);
+        } catch (IOException | ConnectionEnded _) {
+            // The client has closed, or its time is up.
+        }
+    }
+
+    /// Only for the session's thread.
+    void releaseAll() {
+        release(reservedBytes);
+    }
+
+    SocketAddress peer() {
+        return peer;
+    }
+
+    long ageNanos() {
+        return System.nanoTime() - originNanos;
+    }
+
+    void cancel() {
+        cancelled = true;
+    }
+
+    boolean isReadOverdue() {
+        return ageNanos() > readingUntilNanos;
+    }
+
+    boolean isWriteStalled(Duration timeout) {
+        return ageNanos() - timeout.toNanos() > writingSinceNanos;
+    }
+
+    /// Makes the current or next read fail. The session can still tell its client why.
+    void endInput(Reason reason) {
+        endReason = reason;
+        try {
+            channel.shutdownInput();
+        } catch (IOException _) {
+            close();
+        }
+    }
+
+    /// Also cancels the running statement.
+    void close() {
+        try {
+            channel.close();
+        } catch (IOException _) {
+            // The descriptor is released all the same.
+        }
+    }
+}

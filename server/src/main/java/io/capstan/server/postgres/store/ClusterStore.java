@@ -1,0 +1,155 @@
+package io.capstan.server.postgres.store;
+
+import io.capstan.client.ReadOptions;
+import io.capstan.client.Requests;
+import io.capstan.client.net.CapstanClient;
+import io.capstan.client.net.Table;
+import io.capstan.client.net.Transaction;
+import io.capstan.client.transaction.TransactionOptions;
+import io.capstan.core.Bytes;
+import io.capstan.core.consistency.Consistency;
+import io.capstan.core.request.Command;
+import io.capstan.core.request.Condition;
+import io.capstan.core.request.Mutation;
+import io.capstan.core.request.Result;
+import io.capstan.core.request.Row;
+import io.capstan.core.transaction.TransactionLimits;
+import io.capstan.core.version.ConflictRule;
+import io.capstan.sql.store.Isolation;
+import io.capstan.sql.store.Keyspace;
+import io.capstan.sql.store.KvDatabase;
+import io.capstan.sql.store.KvException;
+import io.capstan.sql.store.KvPage;
+import io.capstan.sql.store.KvScan;
+import io.capstan.sql.store.KvTransaction;
+import io.capstan.sql.store.WaitLimit;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// The cluster's data as SQL sessions see it. Many threads call it at once.
+public final class ClusterStore implements KvDatabase {
+    /// The youngest snapshot that followers can answer.
+    private static final Duration FOLLOWER_STALENESS = Duration.ofSeconds(1);
+
+    /// What such a snapshot guarantees, with as much again for the errors of clocks.
+    private static final Consistency FOLLOWER_LEVEL =
+            new Consistency.Bounded(FOLLOWER_STALENESS.multipliedBy(2));
+
+    private final CapstanClient client;
+    private final Keyspaces keyspaces;
+    private final Runnable onWrite;
+
+    /// Creates a store that calls `onWrite` when it begins a transaction that may write.
+    public ClusterStore(CapstanClient client, Keyspaces keyspaces, Runnable onWrite) {
+        this.client = client;
+        this.keyspaces = keyspaces;
+        this.onWrite = onWrite;
+    }
+
+    @Override
+    public KvTransaction begin(
+            Isolation isolation, boolean readOnly, @Nullable Consistency level, WaitLimit limit) {
+        if (!readOnly) onWrite.run();
+        Transaction transaction =
+                keyspaces.call(() -> client.begin(options(isolation, readOnly, level)));
+        return new ClusterTransaction(transaction, isolation, keyspaces, limit);
+    }
+
+    /// An ordinary snapshot includes all that this node has seen, which covers the session levels.
+    private static TransactionOptions options(
+            Isolation isolation, boolean readOnly, @Nullable Consistency level) {
+        TransactionOptions options =
+                TransactionOptions.DEFAULT
+                        .withDeadline(TransactionLimits.MAX_DURATION)
+                        .withIsolation(
+                                io.capstan.core.transaction.Isolation.valueOf(isolation.name()));
+        if (level == null) return options;
+        if (FOLLOWER_LEVEL.isAtLeast(level))
+            return readOnly ? options.withStaleness(FOLLOWER_STALENESS) : options;
+        boolean needsRealTime =
+                level instanceof Consistency.Linearizable
+                        || (level instanceof Consistency.Bounded(Duration bound)
+                                && bound.compareTo(FOLLOWER_STALENESS) < 0);
+        return needsRealTime ? options.asLinearizable() : options;
+    }
+
+    @Override
+    public String createKeyspace(String name, Map<String, String> options) {
+        return keyspaces.call(() -> keyspaces.create(name, options));
+    }
+
+    @Override
+    public void dropKeyspace(String name) {
+        keyspaces.run(() -> keyspaces.drop(name));
+    }
+
+    @Override
+    public List<Keyspace> keyspaces() {
+        return keyspaces.call(keyspaces::all);
+    }
+
+    @Override
+    public @Nullable Bytes get(String keyspace, Bytes key, @Nullable Consistency level) {
+
+        return keyspaces
+                .call(() -> table(keyspace).get(key, at(level)))
+                .map(Row::value)
+                .orElse(null);
+    }
+
+    @Override
+    public KvPage scan(KvScan scan, @Nullable Consistency level) {
+        CapstanClient.Page page =
+                keyspaces.call(() ->
+                        table(scan.keyspace())
+                                .page(
+                                        scan.from(),
+                                        scan.to(),
+                                        Pages.limit(scan),
+                                        Pages.start(scan),
+                                        at(level)));
+        return Pages.of(page.rows(), page.more());
+    }
+
+    @Override
+    public void put(String keyspace, Bytes key, Bytes value, @Nullable Consistency level) {
+        keyspaces.run(() -> table(keyspace).put(key, value));
+    }
+
+    @Override
+    public void delete(String keyspace, Bytes key, @Nullable Consistency level) {
+        keyspaces.run(() -> table(keyspace).delete(key));
+    }
+
+    @Override
+    public boolean compareAndSet(
+            String keyspace, Bytes key, @Nullable Bytes expected, @Nullable Bytes value) {
+        Condition condition =
+                expected == null ? new Condition.Absent(key) : new Condition.ValueIs(key, expected);
+        Mutation write = value == null ? new Mutation.Delete(key) : new Mutation.Put(key, value);
+        Command command = Requests.operation(List.of(condition), List.of(write));
+        return keyspaces.call(() -> StepWaiter.join(table(keyspace).command(command))).result()
+                instanceof Result.Written;
+    }
+
+    private Table table(String keyspace) {
+        Table table = keyspaces.table(keyspace);
+        if (table.policy()
+                .quorum()
+                .filter(policy -> policy.conflict() == ConflictRule.SIBLINGS)
+                .isPresent())
+            throw new KvException(
+                    KvException.Kind.UNSUPPORTED,
+                    "table "
+                            + keyspace
+                            + " keeps concurrent values, and a row in SQL has only one; use capstan"
+                            + " kv");
+        return table;
+    }
+
+    private static ReadOptions at(@Nullable Consistency level) {
+        return level == null ? ReadOptions.DEFAULT : ReadOptions.at(level);
+    }
+}

@@ -1,0 +1,177 @@
+package io.capstan.server.postgres.store;
+
+import static io.capstan.core.transaction.LockMode.EXCLUSIVE;
+import static io.capstan.core.transaction.LockMode.SHARED;
+
+import io.capstan.client.net.Table;
+import io.capstan.client.net.Transaction;
+import io.capstan.client.transaction.LockedRows;
+import io.capstan.client.transaction.Savepoint;
+import io.capstan.client.transaction.ScanPage;
+import io.capstan.core.Bytes;
+import io.capstan.core.request.Row;
+import io.capstan.core.transaction.WaitPolicy;
+import io.capstan.sql.store.Isolation;
+import io.capstan.sql.store.KvPage;
+import io.capstan.sql.store.KvScan;
+import io.capstan.sql.store.KvTransaction;
+import io.capstan.sql.store.WaitLimit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// A transaction of the cluster in the form that the SQL engine uses.
+final class ClusterTransaction implements KvTransaction {
+    private final Transaction transaction;
+    private final Keyspaces keyspaces;
+    private final StepWaiter waiter;
+    private final Expectations expectations;
+    private final List<Savepoint> savepoints = new ArrayList<>();
+    private boolean needsNewSavepoint = true;
+
+    ClusterTransaction(
+            Transaction transaction, Isolation isolation, Keyspaces keyspaces, WaitLimit limit) {
+        this.transaction = transaction;
+        this.keyspaces = keyspaces;
+        waiter = new StepWaiter(transaction, limit);
+        expectations = new Expectations(transaction, isolation, keyspaces, waiter);
+        // Otherwise each read under READ COMMITTED would have a snapshot of its own.
+        transaction.beginStatement();
+    }
+
+    @Override
+    public void beginStatement() {
+        transaction.beginStatement();
+    }
+
+    @Override
+    public @Nullable Bytes get(String keyspace, Bytes key) {
+        return getAll(keyspace, List.of(key)).getFirst();
+    }
+
+    @Override
+    public List<@Nullable Bytes> getAll(String keyspace, List<Bytes> keys) {
+        return valuesOf(keys, keyspaces.call(() -> expectations.verifyAndRead(keyspace, keys)));
+    }
+
+    @Override
+    public KvPage scan(KvScan scan) {
+        ScanPage page =
+                read(
+                        scan.keyspace(),
+                        table ->
+                                waiter.await(
+                                        transaction.pageAsync(
+                                                table,
+                                                scan.from(),
+                                                scan.to(),
+                                                Pages.limit(scan),
+                                                Pages.start(scan))));
+        return Pages.of(page.rows(), page.more());
+    }
+
+    @Override
+    public KvPage scanVerified(KvScan scan) {
+        ScanPage page =
+                read(
+                        scan.keyspace(),
+                        table ->
+                                transaction.checkedPage(
+                                        table,
+                                        scan.from(),
+                                        scan.to(),
+                                        Pages.limit(scan),
+                                        Pages.start(scan)));
+        return Pages.of(page.rows(), page.more());
+    }
+
+    @Override
+    public List<@Nullable Bytes> lockAll(
+            String keyspace, List<Bytes> keys, KvTransaction.LockMode mode) {
+        return lockKeys(keyspace, keys, mode, WaitPolicy.WAIT);
+    }
+
+    @Override
+    public @Nullable Bytes lockNoWait(String keyspace, Bytes key, KvTransaction.LockMode mode) {
+        return lockKeys(keyspace, List.of(key), mode, WaitPolicy.NOWAIT).getFirst();
+    }
+
+    private List<@Nullable Bytes> lockKeys(
+            String keyspace, List<Bytes> keys, KvTransaction.LockMode mode, WaitPolicy policy) {
+        var clusterMode = mode == KvTransaction.LockMode.SHARED ? SHARED : EXCLUSIVE;
+        LockedRows locked =
+                read(
+                        keyspace,
+                        table ->
+                                waiter.await(
+                                        transaction.lockAsync(table, keys, clusterMode, policy)));
+        return valuesOf(keys, locked.rows());
+    }
+
+    private <T> T read(String keyspace, Function<Table, T> step) {
+        return keyspaces.call(() -> {
+            expectations.verify();
+            return step.apply(keyspaces.table(keyspace));
+        });
+    }
+
+    private static List<@Nullable Bytes> valuesOf(List<Bytes> keys, Map<Bytes, Row> rows) {
+        List<@Nullable Bytes> values = new ArrayList<>(keys.size());
+        for (Bytes key : keys) {
+            Row row = rows.get(key);
+            values.add(row == null ? null : row.value());
+        }
+        return values;
+    }
+
+    @Override
+    public void put(String keyspace, Bytes key, Bytes value) {
+        needsNewSavepoint = true;
+        keyspaces.run(() -> transaction.put(keyspaces.table(keyspace), key, value));
+    }
+
+    @Override
+    public void delete(String keyspace, Bytes key) {
+        needsNewSavepoint = true;
+        keyspaces.run(() -> transaction.delete(keyspaces.table(keyspace), key));
+    }
+
+    @Override
+    public void expect(String keyspace, Bytes key, @Nullable Bytes value) {
+        expectations.add(keyspace, key, value);
+    }
+
+    /// Statements without writes share a savepoint, so the limit on writes also bounds their
+    /// number.
+    @Override
+    public int savepoint() {
+        if (needsNewSavepoint) savepoints.add(keyspaces.call(transaction::savepoint));
+        needsNewSavepoint = false;
+        return savepoints.size() - 1;
+    }
+
+    @Override
+    public void rollbackTo(int savepoint) {
+        keyspaces.run(() -> transaction.rollbackTo(savepoints.get(savepoint)));
+        savepoints.subList(savepoint + 1, savepoints.size()).clear();
+        needsNewSavepoint = false;
+    }
+
+    @Override
+    public void commit() {
+        try {
+            keyspaces.run(expectations::requireAtCommit);
+            keyspaces.run(waiter::commit);
+        } catch (RuntimeException failure) {
+            rollback();
+            throw failure;
+        }
+    }
+
+    @Override
+    public void rollback() {
+        transaction.rollback();
+    }
+}

@@ -1,0 +1,153 @@
+package io.capstan.server.postgres.store;
+
+import io.capstan.client.ReadOptions;
+import io.capstan.client.net.CapstanClient;
+import io.capstan.client.net.CapstanException;
+import io.capstan.client.net.Table;
+import io.capstan.core.Bytes;
+import io.capstan.core.consistency.Consistency;
+import io.capstan.core.consistency.ParseResult;
+import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.id.TableId;
+import io.capstan.core.policy.GuaranteeCard;
+import io.capstan.core.policy.Guarantees;
+import io.capstan.core.policy.PolicyCheck;
+import io.capstan.core.policy.PolicyOptions;
+import io.capstan.core.request.AdminOperation;
+import io.capstan.core.request.ErrorCode;
+import io.capstan.sql.store.Keyspace;
+import io.capstan.sql.store.KvException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Finds, creates and drops the cluster's tables for all SQL sessions of a node.
+///
+/// Tables are cached by name. Their ids are never reused, so the cluster refuses an entry that is
+/// out of date, and the cache is then emptied.
+public final class Keyspaces {
+    /// A node without a majority must still find its quorum tables, and soon.
+    private static final ReadOptions NEWEST_AT_HAND =
+            ReadOptions.at(Consistency.LINEARIZABLE)
+                    .orElse(Consistency.EVENTUAL)
+                    .withDeadline(Duration.ofMillis(600));
+
+    private static final long POLL_NANOS = 20_000_000;
+
+    private final CapstanClient client;
+    private final Map<String, Table> tables = new ConcurrentHashMap<>();
+
+    public Keyspaces(CapstanClient client) {
+        this.client = client;
+    }
+
+    Table table(String name) {
+        Table table = tables.get(name);
+        if (table == null) {
+            table = readCatalog(options -> client.table(name, options));
+            tables.put(name, table);
+        }
+        return table;
+    }
+
+    List<Keyspace> all() {
+        return readCatalog(options -> client.catalog(options).tables()).stream()
+                .filter(table -> !table.id().equals(TableId.SYSTEM))
+                .map(table -> Keyspace.of(table.name(), table.policy()))
+                .toList();
+    }
+
+    /// A busy node can miss the short deadline. It then gets the usual one.
+    private static <T> T readCatalog(Function<ReadOptions, T> read) {
+        try {
+            return read.apply(NEWEST_AT_HAND);
+        } catch (CapstanException _) {
+            return read.apply(NEWEST_AT_HAND.withDeadline(CapstanClient.DEFAULT_DEADLINE));
+        }
+    }
+
+    /// Creates the table unless it exists, and returns its guarantee card once all shards answer.
+    String create(String name, Map<String, String> options) {
+        try {
+            client.createTable(
+                    new AdminOperation.CreateTable(
+                            name, policy(options), options.containsKey("consistency")));
+        } catch (CapstanException failure) {
+            // After an unknown outcome, the lookup below decides.
+            if (!failure.isUnknown() && !has(failure, ErrorCode.TABLE_EXISTS)) throw failure;
+        }
+        Table table = client.table(name);
+        tables.put(name, table);
+        table.scan(Bytes.EMPTY, Bytes.wrap(new byte[1]), _ -> {});
+        return switch (Guarantees.of(table.policy())) {
+            case ParseResult.Value<Guarantees>(Guarantees guarantees) ->
+                    GuaranteeCard.format(name, guarantees);
+            case ParseResult.Invalid<Guarantees>(String message) -> message;
+        };
+    }
+
+    /// In a cluster of one or two nodes, the default is a replica on each.
+    private TablePolicy policy(Map<String, String> options) {
+        TreeMap<String, String> all = new TreeMap<>(options);
+        all.computeIfAbsent(
+                "replicas",
+                _ -> Integer.toString(Math.min(nodeCount(), TablePolicy.DEFAULT.replicas())));
+        return switch (PolicyOptions.parse(all)) {
+            case PolicyCheck.Accepted accepted -> accepted.policy();
+            case PolicyCheck.Refused refused ->
+                    throw new KvException(KvException.Kind.UNSUPPORTED, refused.toString());
+        };
+    }
+
+    /// A new cluster writes its founders into the catalog, all at once, just after it has a leader.
+    private int nodeCount() {
+        long untilNanos = System.nanoTime() + CapstanClient.DEFAULT_DEADLINE.toNanos();
+        while (System.nanoTime() < untilNanos) {
+            int count = client.nodes().size();
+            if (count > 0) return count;
+            LockSupport.parkNanos(POLL_NANOS);
+        }
+        throw new KvException(
+                KvException.Kind.UNAVAILABLE, "the cluster is still being created; retry later");
+    }
+
+    void drop(String name) {
+        try {
+            client.dropTable(name);
+        } catch (CapstanException failure) {
+            if (!has(failure, ErrorCode.UNKNOWN_TABLE)) throw failure;
+        } finally {
+            tables.remove(name);
+        }
+    }
+
+    /// Runs calls of the client, and throws their failure as a [KvException].
+    <T extends @Nullable Object> T call(Supplier<T> requests) {
+        try {
+            return requests.get();
+        } catch (CapstanException failure) {
+            if (has(failure, ErrorCode.UNKNOWN_TABLE)) tables.clear();
+            throw StoreFailures.translate(failure);
+        }
+    }
+
+    /// [#call] without a result.
+    void run(Runnable requests) {
+        var _ =
+                call(() -> {
+                    requests.run();
+                    return true;
+                });
+    }
+
+    private static boolean has(CapstanException failure, ErrorCode code) {
+        return failure.code().equals(Optional.of(code));
+    }
+}

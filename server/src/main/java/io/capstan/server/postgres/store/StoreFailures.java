@@ -1,0 +1,46 @@
+package io.capstan.server.postgres.store;
+
+import io.capstan.client.net.CapstanException;
+import io.capstan.core.request.ErrorCode;
+import io.capstan.sql.store.KvException;
+import io.capstan.sql.store.KvException.Kind;
+
+/// Sorts the cluster's refusals by what a SQL client should do about them. The message keeps the
+/// cluster's own code. Only an unknown outcome becomes an unknown commit, and always does.
+final class StoreFailures {
+    private StoreFailures() {}
+
+    static KvException translate(CapstanException failure) {
+        return new KvException(
+                failure.code().map(StoreFailures::kind).orElse(Kind.UNKNOWN_COMMIT),
+                String.valueOf(failure.getMessage()));
+    }
+
+    private static Kind kind(ErrorCode code) {
+        return switch (code) {
+            // A new run finds the new leader, or the table that has replaced a dropped one.
+            case TRANSACTION_CONFLICT, TRANSACTION_ENDED, COMMIT_INTERRUPTED, UNKNOWN_TABLE ->
+                    Kind.SERIALIZATION;
+            case DEADLOCK -> Kind.DEADLOCK;
+            case ROW_LOCKED -> Kind.LOCK_NOT_AVAILABLE;
+            case TRANSACTION_TOO_LARGE,
+                    KEY_TOO_LARGE,
+                    VALUE_TOO_LARGE,
+                    TOO_MANY_PARTS,
+                    TOO_MANY_SIBLINGS ->
+                    Kind.TOO_LARGE;
+            case EXPIRED -> Kind.TIMEOUT;
+            case LEVEL_UNAVAILABLE,
+                    BELOW_FLOOR,
+                    IMPOSSIBLE_POLICY,
+                    NOT_ENOUGH_NODES,
+                    NOT_TRANSACTIONAL,
+                    SEVERAL_VALUES,
+                    CONTEXT_REFUSED,
+                    INCOMPATIBLE_VERSION,
+                    MALFORMED ->
+                    Kind.UNSUPPORTED;
+            default -> Kind.UNAVAILABLE;
+        };
+    }
+}

@@ -1,0 +1,61 @@
+package io.capstan.server.postgres;
+
+import io.capstan.node.host.HostOptions;
+import io.capstan.server.Addresses;
+import io.capstan.server.BootstrapSource;
+import io.capstan.server.NodeRunner;
+import io.capstan.server.NodeSettings;
+import io.capstan.server.local.LocalPorts;
+import io.capstan.server.port.Transport;
+import io.capstan.server.telemetry.LogFormat;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// A real node that is a cluster by itself, with tight limits on its SQL port.
+final class SingleNode implements AutoCloseable {
+    static final int MAX_CONNECTIONS = 8;
+
+    private final Transport transport = new Transport();
+    private final NodeRunner node;
+
+    SingleNode(Path folder) {
+        int port = LocalPorts.free(1).getFirst();
+        String address = "127.0.0.1:" + port;
+        var sql =
+                new PostgresSettings(
+                        Addresses.loopback(0), false, MAX_CONNECTIONS, Duration.ofMillis(500));
+        node =
+                NodeRunner.start(
+                        new NodeSettings(
+                                HostOptions.named("n1", address),
+                                new BootstrapSource.JoinList(List.of(address)),
+                                Addresses.loopback(port),
+                                Addresses.loopback(0),
+                                sql,
+                                folder,
+                                false,
+                                1,
+                                LogFormat.AUTO,
+                                Optional.empty(),
+                                Map.of()),
+                        transport);
+    }
+
+    InetSocketAddress address() {
+        return node.sqlAddress();
+    }
+
+    void drain() {
+        node.drain();
+    }
+
+    @Override
+    public void close() {
+        node.close();
+        transport.close();
+    }
+}

@@ -1,0 +1,22 @@
+package io.capstan.sql.api;
+
+import org.jspecify.annotations.Nullable;
+
+/// One run of a statement. Other statements may run between two of its rows. It ends with its
+/// transaction at the latest.
+public interface Portal {
+    /// Tells the portal, before the first [#next], that all its rows will be read and that
+    /// [SqlSession#sync] follows at once. If it is also the first statement of an implicit
+    /// transaction, it may commit before it returns a row, and so retry a commit that fails.
+    void markLastBeforeSync();
+
+    /// Returns the next row, or null after the last. The first call runs the statement, whether or
+    /// not it has a result set.
+    @Nullable Object @Nullable [] next();
+
+    /// What the statement did, such as `INSERT 0 3`. Known once [#next] has returned null.
+    String commandTag();
+
+    /// Releases what the portal holds. Allowed at any time, also after its transaction has ended.
+    void close();
+}

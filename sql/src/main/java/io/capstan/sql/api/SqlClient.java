@@ -1,0 +1,31 @@
+package io.capstan.sql.api;
+
+import io.capstan.core.Bytes;
+import io.capstan.sql.error.Notice;
+import org.jspecify.annotations.Nullable;
+
+/// The client of a session, as the engine sees it.
+public interface SqlClient {
+    void notice(Notice notice);
+
+    /// Reports a setting that clients follow, such as `server_version` or `TimeZone`. Reporting an
+    /// unchanged value is harmless.
+    void parameterChanged(String name, String value);
+
+    /// Whether the running statement should fail with 57014. Cheap enough to ask for every row.
+    boolean isCancelled();
+
+    /// Asks the client for the data of `COPY FROM STDIN`.
+    void beginCopyIn(boolean binary, int columnCount);
+
+    /// Waits for the next piece of that data, which may end anywhere. Null after the last piece.
+    @Nullable Bytes readCopyData();
+
+    /// Announces the data of `COPY TO STDOUT`.
+    void beginCopyOut(boolean binary, int columnCount);
+
+    /// Sends one row of that data.
+    void writeCopyData(Bytes data);
+
+    void endCopyOut();
+}

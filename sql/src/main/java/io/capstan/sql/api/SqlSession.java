@@ -1,0 +1,37 @@
+package io.capstan.sql.api;
+
+import io.capstan.sql.type.TypeContext;
+import java.util.List;
+import java.util.Map;
+
+/// The state of one connection: settings, prepared statements and the current transaction.
+///
+/// Outside a transaction block, all statements between two calls of [#sync] form one implicit
+/// transaction.
+public interface SqlSession {
+    /// Parses any number of statements. A syntax error in one of them fails the whole call.
+    List<ParsedStatement> parse(String text);
+
+    /// The named statements, in a map that the protocol may change. It shares them with `PREPARE`,
+    /// `EXECUTE`, `DEALLOCATE` and `DISCARD`.
+    Map<String, PreparedStatement> preparedStatements();
+
+    /// Commits the implicit transaction, if one is open.
+    void sync();
+
+    /// Rolls back the implicit transaction, or marks the block as failed. The protocol calls it for
+    /// every error that it reports, whether the engine or the protocol found it.
+    void fail();
+
+    TransactionStatus transactionStatus();
+
+    /// The settings that reading and printing values depends on, such as the time zone.
+    TypeContext typeContext();
+
+    /// How long the client may now stay silent before its connection is closed; 0 means no limit.
+    /// This is `idle_in_transaction_session_timeout` in a block, otherwise `idle_session_timeout`.
+    long idleTimeoutMillis();
+
+    /// Rolls back what is open.
+    void close();
+}

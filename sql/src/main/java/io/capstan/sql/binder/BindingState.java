@@ -1,0 +1,204 @@
+package io.capstan.sql.binder;
+
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.expression.Expression;
+import io.capstan.sql.expression.Expressions;
+import io.capstan.sql.expression.SlotList;
+import io.capstan.sql.expression.SlotValue;
+import io.capstan.sql.plan.Planner;
+import io.capstan.sql.plan.Slots;
+import io.capstan.sql.relation.Column;
+import io.capstan.sql.relation.Namespace;
+import io.capstan.sql.relation.Relation;
+import io.capstan.sql.relation.VirtualTable;
+import io.capstan.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// What all parts of one statement share while it is bound.
+final class BindingState {
+    /// The most items of FROM and WITH in a statement, with its views. More fail with 54001.
+    private static final int MAX_TABLES = 1000;
+
+    /// The deepest nesting of expressions and queries, with views. More fails with 54001.
+    private static final int MAX_DEPTH = 600;
+
+    /// EXPLAIN cuts the text of a computed value at this length.
+    private static final int MAX_LABEL_LENGTH = 200;
+
+    final Slots slots = new Slots();
+    final Planner planner;
+    final ParameterTypes parameters;
+    final Coercions coercions;
+    final ModificationBinder modificationBinder;
+
+    private final Namespace namespace;
+    private final List<SlotValue> references = new ArrayList<>();
+    private final Map<Integer, Relation> relations = new LinkedHashMap<>();
+    private final Map<Integer, Integer> virtualTableSlots = new LinkedHashMap<>();
+    private final Map<Integer, Modification> modifications = new LinkedHashMap<>();
+    private final BitSet workingTableSlots = new BitSet();
+    private int volatileCalls;
+    private int subqueries;
+    private int tables;
+    private int depth;
+    private boolean locksRows;
+
+    /// A moment during binding. Slots that are allocated later belong to what is bound later.
+    record Mark(int slots, int references, int volatileCalls, int tables) {}
+
+    BindingState(
+            Namespace namespace, ParameterTypes parameters, ModificationBinder modificationBinder) {
+        this.namespace = namespace;
+        this.parameters = parameters;
+        this.modificationBinder = modificationBinder;
+        this.planner = new Planner(slots, this::checkInterrupt);
+        this.coercions = new Coercions(namespace, parameters, slots);
+    }
+
+    void checkInterrupt() {
+        namespace.typeContext().checkInterrupt();
+    }
+
+    Mark mark() {
+        return new Mark(slots.count(), references.size(), volatileCalls, tables);
+    }
+
+    /// Notes that the statement reads the slots of `value` at this point.
+    Expression use(Expression value) {
+        for (SlotValue reference : Expressions.references(List.of(value))) {
+            slots.markUsed(reference.slot());
+            references.add(reference);
+        }
+        return value;
+    }
+
+    List<SlotValue> referencesSince(Mark mark) {
+        return List.copyOf(references.subList(mark.references(), references.size()));
+    }
+
+    /// The first reference since `mark` to each slot that existed before it.
+    List<SlotValue> outerReferences(Mark mark) {
+        Map<Integer, SlotValue> outer = new LinkedHashMap<>();
+        for (SlotValue reference : referencesSince(mark)) {
+            if (reference.slot() < mark.slots()) {
+                outer.putIfAbsent(reference.slot(), reference);
+            }
+        }
+        return List.copyOf(outer.values());
+    }
+
+    BitSet dependencies(Mark mark) {
+        return SlotList.of(outerReferences(mark)).toSet();
+    }
+
+    SlotValue newColumn(String table, String name, SqlType type) {
+        return new SlotValue(slots.allocate(), type, table, name, SqlException.NO_POSITION);
+    }
+
+    List<SlotValue> newColumns(String table, List<Column> columns) {
+        return columns.stream()
+                .map(column -> newColumn(table, column.name(), column.type()))
+                .toList();
+    }
+
+    SlotValue computedValue(int slot, SqlType type, String label, int position) {
+        slots.markUsed(slot);
+        return new SlotValue(
+                slot,
+                type,
+                null,
+                label.length() > MAX_LABEL_LENGTH
+                        ? label.substring(0, MAX_LABEL_LENGTH) + "..."
+                        : label,
+                position);
+    }
+
+    int virtualTableSlot(VirtualTable table) {
+        return virtualTableSlots.computeIfAbsent(table.oid(), _ -> slots.allocate());
+    }
+
+    int newWorkingTableSlot() {
+        workingTableSlots.set(slots.count());
+        return slots.allocate();
+    }
+
+    /// A reference since `mark` from the recursive term of an enclosing query to that query.
+    Optional<SlotValue> recursiveReference(Mark mark) {
+        return workingTableSlots.isEmpty()
+                ? Optional.empty()
+                : outerReferences(mark).stream()
+                        .filter(reference -> workingTableSlots.get(reference.slot()))
+                        .findFirst();
+    }
+
+    /// Returns the slot for the rows that the modification returns.
+    int addModification(Modification modification) {
+        modifications.put(slots.count(), modification);
+        return slots.allocate();
+    }
+
+    void noteRelation(Relation relation) {
+        relations.put(relation.oid(), relation);
+    }
+
+    void noteVolatileCall() {
+        volatileCalls++;
+    }
+
+    boolean isVolatileSince(Mark mark) {
+        return volatileCalls > mark.volatileCalls();
+    }
+
+    /// A lock is an effect, and may return a newer row, so it counts as a volatile call.
+    void noteRowLock() {
+        locksRows = true;
+        noteVolatileCall();
+    }
+
+    int tablesSince(Mark mark) {
+        return tables - mark.tables();
+    }
+
+    int nextSubqueryNumber() {
+        return ++subqueries;
+    }
+
+    void countTable() {
+        if (++tables > MAX_TABLES) {
+            throw new SqlException(
+                    SqlState.STATEMENT_TOO_COMPLEX,
+                    "a statement can use at most " + MAX_TABLES + " tables and subqueries");
+        }
+    }
+
+    boolean isAtTopLevel() {
+        return depth == 0;
+    }
+
+    void descend(int levels) {
+        depth += levels;
+        if (depth > MAX_DEPTH) {
+            throw new SqlException(SqlState.STATEMENT_TOO_COMPLEX, "stack depth limit exceeded")
+                    .withHint("Nest fewer views, subqueries and expressions.");
+        }
+    }
+
+    void ascend(int levels) {
+        depth -= levels;
+    }
+
+    BoundStatement finish() {
+        return new BoundStatement(
+                parameters.finish(),
+                List.copyOf(relations.values()),
+                locksRows,
+                modifications,
+                slots.count());
+    }
+}

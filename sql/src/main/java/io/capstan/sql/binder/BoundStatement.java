@@ -1,0 +1,60 @@
+package io.capstan.sql.binder;
+
+import io.capstan.sql.execution.HeldRows;
+import io.capstan.sql.expression.Execution;
+import io.capstan.sql.relation.Relation;
+import io.capstan.sql.relation.StatementContext;
+import io.capstan.sql.type.SqlType;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// What is known of a statement once all its parts are bound. Its plans and expressions run only in
+/// executions that it starts.
+public final class BoundStatement {
+    private final List<SqlType> parameterTypes;
+    private final List<Relation> relations;
+    private final boolean locksRows;
+    private final Map<Integer, Modification> modificationsBySlot;
+    private final int slotCount;
+
+    BoundStatement(
+            List<SqlType> parameterTypes,
+            List<Relation> relations,
+            boolean locksRows,
+            Map<Integer, Modification> modificationsBySlot,
+            int slotCount) {
+        this.parameterTypes = parameterTypes;
+        this.relations = relations;
+        this.locksRows = locksRows;
+        this.modificationsBySlot = modificationsBySlot;
+        this.slotCount = slotCount;
+    }
+
+    public List<SqlType> parameterTypes() {
+        return parameterTypes;
+    }
+
+    /// The relations in its FROM clauses, also those behind views.
+    public List<Relation> relations() {
+        return relations;
+    }
+
+    /// Whether it contains FOR UPDATE or FOR SHARE.
+    public boolean locksRows() {
+        return locksRows;
+    }
+
+    /// Whether its WITH clause contains INSERT, UPDATE or DELETE.
+    public boolean modifies() {
+        return !modificationsBySlot.isEmpty();
+    }
+
+    /// Begins one run, and carries out the modifications of WITH.
+    public Execution start(StatementContext context, @Nullable Object[] parameters) {
+        var execution = new Execution(context, parameters, slotCount);
+        modificationsBySlot.forEach((slot, modification) ->
+                execution.set(slot, new HeldRows(modification.run(execution))));
+        return execution;
+    }
+}

@@ -1,0 +1,182 @@
+package io.capstan.sql.binder;
+
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.expression.Composite;
+import io.capstan.sql.expression.Constant;
+import io.capstan.sql.expression.Expression;
+import io.capstan.sql.syntax.Expr;
+import io.capstan.sql.syntax.Exprs;
+import io.capstan.sql.type.CastContext;
+import io.capstan.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// Binds array and row constructors, subscripts and field selections.
+record CompositeBinder(ExpressionBinder binder) {
+    /// Binds `ARRAY[...]`. A cast around it passes its type as `target`.
+    Expression array(Expr.ArrayConstructor array, @Nullable SqlType target) {
+        List<Operand> elements = new ArrayList<>();
+        for (Expr element : array.elements()) {
+            elements.add(
+                    element instanceof Expr.ArrayConstructor inner
+                            ? new Operand(array(inner, target), inner.position())
+                            : binder.operand(element));
+        }
+        if (target != null) {
+            SqlType type =
+                    elements.stream().anyMatch(element -> element.type().isArray())
+                            ? target
+                            : target.element();
+            return new Composite.NewArray(
+                    elements.stream()
+                            .map(element -> binder.coercions().explicit(element, type))
+                            .toList(),
+                    target);
+        }
+        if (elements.isEmpty()) {
+            throw new SqlException(
+                            SqlState.INDETERMINATE_DATATYPE, "cannot determine type of empty array")
+                    .withHint(
+                            "Explicitly cast to the desired type, for example ARRAY[]::integer[].")
+                    .at(array.position());
+        }
+        SqlType type = Coercions.commonType("ARRAY", elements);
+        return new Composite.NewArray(binder.coercions().implicit(elements, type), type.array());
+    }
+
+    Expression row(Expr.Row row) {
+        return rowOf(new SelectListBinder(binder).expand(row.fields()), binder.coercions());
+    }
+
+    static Expression rowOf(List<Operand> fields, Coercions coercions) {
+        List<Expression> values = fields.stream().map(coercions::textIfUnknown).toList();
+        return new Composite.NewRow(
+                values,
+                SqlType.record(
+                        IntStream.range(0, values.size())
+                                .mapToObj(
+                                        i -> new SqlType.Field("f" + (i + 1), values.get(i).type()))
+                                .toList()));
+    }
+
+    Expression field(Expr.FieldAccess access) {
+        Operand row = binder.operand(access.row());
+        String name = access.field();
+        if (name == null) {
+            throw new SqlException(
+                            SqlState.FEATURE_NOT_SUPPORTED,
+                            "row expansion via \"*\" is not supported here")
+                    .at(row.position());
+        }
+        if (!row.type().is(SqlType.RECORD)) {
+            throw new SqlException(
+                            SqlState.WRONG_OBJECT_TYPE,
+                            "column notation ."
+                                    + name
+                                    + " applied to type "
+                                    + row.type().displayName()
+                                    + ", which is not a composite type")
+                    .at(row.position());
+        }
+        for (NamedValue field : fieldsOf(row)) {
+            if (field.name().equals(name)) {
+                return field.value();
+            }
+        }
+        throw new SqlException(
+                        SqlState.UNDEFINED_COLUMN,
+                        "could not identify column \"" + name + "\" in record data type")
+                .at(row.position());
+    }
+
+    static List<NamedValue> fieldsOf(Operand row) {
+        if (!row.type().is(SqlType.RECORD)) {
+            throw new SqlException(
+                    SqlState.WRONG_OBJECT_TYPE,
+                    "type " + row.type().displayName() + " is not composite");
+        }
+        List<NamedValue> fields = new ArrayList<>();
+        for (SqlType.Field field : row.type().fields()) {
+            Expression value =
+                    row.value() instanceof Composite.NewRow known
+                            ? known.operands().get(fields.size())
+                            : new Composite.Field(row.value(), fields.size());
+            fields.add(new NamedValue(field.name(), value, row.position()));
+        }
+        return fields;
+    }
+
+    /// Binds a chain such as `a[1][2:3]`, which addresses the dimensions of one array.
+    Expression subscripts(Expr last) {
+        List<Expr> steps = new ArrayList<>();
+        Expr base = last;
+        for (;
+                base instanceof Expr.Subscript || base instanceof Expr.Slice;
+                base = Exprs.children(base).getFirst()) {
+            steps.addFirst(base);
+        }
+        Operand container = binder.operand(base);
+        if (container.type().is(SqlType.JSONB)) {
+            return jsonPath(container, steps);
+        }
+        if (!container.type().hasElements()) {
+            throw new SqlException(
+                            SqlState.DATATYPE_MISMATCH,
+                            "cannot subscript type "
+                                    + container.type().displayName()
+                                    + " because it does not support subscripting")
+                    .at(container.position());
+        }
+        List<Expression> lower = new ArrayList<>();
+        List<Expression> upper = new ArrayList<>();
+        for (Expr step : steps) {
+            lower.add(
+                    step instanceof Expr.Slice slice
+                            ? subscript(slice.lower(), Integer.MIN_VALUE)
+                            : new Constant(1L, SqlType.INT4));
+            upper.add(
+                    subscript(
+                            step instanceof Expr.Slice slice
+                                    ? slice.upper()
+                                    : ((Expr.Subscript) step).index(),
+                            Integer.MAX_VALUE));
+        }
+        return steps.stream().anyMatch(Expr.Slice.class::isInstance)
+                ? new Composite.Slice(container.value(), lower, upper)
+                : new Composite.Element(container.value(), upper);
+    }
+
+    private Expression subscript(@Nullable Expr expr, long ifAbsent) {
+        if (expr == null) {
+            return new Constant(ifAbsent, SqlType.INT4);
+        }
+        Operand operand = binder.operand(expr);
+        return binder.coercions()
+                .convert(operand, SqlType.INT4, CastContext.ASSIGNMENT)
+                .orElseThrow(() ->
+                        new SqlException(
+                                        SqlState.DATATYPE_MISMATCH,
+                                        "array subscript must have type integer")
+                                .at(operand.position()));
+    }
+
+    private Expression jsonPath(Operand container, List<Expr> steps) {
+        Operand result = container;
+        for (Expr step : steps) {
+            if (!(step instanceof Expr.Subscript subscript)) {
+                throw new SqlException(
+                                SqlState.DATATYPE_MISMATCH,
+                                "jsonb subscript does not support slices")
+                        .at(Exprs.start(Exprs.children(step).getLast()));
+            }
+            result =
+                    result.with(
+                            binder.coercions()
+                                    .operator("->", result, binder.operand(subscript.index())));
+        }
+        return result.value();
+    }
+}

@@ -1,0 +1,88 @@
+package io.capstan.sql.binder;
+
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.expression.Conditional;
+import io.capstan.sql.expression.Constant;
+import io.capstan.sql.expression.Expression;
+import io.capstan.sql.function.FunctionKind;
+import io.capstan.sql.syntax.Expr;
+import io.capstan.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Binds CASE, COALESCE, NULLIF, GREATEST and LEAST.
+record ConditionalBinder(ExpressionBinder binder) {
+    Expression bind(Expr.Case choice) {
+        Coercions coercions = binder.coercions();
+        var repeated = new RepeatedOperands(binder.state());
+        Operand subject = choice.operand() == null ? null : repeated.share(typed(choice.operand()));
+        List<Expression> conditions = new ArrayList<>();
+        List<Operand> results = new ArrayList<>();
+        for (Expr.When branch : choice.branches()) {
+            conditions.add(condition(subject, branch));
+            results.add(binder.operand(branch.result()));
+        }
+        // ELSE counts first when the type is chosen.
+        results.addFirst(
+                choice.otherwise() == null
+                        ? new Operand(Constant.NULL, choice.position())
+                        : binder.operand(choice.otherwise()));
+        SqlType type = Coercions.commonType("CASE", results);
+        List<Expression> converted = coercions.implicit(results, type);
+        var bound =
+                new Conditional.Case(
+                        conditions,
+                        converted.subList(1, converted.size()),
+                        converted.getFirst(),
+                        type);
+        return withoutSets("CASE", repeated.around(bound));
+    }
+
+    private Operand typed(Expr expr) {
+        Operand operand = binder.operand(expr);
+        return operand.with(binder.coercions().textIfUnknown(operand));
+    }
+
+    private Expression condition(@Nullable Operand subject, Expr.When branch) {
+        if (subject == null) {
+            return binder.condition("CASE/WHEN", branch.condition());
+        }
+        try {
+            return binder.coercions().operator("=", subject, binder.operand(branch.condition()));
+        } catch (SqlException e) {
+            throw e.at(branch.position());
+        }
+    }
+
+    Expression bind(Expr.Conditional choice) {
+        List<Operand> operands = binder.operands(choice.arguments());
+        if (choice.kind() == Expr.ConditionalKind.NULLIF) {
+            return new Conditional.NullIf(
+                    binder.coercions().operator("=", operands.getFirst(), operands.getLast()));
+        }
+        SqlType type = Coercions.commonType(choice.kind().name(), operands);
+        List<Expression> values = binder.coercions().implicit(operands, type);
+        if (choice.kind() == Expr.ConditionalKind.COALESCE) {
+            return withoutSets("COALESCE", new Conditional.Coalesce(values, type));
+        }
+        if (!type.isComparable()) {
+            throw new SqlException(
+                    SqlState.UNDEFINED_FUNCTION,
+                    "could not identify a comparison function for type " + type.displayName());
+        }
+        return new Conditional.Extreme(
+                choice.kind() == Expr.ConditionalKind.GREATEST, values, type);
+    }
+
+    private Expression withoutSets(String construct, Expression bound) {
+        binder.calls()
+                .refuse(
+                        FunctionKind.SET_RETURNING,
+                        List.of(bound),
+                        SqlState.FEATURE_NOT_SUPPORTED,
+                        "set-returning functions are not allowed in " + construct);
+        return bound;
+    }
+}

@@ -1,0 +1,269 @@
+package io.capstan.sql.binder;
+
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.execution.Scan;
+import io.capstan.sql.expression.Expression;
+import io.capstan.sql.expression.SlotList;
+import io.capstan.sql.expression.SlotValue;
+import io.capstan.sql.plan.Source;
+import io.capstan.sql.relation.Relation;
+import io.capstan.sql.relation.Table;
+import io.capstan.sql.relation.View;
+import io.capstan.sql.relation.VirtualTable;
+import io.capstan.sql.syntax.FromItem;
+import io.capstan.sql.syntax.QualifiedName;
+import io.capstan.sql.syntax.Query;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// Binds one FROM clause, from left to right.
+final class FromBinder {
+    private final BindingState state;
+    private final Scope outer;
+    private final LockingClauses locking;
+    private final List<ScopeTable> tablesSoFar = new ArrayList<>();
+
+    /// The surroundings of an item.
+    ///
+    /// @param lateral what it may refer to if it is LATERAL
+    /// @param nullable whether an outer join may replace its row by nulls
+    record Place(Names lateral, boolean nullable) {}
+
+    FromBinder(BindingState state, Scope outer, LockingClauses locking) {
+        this.state = state;
+        this.outer = outer;
+        this.locking = locking;
+    }
+
+    Scope scopeOf(Names visible) {
+        return outer.nest(visible, List.copyOf(tablesSoFar));
+    }
+
+    BoundFrom bind(List<FromItem> items) {
+        BoundFrom all = null;
+        for (FromItem item : items) {
+            BoundFrom next = bind(item, new Place(all == null ? Names.NONE : all.names(), false));
+            all = all == null ? next : all.crossJoin(next);
+        }
+        return all == null ? new BoundFrom(Source.oneRow(), Names.NONE) : all;
+    }
+
+    BoundFrom bind(FromItem item, Place place) {
+        state.countTable();
+        return switch (item) {
+            case FromItem.Table table -> tableName(table, place);
+            case FromItem.Subquery subquery -> subquery(subquery, place);
+            case FromItem.Function function -> function(function, place);
+            case FromItem.Join join -> join(join, place);
+        };
+    }
+
+    private BoundFrom subquery(FromItem.Subquery item, Place place) {
+        Scope scope = scopeOf(item.lateral() ? place.lateral() : Names.NONE);
+        return named(derived(item.query(), scope, item.alias(), place), item.alias(), null, place);
+    }
+
+    private BoundFrom join(FromItem.Join join, Place place) {
+        state.descend(1);
+        BoundFrom joined = new JoinBinder(state, this, join).bind(place);
+        state.ascend(1);
+        if (join.alias() == null) {
+            return joined;
+        }
+        locking.refuseNaming(join.alias().name(), "a join");
+        return named(joined, join.alias(), null, place);
+    }
+
+    private BoundFrom tableName(FromItem.Table item, Place place) {
+        QualifiedName name = item.name();
+        FromItem.Alias alias =
+                item.alias() != null ? item.alias() : new FromItem.Alias(name.name(), List.of());
+        Optional<CommonTable> common =
+                name.schema() == null ? outer.commonTable(name.name()) : Optional.empty();
+        if (common.isPresent()) {
+            locking.refuseNaming(alias.name(), "a WITH query");
+            return named(commonTable(common.get(), name.position()), alias, null, place);
+        }
+        Relation relation = find(name);
+        state.noteRelation(relation);
+        return switch (relation) {
+            case VirtualTable table -> named(virtualTable(table, alias), alias, table, place);
+            case Table table -> storedTable(table, alias, place);
+            case View view -> named(view(view, alias, place), alias, view, place);
+        };
+    }
+
+    private Relation find(QualifiedName name) {
+        try {
+            if (name.database() != null && !outer.namespace().isCurrentDatabase(name.database())) {
+                throw new SqlException(
+                        SqlState.FEATURE_NOT_SUPPORTED,
+                        "cross-database references are not implemented: \"" + name + "\"");
+            }
+            return outer.namespace()
+                    .relation(name.schema(), name.name())
+                    .orElseThrow(() ->
+                            new SqlException(
+                                    SqlState.UNDEFINED_TABLE,
+                                    "relation \"" + name + "\" does not exist"));
+        } catch (SqlException e) {
+            throw e.at(name.position());
+        }
+    }
+
+    BoundFrom storedTable(Table table, FromItem.Alias alias, Place place) {
+        List<SlotValue> values = state.newColumns(alias.name(), table.columns());
+        var source = new Source.Stored(table, alias.name(), values, SlotList.of(values).toSet());
+        locking.lock(source, place.nullable());
+        return named(withColumnsOf(table, source, values), alias, table, place);
+    }
+
+    private BoundFrom virtualTable(VirtualTable table, FromItem.Alias alias) {
+        locking.refuseFor(table, alias.name());
+        List<SlotValue> values = state.newColumns(alias.name(), table.columns());
+        var scan =
+                new Scan.OfVirtualTable(table, SlotList.of(values), state.virtualTableSlot(table));
+        return withColumnsOf(
+                table,
+                new Source.Fixed(
+                        scan, (double) table.estimatedRows(), scan.slots().toSet(), new BitSet()),
+                values);
+    }
+
+    private BoundFrom view(View view, FromItem.Alias alias, Place place) {
+        try {
+            BoundFrom rows =
+                    derived(
+                            view.query(),
+                            Scope.root(outer.namespace().forView(view)),
+                            alias,
+                            place);
+            return withColumnsOf(view, rows.source(), NamedValue.values(rows.names().columns()));
+        } catch (SqlException e) {
+            throw e.withoutPosition();
+        }
+    }
+
+    private static BoundFrom withColumnsOf(
+            Relation relation, Source source, List<? extends Expression> values) {
+        return new BoundFrom(
+                source,
+                new Names(
+                        List.of(), ScopeTable.visible(relation.columns(), values, relation.oid())));
+    }
+
+    private BoundFrom derived(Query query, Scope scope, FromItem.Alias alias, Place place) {
+        return derived(locking.pushInto(query, alias.name(), place.nullable()), scope);
+    }
+
+    private BoundFrom derived(Query query, Scope scope) {
+        BindingState.Mark mark = state.mark();
+        BoundQuery bound = new QueryBinder(state, scope).bind(query);
+        state.slots.markOutputsUnused(bound.query());
+        var source =
+                new Source.Derived(
+                        bound.query(),
+                        NamedValue.slots(bound.columns()).toSet(),
+                        state.dependencies(mark));
+        return new BoundFrom(source, new Names(List.of(), bound.columns()));
+    }
+
+    private BoundFrom commonTable(CommonTable common, int position) {
+        return switch (common) {
+            case CommonTable.Available table -> scan(table, position);
+            case CommonTable.Inlined table -> inline(table);
+            case CommonTable.Unavailable error ->
+                    throw new SqlException(error.code(), error.message())
+                            .at(error.position())
+                            .at(position);
+        };
+    }
+
+    private BoundFrom inline(CommonTable.Inlined table) {
+        BoundFrom rows = derived(table.query(), table.scope());
+        return new BoundFrom(
+                rows.source(),
+                new Names(
+                        List.of(),
+                        NamedValue.rename(
+                                rows.names().columns(), table.columnNames(), table.name())));
+    }
+
+    private BoundFrom scan(CommonTable.Available table, int position) {
+        for (SlotValue dependency : table.dependencies()) {
+            state.use(
+                    dependency.position() == SqlException.NO_POSITION
+                            ? dependency.at(position)
+                            : dependency);
+        }
+        List<NamedValue> columns =
+                table.columns().stream()
+                        .map(column ->
+                                column.with(
+                                        state.newColumn(
+                                                table.name(), column.name(), column.type())))
+                        .toList();
+        return BoundFrom.unnamed(
+                table.scan().apply(NamedValue.slots(columns)),
+                table.rows(),
+                columns,
+                SlotList.of(table.dependencies()).toSet());
+    }
+
+    private BoundFrom function(FromItem.Function function, Place place) {
+        FromItem.Alias alias =
+                function.alias() != null
+                        ? function.alias()
+                        : new FromItem.Alias(ColumnNames.of(function.call()), List.of());
+        locking.refuseNaming(alias.name(), "a function");
+        BoundFrom rows =
+                new FromFunctionBinder(
+                                new ExpressionBinder(
+                                        state, scopeOf(place.lateral()), Clause.FROM_FUNCTION),
+                                function,
+                                alias.name())
+                        .bind();
+        return rows.names().columns().size() == 1
+                ? register(rows, alias, null, ScopeTable.WholeRow.SCALAR)
+                : named(rows, alias, null, place);
+    }
+
+    private BoundFrom named(
+            BoundFrom rows, FromItem.Alias alias, @Nullable Relation relation, Place place) {
+        return register(
+                rows,
+                alias,
+                relation,
+                place.nullable() ? ScopeTable.WholeRow.RECORD_OR_NULL : ScopeTable.WholeRow.RECORD);
+    }
+
+    private BoundFrom register(
+            BoundFrom rows,
+            FromItem.Alias alias,
+            @Nullable Relation relation,
+            ScopeTable.WholeRow wholeRow) {
+        List<NamedValue> columns = new ArrayList<>();
+        for (NamedValue column :
+                NamedValue.rename(
+                        rows.names().columns(),
+                        alias.columns(),
+                        "table \"" + alias.name() + "\"")) {
+            columns.add(
+                    column.value() instanceof SlotValue value
+                            ? column.with(
+                                    new SlotValue(
+                                            value.slot(),
+                                            value.type(),
+                                            alias.name(),
+                                            column.name(),
+                                            SqlException.NO_POSITION))
+                            : column);
+        }
+        tablesSoFar.add(new ScopeTable(alias.name(), relation, columns, wholeRow));
+        return new BoundFrom(rows.source(), Names.of(tablesSoFar.getLast()));
+    }
+}

@@ -1,0 +1,95 @@
+package io.capstan.sql.binder;
+
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.execution.Operator;
+import io.capstan.sql.execution.ProjectSet;
+import io.capstan.sql.execution.Scan;
+import io.capstan.sql.expression.Constant;
+import io.capstan.sql.expression.Expression;
+import io.capstan.sql.expression.SlotList;
+import io.capstan.sql.expression.SlotValue;
+import io.capstan.sql.function.FunctionKind;
+import io.capstan.sql.syntax.Expr;
+import io.capstan.sql.syntax.FromItem;
+import io.capstan.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Binds a function in FROM. A function that returns records gives one column for each field.
+record FromFunctionBinder(ExpressionBinder binder, FromItem.Function function, String alias) {
+    BoundFrom bind() {
+        BindingState state = binder.state();
+        BindingState.Mark mark = state.mark();
+        List<Operand> results = binder.operands(calls());
+        List<ProjectSet.SetCall> sets = binder.calls().setCalls();
+        sets.forEach(call -> refuseNestedSets(call.arguments()));
+        results.forEach(result -> refuseNestedSets(result.value().operands()));
+
+        SlotValue ordinality = state.newColumn(alias, "ordinality", SqlType.INT8);
+        Operator rows = new ProjectSet(Scan.oneRow(), sets, ordinality.slot());
+        if (sets.isEmpty()) {
+            Operand result = results.getFirst();
+            SlotValue value = state.newColumn(alias, alias, result.type());
+            rows =
+                    new Scan.OfValues(
+                            List.of(List.of(result.value(), new Constant(1L, SqlType.INT8))),
+                            SlotList.of(List.of(value, ordinality)));
+            results = List.of(result.with(value));
+        }
+        List<NamedValue> columns = columns(results, sets);
+        if (function.withOrdinality()) {
+            columns.add(new NamedValue(ordinality.name(), ordinality, SqlException.NO_POSITION));
+        }
+        return BoundFrom.unnamed(
+                rows,
+                sets.isEmpty() ? 1 : BoundFrom.GUESSED_ROWS,
+                columns,
+                state.dependencies(mark));
+    }
+
+    /// `unnest(a, b)` stands for one call for each array.
+    private List<Expr> calls() {
+        if (function.call() instanceof Expr.FunctionCall call
+                && call.name().name().equals("unnest")
+                && call.arguments().size() > 1) {
+            return call.arguments().stream()
+                    .<Expr>map(array -> Expr.FunctionCall.of(call.name(), List.of(array)))
+                    .toList();
+        }
+        return List.of(function.call());
+    }
+
+    private void refuseNestedSets(List<Expression> arguments) {
+        binder.calls()
+                .refuse(
+                        FunctionKind.SET_RETURNING,
+                        arguments,
+                        SqlState.FEATURE_NOT_SUPPORTED,
+                        "set-returning functions must appear at top level of FROM");
+    }
+
+    private List<NamedValue> columns(List<Operand> results, List<ProjectSet.SetCall> sets) {
+        String scalarName =
+                sets.stream()
+                        .findFirst()
+                        .flatMap(call -> call.function().columnName())
+                        .orElse(results.size() == 1 ? alias : "unnest");
+        List<NamedValue> columns = new ArrayList<>();
+        for (Operand result : results) {
+            if (result.type().equals(SqlType.RECORD)) {
+                throw new SqlException(
+                                SqlState.SYNTAX_ERROR,
+                                "a column definition list is required for functions returning"
+                                        + " \"record\"")
+                        .at(result.position());
+            }
+            columns.addAll(
+                    result.type().is(SqlType.RECORD)
+                            ? CompositeBinder.fieldsOf(result)
+                            : List.of(
+                                    new NamedValue(scalarName, result.value(), result.position())));
+        }
+        return columns;
+    }
+}

@@ -1,0 +1,269 @@
+package io.capstan.sql.binder;
+
+import static java.util.Objects.requireNonNull;
+
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.execution.AggregateCall;
+import io.capstan.sql.execution.Ordering;
+import io.capstan.sql.expression.Call;
+import io.capstan.sql.expression.Conversion;
+import io.capstan.sql.expression.Expression;
+import io.capstan.sql.expression.Expressions;
+import io.capstan.sql.expression.SlotValue;
+import io.capstan.sql.function.FunctionCatalog;
+import io.capstan.sql.function.FunctionKind;
+import io.capstan.sql.function.ResolvedCall;
+import io.capstan.sql.function.Volatility;
+import io.capstan.sql.syntax.Expr;
+import io.capstan.sql.syntax.Exprs;
+import io.capstan.sql.syntax.SortKey;
+import io.capstan.sql.type.CastContext;
+import io.capstan.sql.type.TypeNames;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// Binds function calls, and checks that each kind of function stands where it may.
+record FunctionBinder(ExpressionBinder binder) {
+    private static final List<String> FUNCTION_SCHEMAS =
+            List.of("pg_catalog", "information_schema");
+
+    Expression sessionValue(Expr.SessionValue value) {
+        String name =
+                switch (value.kind()) {
+                    case CURRENT_TIME ->
+                            throw SqlException.unsupported("CURRENT_TIME (time with time zone)");
+                    case CURRENT_ROLE, USER -> "current_user";
+                    case CURRENT_CATALOG -> "current_database";
+                    case CURRENT_DATE,
+                            CURRENT_TIMESTAMP,
+                            LOCALTIME,
+                            LOCALTIMESTAMP,
+                            CURRENT_USER,
+                            SESSION_USER,
+                            CURRENT_SCHEMA ->
+                            value.kind().name().toLowerCase(Locale.ROOT);
+                };
+        Call.Notation notation =
+                value.kind() == Expr.SessionValueKind.CURRENT_CATALOG
+                        ? Call.Notation.FUNCTION
+                        : Call.Notation.KEYWORD;
+        var call = new Call(functions().function(name, List.of()), List.of(), notation);
+        if (value.precision() == null) {
+            return call;
+        }
+        return binder.coercions()
+                .explicit(
+                        new Operand(call, value.position()),
+                        TypeNames.resolve(call.type().name(), List.of(value.precision()), false));
+    }
+
+    Expression bind(Expr.FunctionCall call) {
+        List<Operand> operands = binder.operands(call.arguments());
+        Expression filter = binder.in(Clause.FILTER).condition(call.filter());
+        String schema = call.name().schema();
+        String name =
+                schema == null || FUNCTION_SCHEMAS.contains(schema)
+                        ? call.name().name()
+                        : call.name().toString();
+        Optional<Expression> cast = asCast(name, operands);
+        if (cast.isPresent()) {
+            checkSyntax(call, FunctionKind.SCALAR);
+            return cast.get();
+        }
+        ResolvedCall function = functions().function(name, Operand.types(operands));
+        checkSyntax(call, function.kind());
+        List<Expression> arguments = binder.coercions().arguments(function, operands);
+        FunctionKind use = call.over() == null ? function.kind() : FunctionKind.WINDOW;
+        if (!binder.clause().allows(use)) {
+            throw binder.clause().refusal(use);
+        }
+        if (function.volatility() == Volatility.VOLATILE) {
+            binder.state().noteVolatileCall();
+        }
+        return switch (use) {
+            case SCALAR -> new Call(function, arguments, Call.Notation.FUNCTION);
+            case SET_RETURNING -> binder.calls().addSetCall(function, arguments, call.position());
+            case AGGREGATE -> aggregate(call, function, arguments, filter);
+            case WINDOW -> windowCall(call, function, arguments, filter);
+        };
+    }
+
+    /// `date(x)` means `x::date`.
+    private Optional<Expression> asCast(String name, List<Operand> operands) {
+        if (operands.size() != 1 || functions().kindOf(name).isPresent()) {
+            return Optional.empty();
+        }
+        return TypeNames.find(name)
+                .flatMap(type ->
+                        binder.coercions()
+                                .convert(operands.getFirst(), type, CastContext.EXPLICIT));
+    }
+
+    private static void checkSyntax(Expr.FunctionCall call, FunctionKind kind) {
+        String problem =
+                switch (kind) {
+                    case SCALAR, SET_RETURNING -> misplacedAggregateSyntax(call);
+                    case AGGREGATE ->
+                            call.arguments().isEmpty() && !call.star()
+                                    ? call.name()
+                                            + "(*) must be used to call a parameterless aggregate"
+                                            + " function"
+                                    : null;
+                    case WINDOW ->
+                            call.over() == null
+                                    ? "window function " + call.name() + " requires an OVER clause"
+                                    : null;
+                };
+        if (problem != null) {
+            throw new SqlException(SqlState.WRONG_OBJECT_TYPE, problem);
+        }
+    }
+
+    private static @Nullable String misplacedAggregateSyntax(Expr.FunctionCall call) {
+        if (call.star()) {
+            return notAnAggregate(call.name() + "(*)", call);
+        }
+        if (call.distinct()) {
+            return notAnAggregate("DISTINCT", call);
+        }
+        if (!call.orderBy().isEmpty()) {
+            return notAnAggregate("ORDER BY", call);
+        }
+        if (call.filter() != null) {
+            return notAnAggregate("FILTER", call);
+        }
+        return call.over() == null
+                ? null
+                : "OVER specified, but "
+                        + call.name()
+                        + " is not a window function nor an aggregate function";
+    }
+
+    private static String notAnAggregate(String syntax, Expr.FunctionCall call) {
+        return syntax + " specified, but " + call.name() + " is not an aggregate function";
+    }
+
+    private Expression aggregate(
+            Expr.FunctionCall call,
+            ResolvedCall function,
+            List<Expression> arguments,
+            Expression filter) {
+        var aggregate =
+                new AggregateCall(
+                        function,
+                        arguments,
+                        call.distinct(),
+                        inputOrder(call, arguments),
+                        filter,
+                        binder.state().slots.allocate());
+        List<Expression> inputs = aggregate.inputs();
+        SelectCalls calls = binder.calls();
+        calls.refuse(
+                FunctionKind.AGGREGATE,
+                inputs,
+                SqlState.GROUPING_ERROR,
+                "aggregate function calls cannot be nested");
+        calls.refuse(
+                FunctionKind.WINDOW,
+                inputs,
+                SqlState.GROUPING_ERROR,
+                "aggregate function calls cannot contain window function calls");
+        calls.refuse(
+                FunctionKind.SET_RETURNING,
+                inputs,
+                SqlState.FEATURE_NOT_SUPPORTED,
+                "aggregate function calls cannot contain set-returning function calls");
+        List<SlotValue> columns = Expressions.references(inputs);
+        if (!columns.isEmpty() && columns.stream().noneMatch(calls::isOwn)) {
+            throw SqlException.unsupported("an aggregate of only the columns of an outer query");
+        }
+        return calls.addAggregate(aggregate, call.position());
+    }
+
+    /// DISTINCT also sorts by the arguments, as in PostgreSQL, where applications rely on it.
+    private List<Ordering> inputOrder(Expr.FunctionCall call, List<Expression> arguments) {
+        List<Ordering> order = new ArrayList<>();
+        for (SortKey key : call.orderBy()) {
+            Operand operand = binder.operand(key.expr());
+            Expression value = binder.coercions().sortable(operand);
+            if (call.distinct()
+                    && arguments.stream()
+                            .noneMatch(argument ->
+                                    Expressions.same(withoutImplicitCast(argument), value))) {
+                throw new SqlException(
+                                SqlState.INVALID_COLUMN_REFERENCE,
+                                "in an aggregate with DISTINCT, ORDER BY expressions must appear in"
+                                        + " argument list")
+                        .at(operand.position());
+            }
+            order.add(new Ordering(value, key.descending(), key.nullsFirst()));
+        }
+        for (int i = 0; call.distinct() && i < arguments.size(); i++) {
+            Expression value =
+                    binder.coercions()
+                            .groupable(
+                                    new Operand(
+                                            arguments.get(i),
+                                            Exprs.start(call.arguments().get(i))));
+            if (!call.name().name().equals("count") && !Expressions.isVolatile(value)) {
+                order.add(Ordering.ascending(value));
+            }
+        }
+        return order;
+    }
+
+    private static Expression withoutImplicitCast(Expression value) {
+        return value instanceof Conversion cast && cast.context() == CastContext.IMPLICIT
+                ? cast.operand()
+                : value;
+    }
+
+    private Expression windowCall(
+            Expr.FunctionCall call,
+            ResolvedCall function,
+            List<Expression> arguments,
+            Expression filter) {
+        if (call.distinct() || !call.orderBy().isEmpty()) {
+            throw new SqlException(
+                    SqlState.FEATURE_NOT_SUPPORTED,
+                    (call.distinct() ? "DISTINCT" : "aggregate ORDER BY")
+                            + " is not implemented for window functions");
+        }
+        if (call.filter() != null && function.kind() == FunctionKind.WINDOW) {
+            throw new SqlException(
+                    SqlState.FEATURE_NOT_SUPPORTED,
+                    "FILTER is not implemented for non-aggregate window functions");
+        }
+        SelectCalls calls = binder.calls();
+        calls.refuse(
+                FunctionKind.WINDOW,
+                arguments,
+                SqlState.WINDOWING_ERROR,
+                "window function calls cannot be nested");
+        calls.refuse(
+                FunctionKind.SET_RETURNING,
+                arguments,
+                SqlState.FEATURE_NOT_SUPPORTED,
+                "window function calls cannot contain set-returning function calls");
+        var bound =
+                new AggregateCall(
+                        function,
+                        arguments,
+                        false,
+                        List.of(),
+                        filter,
+                        binder.state().slots.allocate());
+        return calls.addWindowCall(
+                bound,
+                new WindowBinder(binder.in(Clause.WINDOW)).bind(requireNonNull(call.over())),
+                call.position());
+    }
+
+    private FunctionCatalog functions() {
+        return binder.scope().namespace().functions();
+    }
+}

@@ -1,0 +1,94 @@
+package io.capstan.sql.binder;
+
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.execution.Operator;
+import io.capstan.sql.execution.ProjectSet;
+import io.capstan.sql.execution.Scan;
+import io.capstan.sql.execution.Subplan;
+import io.capstan.sql.expression.Expression;
+import io.capstan.sql.expression.SlotList;
+import io.capstan.sql.expression.SlotValue;
+import io.capstan.sql.plan.OutputColumn;
+import io.capstan.sql.plan.QueryPlan;
+import io.capstan.sql.relation.Column;
+import io.capstan.sql.syntax.Expr;
+import io.capstan.sql.syntax.Query;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/// Binds the rows of INSERT. Each value is converted straight to the type of its column, so the
+/// rows of VALUES need no common type, and may contain DEFAULT.
+///
+/// @param targetPositions where the statement names the columns; empty if it does not
+record InsertSourceBinder(
+        BindingState state, Scope scope, List<Column> targets, List<Integer> targetPositions) {
+    QueryPlan bind(Query query) {
+        state.descend(1);
+        Subplan rows =
+                query.body() instanceof Query.Values values && query.equals(Query.of(values))
+                        ? values(values.rows())
+                        : select(query);
+        state.ascend(1);
+        return new QueryPlan(
+                targets.stream()
+                        .limit(rows.outputs().size())
+                        .map(column -> new OutputColumn(column.name(), column.type(), 0, 0))
+                        .toList(),
+                rows);
+    }
+
+    private Subplan select(Query query) {
+        BoundQuery bound = new QueryBinder(state, scope).bindKeepingUnknowns(query);
+        return new Subplan(
+                state.planner.plan(bound.query()).operator(),
+                assign(NamedValue.operands(bound.columns())));
+    }
+
+    private Subplan values(List<List<Expr>> rows) {
+        var binder =
+                new ExpressionBinder(
+                        state, scope, rows.size() == 1 ? Clause.SINGLE_ROW_VALUES : Clause.VALUES);
+        List<List<Expression>> converted = new ArrayList<>();
+        for (List<Expr> row : rows) {
+            ValuesBinder.checkLength(row.size(), rows.getFirst().size(), row);
+            converted.add(assign(row.stream().map(binder::valueOrDefault).toList()));
+        }
+        if (rows.size() == 1) {
+            return singleRow(binder.calls(), converted.getFirst());
+        }
+        List<SlotValue> columns =
+                state.newColumns(
+                        ValuesBinder.TABLE_NAME, targets.subList(0, rows.getFirst().size()));
+        return new Subplan(
+                new Scan.OfValues(converted, SlotList.of(columns)), List.copyOf(columns));
+    }
+
+    /// A single row may call set-returning functions, like a select list.
+    private Subplan singleRow(SelectCalls calls, List<Expression> values) {
+        Operator rows = Scan.oneRow();
+        for (List<ProjectSet.SetCall> level : calls.takeSetCalls(values)) {
+            rows = new ProjectSet(rows, level, state.slots.allocate());
+        }
+        return new Subplan(rows, values);
+    }
+
+    private List<Expression> assign(List<Operand> row) {
+        if (row.size() > targets.size()) {
+            throw new SqlException(
+                            SqlState.SYNTAX_ERROR,
+                            "INSERT has more expressions than target columns")
+                    .at(row.get(targets.size()).position());
+        }
+        if (row.size() < targetPositions.size()) {
+            throw new SqlException(
+                            SqlState.SYNTAX_ERROR,
+                            "INSERT has more target columns than expressions")
+                    .at(targetPositions.get(row.size()));
+        }
+        return IntStream.range(0, row.size())
+                .mapToObj(i -> state.coercions.assign(row.get(i), targets.get(i)))
+                .toList();
+    }
+}

@@ -1,0 +1,9 @@
+package io.capstan.sql.binder;
+
+import io.capstan.sql.syntax.Statement;
+
+/// Binds INSERT, UPDATE and DELETE inside WITH, which this package does not know.
+@FunctionalInterface
+public interface ModificationBinder {
+    Modification bind(Statement dml, StatementBinder binder);
+}

@@ -1,0 +1,35 @@
+package io.capstan.sql.binder;
+
+import io.capstan.sql.syntax.Query;
+
+/// Binds a query of any form: WITH, and then SELECT, VALUES or a set operation.
+record QueryBinder(BindingState state, Scope scope) {
+    /// A SELECT needs about as much stack as this many levels of an expression.
+    static final int SELECT_DEPTH = 4;
+
+    BoundQuery bind(Query query) {
+        return bind(query, false);
+    }
+
+    /// Leaves the type of literals and parameters in the select list to the caller.
+    BoundQuery bindKeepingUnknowns(Query query) {
+        return bind(query, true);
+    }
+
+    private BoundQuery bind(Query query, boolean keepsUnknowns) {
+        Scope inner = WithBinder.bind(state, scope, query.with());
+        int levels = query.body() instanceof Query.SetOperation ? 1 : SELECT_DEPTH;
+        state.descend(levels);
+        var select = new SelectBinder(state, inner, query, keepsUnknowns);
+        BoundQuery bound =
+                switch (query.body()) {
+                    case Query.Select _ -> select.bindSelect();
+                    case Query.Values values ->
+                            select.bindOver(new ValuesBinder(state, inner).bind(values));
+                    case Query.SetOperation operation ->
+                            select.bindOver(new SetOperationBinder(state, operation).bind(inner));
+                };
+        state.ascend(levels);
+        return bound;
+    }
+}

@@ -1,0 +1,133 @@
+package io.capstan.sql.binder;
+
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.expression.Expression;
+import io.capstan.sql.expression.Expressions;
+import io.capstan.sql.expression.SlotList;
+import io.capstan.sql.expression.SlotValue;
+import io.capstan.sql.relation.Column;
+import io.capstan.sql.relation.Table;
+import io.capstan.sql.syntax.Dml;
+import io.capstan.sql.syntax.Expr;
+import io.capstan.sql.syntax.SelectItem;
+import io.capstan.sql.type.CastContext;
+import io.capstan.sql.type.Identifiers;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// Binds expressions over rows that the caller supplies: defaults, checks, SET, RETURNING. A row is
+/// the concatenation of the columns of the scope's tables.
+public final class RowScope {
+    private final BindingState state;
+    private final Scope outer;
+    private final Names names;
+    private final SlotList slots;
+
+    RowScope(BindingState state, Scope outer, Names names, SlotList slots) {
+        this.state = state;
+        this.outer = outer;
+        this.names = names;
+        this.slots = slots;
+    }
+
+    /// This scope with one more table, such as `excluded`.
+    public RowScope and(String alias, List<Column> columns) {
+        return and(alias, null, columns);
+    }
+
+    RowScope and(String alias, @Nullable Table table, List<Column> columns) {
+        List<SlotValue> values = state.newColumns(alias, columns);
+        var added =
+                new ScopeTable(
+                        alias,
+                        table,
+                        ScopeTable.visible(columns, values, table == null ? 0 : table.oid()),
+                        ScopeTable.WholeRow.RECORD);
+        BitSet all = slots.toSet();
+        values.forEach(value -> all.set(value.slot()));
+        return new RowScope(state, outer, names.concat(Names.of(added)), SlotList.of(all));
+    }
+
+    public RowExpression value(Expr expr, Clause clause) {
+        return new RowExpression(
+                state.coercions.textIfUnknown(binder(clause).operand(expr)), slots);
+    }
+
+    public RowExpression condition(Expr expr, Clause clause) {
+        return new RowExpression(binder(clause).condition(expr), slots);
+    }
+
+    /// The expression, converted for storing in `column`.
+    public RowExpression assignment(Expr expr, Column column, Clause clause) {
+        Operand operand = binder(clause).operand(expr);
+        Optional<Expression> converted =
+                state.coercions.convert(operand, column.type(), CastContext.ASSIGNMENT);
+        return new RowExpression(
+                converted.orElseThrow(() -> cannotAssign(operand, column, clause)), slots);
+    }
+
+    private static SqlException cannotAssign(Operand operand, Column column, Clause clause) {
+        if (clause == Clause.TRANSFORM) {
+            return noAutomaticCast("result of USING clause for column", column)
+                    .withHint("You might need to add an explicit cast.");
+        }
+        boolean isDefault = clause == Clause.COLUMN_DEFAULT || clause == Clause.GENERATED_COLUMN;
+        return isDefault
+                ? Coercions.cannotAssign("default expression", operand, column)
+                : Coercions.cannotAssign("expression", operand, column).at(operand.position());
+    }
+
+    /// The value at a position of the row, converted for storing in `column`.
+    public RowExpression cast(int position, Column column) {
+        Operand old =
+                names.columns().stream()
+                        .filter(visible ->
+                                Expressions.slots(visible.value()).get(slots.get(position)))
+                        .findFirst()
+                        .orElseThrow()
+                        .operand();
+        String hint =
+                "You might need to specify \"USING "
+                        + Identifiers.quote(column.name())
+                        + "::"
+                        + column.type().format()
+                        + "\".";
+        return new RowExpression(
+                state.coercions
+                        .convert(old, column.type(), CastContext.ASSIGNMENT)
+                        .orElseThrow(() -> noAutomaticCast("column", column).withHint(hint)),
+                slots);
+    }
+
+    private static SqlException noAutomaticCast(String subject, Column column) {
+        return new SqlException(
+                SqlState.DATATYPE_MISMATCH,
+                subject
+                        + " \""
+                        + column.name()
+                        + "\" cannot be cast automatically to type "
+                        + column.type().displayName());
+    }
+
+    public Assignments assignments(Table table, List<Dml.Assignment> clauses) {
+        return new AssignmentBinder(binder(Clause.UPDATE), table).bind(clauses, slots);
+    }
+
+    public Projection returning(List<SelectItem> items) {
+        List<NamedValue> columns =
+                new SelectListBinder(binder(Clause.RETURNING))
+                        .bind(items).stream()
+                                .map(column ->
+                                        column.with(
+                                                state.coercions.textIfUnknown(column.operand())))
+                                .toList();
+        return new Projection(NamedValue.describe(columns), NamedValue.values(columns), slots);
+    }
+
+    private ExpressionBinder binder(Clause clause) {
+        return new ExpressionBinder(state, outer.nest(names, List.of()), clause);
+    }
+}

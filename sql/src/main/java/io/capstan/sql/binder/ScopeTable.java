@@ -1,0 +1,85 @@
+package io.capstan.sql.binder;
+
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.expression.Composite;
+import io.capstan.sql.expression.Conditional;
+import io.capstan.sql.expression.Constant;
+import io.capstan.sql.expression.Expression;
+import io.capstan.sql.expression.Logic;
+import io.capstan.sql.relation.Column;
+import io.capstan.sql.relation.Relation;
+import io.capstan.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// An item of FROM, under the name by which the query refers to it.
+record ScopeTable(
+        String name, @Nullable Relation relation, List<NamedValue> columns, WholeRow wholeRow) {
+    /// What the name alone means in an expression.
+    enum WholeRow {
+        RECORD,
+        /// A record, or NULL where an outer join found no row.
+        RECORD_OR_NULL,
+        /// The only column, for a function that does not return records.
+        SCALAR
+    }
+
+    /// The visible columns, where `values` has one for each of `columns`.
+    static List<NamedValue> visible(
+            List<Column> columns, List<? extends Expression> values, int tableOid) {
+        List<NamedValue> visible = new ArrayList<>();
+        for (int i = 0; i < columns.size(); i++) {
+            Column column = columns.get(i);
+            if (!column.hidden()) {
+                visible.add(
+                        new NamedValue(
+                                column.name(),
+                                values.get(i),
+                                SqlException.NO_POSITION,
+                                tableOid,
+                                tableOid == 0 ? 0 : column.number()));
+            }
+        }
+        return visible;
+    }
+
+    boolean isNamedBy(List<String> qualifier) {
+        return name.equals(qualifier.getLast())
+                && (qualifier.size() == 1 || qualifier.get(qualifier.size() - 2).equals(schema()));
+    }
+
+    /// Tables of different schemas may have the same name.
+    boolean conflictsWith(ScopeTable other) {
+        return name.equals(other.name)
+                && (schema() == null
+                        || other.schema() == null
+                        || Objects.equals(schema(), other.schema()));
+    }
+
+    private @Nullable String schema() {
+        return relation != null && relation.name().equals(name) ? relation.schema() : null;
+    }
+
+    Expression wholeRowAt(int position) {
+        List<Expression> values =
+                columns.stream().map(column -> column.at(position).value()).toList();
+        SqlType type =
+                SqlType.record(
+                        columns.stream()
+                                .map(column -> new SqlType.Field(column.name(), column.type()))
+                                .toList());
+        var row = new Composite.NewRow(values, type);
+        return switch (wholeRow) {
+            case RECORD -> row;
+            case RECORD_OR_NULL ->
+                    new Conditional.Case(
+                            List.of(new Logic.Is(row, null, false)),
+                            List.of(new Constant(null, type)),
+                            row,
+                            type);
+            case SCALAR -> values.getFirst();
+        };
+    }
+}

@@ -1,0 +1,78 @@
+package io.capstan.sql.binder;
+
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.syntax.Expr;
+import io.capstan.sql.syntax.Exprs;
+import io.capstan.sql.syntax.SelectItem;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Binds lists in which `*` stands for several values: select lists, RETURNING, VALUES and ROW.
+record SelectListBinder(ExpressionBinder binder) {
+    /// The most entries of a list, as in PostgreSQL. More fail with 54011.
+    private static final int MAX_ENTRIES = 1664;
+
+    List<NamedValue> bind(List<SelectItem> items) {
+        List<NamedValue> columns = new ArrayList<>();
+        for (SelectItem item : items) {
+            for (NamedValue column : bind(item.expr())) {
+                columns.add(
+                        item.alias() == null || item.expr() instanceof Expr.Star
+                                ? column
+                                : column.named(item.alias()));
+            }
+            checkLength(columns.size());
+        }
+        return columns;
+    }
+
+    List<Operand> expand(List<Expr> exprs) {
+        List<Operand> operands = new ArrayList<>();
+        for (Expr expr : exprs) {
+            bind(expr).forEach(column -> operands.add(column.operand()));
+            checkLength(operands.size());
+        }
+        return operands;
+    }
+
+    static void checkLength(int entries) {
+        if (entries > MAX_ENTRIES) {
+            throw new SqlException(
+                    SqlState.TOO_MANY_COLUMNS,
+                    "target lists can have at most " + MAX_ENTRIES + " entries");
+        }
+    }
+
+    private List<NamedValue> bind(Expr expr) {
+        return switch (expr) {
+            case Expr.Star star -> star(star);
+            case Expr.FieldAccess access when access.field() == null ->
+                    CompositeBinder.fieldsOf(binder.operand(access.row()));
+            case Expr.ColumnRef column -> List.of(binder.column(column));
+            case Expr.ScalarSubquery subquery ->
+                    List.of(new SubqueryBinder(binder).scalar(subquery));
+            default ->
+                    List.of(
+                            new NamedValue(
+                                    ColumnNames.of(expr), binder.bind(expr), Exprs.start(expr)));
+        };
+    }
+
+    private List<NamedValue> star(Expr.Star star) {
+        Scope scope = binder.scope();
+        if (star.qualifier().isEmpty() && scope.names().tables().isEmpty()) {
+            throw new SqlException(
+                            SqlState.SYNTAX_ERROR, "SELECT * with no tables specified is not valid")
+                    .at(star.position());
+        }
+        List<NamedValue> visible =
+                star.qualifier().isEmpty()
+                        ? scope.names().columns()
+                        : scope.table(star.qualifier(), star.position()).columns();
+        List<NamedValue> columns =
+                visible.stream().map(column -> column.at(star.position())).toList();
+        columns.forEach(column -> binder.state().use(column.value()));
+        return columns;
+    }
+}

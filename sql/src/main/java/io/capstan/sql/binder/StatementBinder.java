@@ -1,0 +1,110 @@
+package io.capstan.sql.binder;
+
+import io.capstan.sql.execution.Operator;
+import io.capstan.sql.expression.Expression;
+import io.capstan.sql.expression.SlotList;
+import io.capstan.sql.plan.Condition;
+import io.capstan.sql.plan.QueryPlan;
+import io.capstan.sql.plan.Source;
+import io.capstan.sql.relation.Column;
+import io.capstan.sql.relation.Namespace;
+import io.capstan.sql.relation.Table;
+import io.capstan.sql.syntax.Expr;
+import io.capstan.sql.syntax.FromItem;
+import io.capstan.sql.syntax.Query;
+import io.capstan.sql.syntax.With;
+import io.capstan.sql.type.SqlType;
+import java.util.BitSet;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Binds and plans the parts of one statement. They share its parameters and slots, so call
+/// [#finish] after the last part. The results are immutable, and valid while the schema and the
+/// search path stay the same.
+public final class StatementBinder {
+    private final BindingState state;
+    private final Scope scope;
+
+    /// The type of a parameter is inferred if it is not declared, or declared as `unknown`.
+    public StatementBinder(
+            Namespace namespace,
+            List<SqlType> declaredParameterTypes,
+            ModificationBinder modifications) {
+        this(
+                new BindingState(
+                        namespace,
+                        new ParameterTypes(declaredParameterTypes, ParameterTypes.MAX_PARAMETERS),
+                        modifications),
+                Scope.root(namespace));
+    }
+
+    StatementBinder(BindingState state, Scope scope) {
+        this.state = state;
+        this.scope = scope;
+    }
+
+    public static StatementBinder withoutParameters(
+            Namespace namespace, ModificationBinder modifications) {
+        return new StatementBinder(
+                new BindingState(namespace, new ParameterTypes(List.of(), 0), modifications),
+                Scope.root(namespace));
+    }
+
+    /// A binder for the same statement, in which the names of `clause` are visible.
+    public StatementBinder with(@Nullable With clause) {
+        return new StatementBinder(state, WithBinder.bind(state, scope, clause));
+    }
+
+    public QueryPlan query(Query query) {
+        BoundQuery bound = new QueryBinder(state, scope).bind(query);
+        return new QueryPlan(NamedValue.describe(bound.columns()), bound.plan(state.planner));
+    }
+
+    /// The rows of INSERT, converted for `targets`, with [Rows#DEFAULT] for DEFAULT. Without a
+    /// column list, `targetPositions` is empty, and the rows may be shorter than `targets`.
+    public QueryPlan insertSource(
+            Query query, List<Column> targets, List<Integer> targetPositions) {
+        return new InsertSourceBinder(state, scope, targets, targetPositions).bind(query);
+    }
+
+    /// The rows that UPDATE or DELETE changes.
+    public TargetPlan target(
+            Table table, @Nullable String alias, List<FromItem> from, @Nullable Expr where) {
+        state.descend(1);
+        var fromBinder = new FromBinder(state, scope, new LockingClauses(state, List.of()));
+        BoundFrom target =
+                fromBinder.storedTable(
+                        table,
+                        new FromItem.Alias(alias == null ? table.name() : alias, List.of()),
+                        new FromBinder.Place(Names.NONE, false));
+        BoundFrom all = from.isEmpty() ? target : target.crossJoin(fromBinder.bind(from));
+        Expression condition =
+                new ExpressionBinder(state, fromBinder.scopeOf(all.names()), Clause.WHERE)
+                        .condition(where);
+        state.ascend(1);
+        // SET and RETURNING are bound later, and may read any column.
+        BitSet row = all.source().slots();
+        row.stream().forEach(state.slots::markUsed);
+        Operator rows =
+                state.planner.planTarget(
+                        (Source.Stored) target.source(), all.source(), Condition.split(condition));
+        return new TargetPlan(
+                rows, SlotList.of(row), new RowScope(state, scope, all.names(), SlotList.of(row)));
+    }
+
+    public RowScope emptyScope() {
+        return new RowScope(state, scope, Names.NONE, SlotList.of(List.of()));
+    }
+
+    public RowScope scope(String alias, Table table) {
+        return emptyScope().and(alias, table, table.columns());
+    }
+
+    public RowScope scope(String alias, List<Column> columns) {
+        return emptyScope().and(alias, columns);
+    }
+
+    public BoundStatement finish() {
+        return state.finish();
+    }
+}

@@ -1,0 +1,177 @@
+package io.capstan.sql.binder;
+
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.execution.HashLookup;
+import io.capstan.sql.execution.HashMatch;
+import io.capstan.sql.execution.Operator;
+import io.capstan.sql.execution.Subquery;
+import io.capstan.sql.expression.Cached;
+import io.capstan.sql.expression.Constant;
+import io.capstan.sql.expression.Expression;
+import io.capstan.sql.expression.SlotValue;
+import io.capstan.sql.function.Volatility;
+import io.capstan.sql.syntax.Expr;
+import io.capstan.sql.syntax.Query;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+
+/// Binds and plans one query inside an expression. If it is uncorrelated, it runs at most once per
+/// execution.
+final class SubqueryBinder {
+    private final ExpressionBinder binder;
+    private final BindingState state;
+
+    private record Planned(
+            Operator root,
+            List<NamedValue> columns,
+            List<SlotValue> outerReferences,
+            boolean isVolatile) {
+        NamedValue onlyColumn() {
+            if (columns.size() != 1) {
+                throw new SqlException(
+                        SqlState.SYNTAX_ERROR, "subquery must return only one column");
+            }
+            return columns.getFirst();
+        }
+
+        List<Operand> columnsFor(Comparand left) {
+            if (columns.size() != left.fields().size()) {
+                throw new SqlException(
+                        SqlState.SYNTAX_ERROR,
+                        "subquery has too "
+                                + (columns.size() > left.fields().size() ? "many" : "few")
+                                + " columns");
+            }
+            return NamedValue.operands(columns);
+        }
+    }
+
+    SubqueryBinder(ExpressionBinder binder) {
+        this.binder = binder;
+        this.state = binder.state();
+    }
+
+    NamedValue scalar(Expr.ScalarSubquery subquery) {
+        try {
+            Planned planned = plan(subquery.query());
+            NamedValue column = planned.onlyColumn();
+            return new NamedValue(
+                    column.name(),
+                    expression(Subquery.Kind.SCALAR, planned, column.value(), List.of()),
+                    subquery.position());
+        } catch (SqlException e) {
+            throw e.at(subquery.position());
+        }
+    }
+
+    /// The only row of the query, as a record.
+    Expression row(Query query) {
+        Planned planned = plan(query);
+        return expression(
+                Subquery.Kind.SCALAR,
+                planned,
+                CompositeBinder.rowOf(NamedValue.operands(planned.columns()), state.coercions),
+                List.of());
+    }
+
+    Expression exists(Query query) {
+        return expression(Subquery.Kind.EXISTS, plan(query), Constant.TRUE, List.of());
+    }
+
+    Expression array(Query query) {
+        Planned planned = plan(query);
+        return expression(Subquery.Kind.ARRAY, planned, planned.onlyColumn().value(), List.of());
+    }
+
+    Expression comparedRow(String symbol, Comparand left, Query query) {
+        return compared(Subquery.Kind.SCALAR, symbol, left, plan(query));
+    }
+
+    Expression quantified(Expr.SubqueryComparison comparison) {
+        Planned planned = plan(comparison.query());
+        Comparand left = Comparand.bind(binder, comparison.left());
+        List<Operand> columns = planned.columnsFor(left);
+        if (planned.outerReferences().isEmpty()
+                && columns.size() == 1
+                && ComparisonBinder.isElementType(columns.getFirst().type())) {
+            Operand column = columns.getFirst();
+            Operand array =
+                    column.with(
+                            expression(Subquery.Kind.ARRAY, planned, column.value(), List.of()));
+            return new ComparisonBinder(binder)
+                    .quantified(
+                            comparison.operator(),
+                            left.fields().getFirst(),
+                            comparison.all(),
+                            array);
+        }
+        return compared(
+                comparison.all() ? Subquery.Kind.ALL : Subquery.Kind.ANY,
+                comparison.operator(),
+                left,
+                planned);
+    }
+
+    private Expression compared(
+            Subquery.Kind kind, String symbol, Comparand left, Planned planned) {
+        var repeated = new RepeatedOperands(state);
+        List<Operand> fields = left.sharedIn(repeated).fields();
+        Expression test =
+                new ComparisonBinder(binder).compareRows(symbol, fields, planned.columnsFor(left));
+        Planned rows = planned.outerReferences().isEmpty() ? materialize(planned) : planned;
+        return repeated.around(expression(kind, rows, test, fields));
+    }
+
+    private Planned materialize(Planned planned) {
+        var everyRow = new HashMatch(List.of(), List.of(), List.of());
+        var held =
+                new HashLookup(
+                        planned.root(),
+                        NamedValue.slots(planned.columns()),
+                        everyRow,
+                        state.slots.newCache(new BitSet()),
+                        null);
+        return new Planned(held, planned.columns(), List.of(), false);
+    }
+
+    private Planned plan(Query query) {
+        if (!binder.clause().allowsSubqueries()) {
+            throw new SqlException(
+                    SqlState.FEATURE_NOT_SUPPORTED,
+                    "cannot use subquery in " + binder.clause().singularLabel());
+        }
+        BindingState.Mark mark = state.mark();
+        state.descend(1);
+        BoundQuery bound = new QueryBinder(state, binder.scope()).bind(query);
+        state.ascend(1);
+        WithBinder.refuseRecursion(state, mark, "within a subquery");
+        return new Planned(
+                state.planner.plan(bound.query()).operator(),
+                bound.columns(),
+                state.outerReferences(mark),
+                bound.query().isVolatile());
+    }
+
+    private Expression expression(
+            Subquery.Kind kind, Planned planned, Expression output, List<Operand> compared) {
+        List<Expression> operands = new ArrayList<>();
+        compared.forEach(operand -> operands.add(operand.value()));
+        operands.addAll(planned.outerReferences());
+        Volatility volatility =
+                planned.isVolatile() && !operands.isEmpty()
+                        ? Volatility.VOLATILE
+                        : Volatility.STABLE;
+        var subquery =
+                new Subquery(
+                        state.nextSubqueryNumber(),
+                        kind,
+                        planned.root(),
+                        output,
+                        operands,
+                        volatility,
+                        state.slots.allocate());
+        return operands.isEmpty() ? new Cached(subquery, state.slots.allocate()) : subquery;
+    }
+}

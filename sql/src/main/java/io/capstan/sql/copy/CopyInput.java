@@ -1,0 +1,81 @@
+package io.capstan.sql.copy;
+
+import io.capstan.core.Bytes;
+import io.capstan.sql.api.SqlClient;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
+
+/// The client's `COPY` data as one stream of bytes, however it was cut into pieces.
+final class CopyInput {
+    static final int END = -1;
+
+    /// A longer row, which an unclosed quote can cause, is the error 54000.
+    static final int MAX_ROW_BYTES = 16 << 20;
+
+    /// More fields than a table can have columns; a longer row is refused before it is complete.
+    static final int MAX_FIELDS = 2_000;
+
+    private final SqlClient client;
+    private byte[] piece = new byte[0];
+    private int position;
+    private int rowBytes;
+    private boolean ended;
+
+    CopyInput(SqlClient client) {
+        this.client = client;
+    }
+
+    static SqlException malformed(String message) {
+        return new SqlException(SqlState.BAD_COPY_FILE_FORMAT, message);
+    }
+
+    void beginRow() {
+        rowBytes = 0;
+    }
+
+    /// The next byte, or [#END], without consuming it.
+    int peek() {
+        while (position == piece.length) if (!fetch()) return END;
+        return piece[position] & 0xff;
+    }
+
+    int read() {
+        int next = peek();
+        if (next == END) return END;
+        if (++rowBytes > MAX_ROW_BYTES)
+            throw new SqlException(
+                    SqlState.PROGRAM_LIMIT_EXCEEDED,
+                    "a row of COPY data exceeds the limit of " + MAX_ROW_BYTES + " bytes");
+        position++;
+        return next;
+    }
+
+    /// Consumes the next byte if it is this one.
+    boolean skip(int expected) {
+        return peek() == expected && read() == expected;
+    }
+
+    boolean isAtLineEnd() {
+        int next = peek();
+        return next == '\n' || next == '\r' || next == END;
+    }
+
+    void skipLineEnd() {
+        skip('\r');
+        skip('\n');
+    }
+
+    /// Discards what the client sends after an end-of-data marker.
+    void skipRest() {
+        while (peek() != END) position = piece.length;
+    }
+
+    private boolean fetch() {
+        Bytes next = ended ? null : client.readCopyData();
+        ended = next == null;
+        if (next == null) return false;
+        piece = next.toArray();
+        position = 0;
+        return true;
+    }
+}

@@ -1,0 +1,112 @@
+package io.capstan.sql.ddl;
+
+import io.capstan.sql.binder.Clause;
+import io.capstan.sql.binder.RowExpression;
+import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.expression.Rows;
+import io.capstan.sql.parser.Parser;
+import io.capstan.sql.schema.ColumnDefault;
+import io.capstan.sql.schema.SequenceDefinition;
+import io.capstan.sql.schema.TableColumn;
+import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.syntax.ColumnDefinition;
+import io.capstan.sql.syntax.SourceExpr;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Changes the default, identity or nullability of one column.
+record ColumnAlteration(SchemaEdit edit, TableDefinition table, TableColumn column) {
+    /// Gives the existing rows their value of a new column. If it is the same for all, it is stored
+    /// once in the catalog; otherwise the table is rewritten.
+    void fillWithDefault() {
+        if (column.defaultValue() instanceof ColumnDefault.None) return;
+        if (column.defaultValue() instanceof ColumnDefault.Value value
+                && value.sequenceOid() == 0) {
+            var expressions = new TableExpressions(edit, table);
+            RowExpression bound =
+                    expressions.assignment(
+                            Parser.parseExpression(value.expression().sql()),
+                            column,
+                            Clause.COLUMN_DEFAULT);
+            if (!bound.isVolatile()) {
+                replace(
+                        column.withMissingValue(
+                                bound.evaluate(expressions.start(), new Object[0])));
+                return;
+            }
+        }
+        new StorageUpdate(
+                        edit,
+                        new StorageUpdate.Recomputation(
+                                table.oid(), column.number(), _ -> Rows.DEFAULT))
+                .run();
+    }
+
+    void setDefault(@Nullable SourceExpr value) {
+        refuseIdentity();
+        if (column.defaultValue() instanceof ColumnDefault.Generated)
+            throw error(SqlState.SYNTAX_ERROR, "is a generated column");
+        replace(
+                column.withDefault(
+                        value == null
+                                ? ColumnDefault.NONE
+                                : new TableExpressions(edit, table)
+                                        .defaultValue(value.expr(), column)));
+    }
+
+    void setNotNull(boolean notNull) {
+        if (!notNull) refuseIdentity();
+        if (!notNull && table.primaryKey().filter(key -> key.uses(column.number())).isPresent()) {
+            throw SqlErrors.of(
+                    SqlState.INVALID_TABLE_DEFINITION,
+                    "column \"%s\" is in a primary key",
+                    column.name());
+        }
+        replace(column.withNotNull(notNull));
+    }
+
+    void addIdentity(ColumnDefinition.Identity identity) {
+        SqlState state = SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE;
+        if (!column.notNull())
+            throw error(state, "must be declared NOT NULL before identity can be added");
+        if (column.defaultValue() instanceof ColumnDefault.Identity)
+            throw error(state, "is already an identity column");
+        if (!(column.defaultValue() instanceof ColumnDefault.None))
+            throw error(state, "already has a default value");
+        new NewColumns(edit, table.oid()).addIdentity(column, identity);
+    }
+
+    void dropIdentity(boolean ifExists) {
+        if (!(column.defaultValue() instanceof ColumnDefault.Identity identity)) {
+            edit.failUnless(
+                    ifExists,
+                    error(SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE, "is not an identity column"));
+            return;
+        }
+        replace(column.withDefault(ColumnDefault.NONE));
+        SequenceDefinition sequence = edit.catalog().sequence(identity.sequenceOid());
+        var removal = new Removal(edit);
+        removal.removeRelations(List.of(sequence));
+        removal.finish(false, Removal.describe(sequence));
+    }
+
+    private void refuseIdentity() {
+        if (column.defaultValue() instanceof ColumnDefault.Identity)
+            throw error(SqlState.SYNTAX_ERROR, "is an identity column");
+    }
+
+    private void replace(TableColumn changed) {
+        edit.put(table.with(changed));
+    }
+
+    private SqlException error(SqlState state, String predicate) {
+        return SqlErrors.of(
+                state,
+                "column \"%s\" of relation \"%s\" %s",
+                column.name(),
+                table.name(),
+                predicate);
+    }
+}

@@ -1,0 +1,75 @@
+package io.capstan.sql.ddl;
+
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.relation.Column;
+import io.capstan.sql.schema.Catalog;
+import io.capstan.sql.schema.CatalogEntry;
+import io.capstan.sql.schema.ObjectComment;
+import io.capstan.sql.schema.RelationDefinition;
+import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.syntax.Ddl;
+import io.capstan.sql.syntax.QualifiedName;
+import io.capstan.sql.table.CatalogNamespace;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// COMMENT ON.
+record Comments(SchemaEdit edit) {
+    void set(Ddl.Comment comment) {
+        QualifiedName name = comment.name();
+        int oid =
+                switch (comment.kind()) {
+                    case DATABASE -> throw SqlException.unsupported("COMMENT ON DATABASE");
+                    case SCHEMA -> new Schemas(edit).find(name.name(), false).orElseThrow().oid();
+                    case INDEX ->
+                            edit.context()
+                                    .names()
+                                    .findIndex(name)
+                                    .orElseThrow(() -> CatalogNamespace.undefinedRelation(name))
+                                    .index()
+                                    .oid();
+                    case TABLE, VIEW, SEQUENCE -> {
+                        RelationDefinition relation = edit.relation(name, false).orElseThrow();
+                        SchemaEdit.requireKind(relation, name, comment.kind());
+                        yield relation.oid();
+                    }
+                };
+        replace(oid, 0, comment.text());
+    }
+
+    void set(Ddl.CommentOnColumn comment) {
+        RelationDefinition relation = edit.relation(comment.table(), false).orElseThrow();
+        Column column =
+                edit.context().names().relation(relation).columns().stream()
+                        .filter(found -> !found.hidden() && found.name().equals(comment.column()))
+                        .findFirst()
+                        .orElseThrow(() -> SchemaEdit.undefinedColumn(relation, comment.column()));
+        replace(relation.oid(), column.number(), comment.text());
+    }
+
+    /// Removes the comments on objects that were dropped.
+    void removeOrphans() {
+        Catalog catalog = edit.catalog();
+        Set<Integer> indexes = new TreeSet<>();
+        catalog.tables()
+                .forEach(table -> table.allIndexes().forEach(index -> indexes.add(index.oid())));
+        for (ObjectComment comment : catalog.comments()) {
+            CatalogEntry object = catalog.entry(comment.objectOid()).orElse(null);
+            boolean columnDropped =
+                    comment.column() != 0
+                            && object instanceof TableDefinition table
+                            && table.position(comment.column()) < 0;
+            if (columnDropped || (object == null && !indexes.contains(comment.objectOid())))
+                edit.remove(comment.oid());
+        }
+    }
+
+    private void replace(int objectOid, int column, @Nullable String text) {
+        for (ObjectComment old : edit.catalog().comments()) {
+            if (old.objectOid() == objectOid && old.column() == column) edit.remove(old.oid());
+        }
+        if (text != null && !text.isEmpty())
+            edit.put(new ObjectComment(edit.newId(), objectOid, column, text));
+    }
+}

@@ -1,0 +1,67 @@
+package io.capstan.sql.ddl;
+
+import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.store.Keyspace;
+import io.capstan.sql.store.KvDatabase;
+import io.capstan.sql.syntax.Ddl;
+import io.capstan.sql.syntax.Option;
+import io.capstan.sql.table.transaction.Database;
+import io.capstan.sql.table.transaction.KeyspaceNames;
+import java.util.regex.Pattern;
+
+/// CREATE DATABASE and DROP DATABASE. They create and drop keyspaces, so no rollback undoes them.
+record Databases(SchemaEdit edit) {
+    /// The options that ask for what every database has anyway.
+    private static final Pattern USUAL_OPTION =
+            Pattern.compile(
+                    "encoding=(utf-?8|unicode)|template=template[01]"
+                            + "|(locale|lc_collate|lc_ctype)=(c|posix)",
+                    Pattern.CASE_INSENSITIVE);
+
+    void create(Ddl.CreateDatabase create) {
+        String name = create.name();
+        for (Option option : create.options()) {
+            String text = option.name() + "=" + option.value();
+            if (!USUAL_OPTION.matcher(text).matches())
+                throw SqlException.unsupported("CREATE DATABASE with " + text)
+                        .at(option.position());
+        }
+        if (!KeyspaceNames.isValidDatabaseName(name))
+            throw SqlErrors.of(SqlState.INVALID_NAME, "invalid database name \"%s\"", name)
+                    .withHint("Use at most 40 ASCII letters, digits, '_' and '-'.");
+        if (exists(name))
+            throw SqlErrors.of(SqlState.DUPLICATE_DATABASE, "database \"%s\" already exists", name);
+        Database.create(edit.database().store(), name);
+    }
+
+    void drop(String name, boolean ifExists) {
+        if (!exists(name)) {
+            edit.failUnless(
+                    ifExists,
+                    SqlErrors.of(
+                            SqlState.INVALID_CATALOG_NAME, "database \"%s\" does not exist", name));
+            return;
+        }
+        if (name.equals(edit.database().name()))
+            throw new SqlException(
+                    SqlState.OBJECT_IN_USE, "cannot drop the currently open database");
+        if (KeyspaceNames.BUILT_IN_DATABASES.contains(name))
+            throw SqlException.unsupported("dropping the built-in database \"" + name + "\"");
+        KvDatabase store = edit.database().store();
+        String main = KeyspaceNames.ofDatabase(name);
+        // The main keyspace goes last, so that an interrupted statement can be repeated.
+        store.keyspaces().stream()
+                .map(Keyspace::name)
+                .filter(keyspace -> keyspace.startsWith(main + "."))
+                .toList()
+                .forEach(store::dropKeyspace);
+        store.dropKeyspace(main);
+    }
+
+    private boolean exists(String name) {
+        return KeyspaceNames.BUILT_IN_DATABASES.contains(name)
+                || KeyspaceNames.databases(edit.database().store()).contains(name);
+    }
+}

@@ -1,0 +1,63 @@
+package io.capstan.sql.ddl;
+
+import io.capstan.sql.error.Notice;
+import io.capstan.sql.syntax.Ddl;
+import io.capstan.sql.table.write.WriteContext;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+
+/// Passes each schema statement to the code that runs it.
+public final class DdlStatements {
+    private DdlStatements() {}
+
+    /// The statement's name, as in its command tag.
+    public static String command(Ddl statement) {
+        return switch (statement) {
+            case Ddl.CreateTable _ -> "CREATE TABLE";
+            case Ddl.CreateTableAs _ -> "CREATE TABLE AS";
+            case Ddl.CreateIndex _ -> "CREATE INDEX";
+            case Ddl.CreateView _ -> "CREATE VIEW";
+            case Ddl.CreateSequence _ -> "CREATE SEQUENCE";
+            case Ddl.CreateSchema _ -> "CREATE SCHEMA";
+            case Ddl.CreateDatabase _ -> "CREATE DATABASE";
+            case Ddl.AlterTable _ -> "ALTER TABLE";
+            case Ddl.AlterSequence _ -> "ALTER SEQUENCE";
+            case Ddl.Rename rename -> "ALTER " + rename.kind();
+            case Ddl.Drop drop -> "DROP " + drop.kind();
+            case Ddl.Truncate _ -> "TRUNCATE TABLE";
+            case Ddl.Comment _, Ddl.CommentOnColumn _ -> "COMMENT";
+        };
+    }
+
+    /// Whether a rollback undoes the statement. It does not for whole databases.
+    public static boolean isTransactional(Ddl statement) {
+        return !(statement instanceof Ddl.CreateDatabase
+                || (statement instanceof Ddl.Drop drop && drop.kind() == Ddl.ObjectKind.DATABASE));
+    }
+
+    /// Runs the statement and returns its command tag.
+    public static String run(Ddl statement, WriteContext context, Consumer<Notice> notices) {
+        var edit = new SchemaEdit(context, notices);
+        OptionalLong selectedRows = OptionalLong.empty();
+        switch (statement) {
+            case Ddl.CreateTable create -> new TableCreation(edit).create(create);
+            case Ddl.CreateTableAs create ->
+                    selectedRows = new TableCreation(edit).createFromQuery(create);
+            case Ddl.CreateIndex create -> new Indexes(edit).create(create);
+            case Ddl.CreateView create -> new Views(edit).create(create);
+            case Ddl.CreateSequence create -> new SequenceChanges(edit).create(create);
+            case Ddl.CreateSchema create -> new Schemas(edit).create(create);
+            case Ddl.CreateDatabase create -> new Databases(edit).create(create);
+            case Ddl.AlterTable alter -> TableAlteration.run(alter, edit);
+            case Ddl.AlterSequence alter -> new SequenceChanges(edit).alter(alter);
+            case Ddl.Rename rename -> new Renames(edit).rename(rename);
+            case Ddl.Drop drop -> new DropStatement(edit, drop).run();
+            case Ddl.Truncate truncate -> new Truncation(edit).run(truncate);
+            case Ddl.Comment comment -> new Comments(edit).set(comment);
+            case Ddl.CommentOnColumn comment -> new Comments(edit).set(comment);
+        }
+        new StorageUpdate(edit).run();
+        new Comments(edit).removeOrphans();
+        return selectedRows.isPresent() ? "SELECT " + selectedRows.getAsLong() : command(statement);
+    }
+}

@@ -1,0 +1,75 @@
+package io.capstan.sql.ddl;
+
+import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.schema.Catalog;
+import io.capstan.sql.schema.RelationDefinition;
+import io.capstan.sql.syntax.Ddl;
+import io.capstan.sql.syntax.QualifiedName;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/// Finds the objects that a DROP names, and has them removed.
+record DropStatement(SchemaEdit edit, Ddl.Drop drop) {
+    void run() {
+        var removal = new Removal(edit);
+        List<QualifiedName> names = drop.names();
+        switch (drop.kind()) {
+            case TABLE, VIEW, SEQUENCE ->
+                    removal.removeRelations(
+                            names.stream()
+                                    .flatMap(name -> relation(name).stream())
+                                    .distinct()
+                                    .toList());
+            case INDEX -> names.forEach(name -> dropIndex(name, removal));
+            case SCHEMA ->
+                    names.forEach(name ->
+                            new Schemas(edit)
+                                    .find(name.name(), drop.ifExists())
+                                    .ifPresent(removal::removeSchema));
+            case DATABASE ->
+                    names.forEach(name -> new Databases(edit).drop(name.name(), drop.ifExists()));
+        }
+        removal.finish(
+                drop.cascade(), names.size() == 1 ? kindName() + " " + names.getFirst() : null);
+    }
+
+    private Optional<RelationDefinition> relation(QualifiedName name) {
+        Optional<RelationDefinition> found = edit.find(name);
+        if (found.isPresent()) SchemaEdit.requireKind(found.get(), name, drop.kind());
+        else if (edit.context().names().findIndex(name).isPresent())
+            throw SchemaEdit.wrongKind(name, drop.kind());
+        else reportMissing(SqlState.UNDEFINED_TABLE, name);
+        return found;
+    }
+
+    private void dropIndex(QualifiedName name, Removal removal) {
+        Catalog.TableIndex found = edit.context().names().findIndex(name).orElse(null);
+        if (found == null) {
+            if (edit.find(name).isPresent()) throw SchemaEdit.wrongKind(name, drop.kind());
+            reportMissing(SqlState.UNDEFINED_OBJECT, name);
+            return;
+        }
+        if (found.index().isConstraint())
+            throw Removal.required(
+                    "index " + name, Removal.describeConstraint(found.table(), name.name()));
+        removal.removeIndex(found.table().oid(), found.index());
+    }
+
+    private void reportMissing(SqlState state, QualifiedName name) {
+        edit.failUnless(
+                drop.ifExists(),
+                edit.inMissingSchema(name)
+                        .orElse(
+                                SqlErrors.of(
+                                        state,
+                                        "%s \"%s\" does not exist",
+                                        kindName(),
+                                        name.name())));
+    }
+
+    private String kindName() {
+        return drop.kind().name().toLowerCase(Locale.ROOT);
+    }
+}

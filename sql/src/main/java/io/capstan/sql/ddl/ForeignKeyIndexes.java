@@ -1,0 +1,57 @@
+package io.capstan.sql.ddl;
+
+import io.capstan.sql.schema.IndexDefinition;
+import io.capstan.sql.schema.TableDefinition;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/// Gives every table exactly the hidden indexes that foreign keys need.
+///
+/// A child has an index on the key's columns, so that proving "no child has this key" conflicts
+/// only with writers of that key. A parent has a copy of its referenced primary key, so that a
+/// child can lock the key without blocking updates of the row's other columns.
+final class ForeignKeyIndexes {
+    private record Shape(IndexDefinition.Kind kind, List<Integer> columns) {}
+
+    private ForeignKeyIndexes() {}
+
+    static void update(SchemaEdit edit) {
+        List<TableDefinition> tables = edit.catalog().tables();
+        Set<Integer> referencedIndexes = new TreeSet<>();
+        tables.forEach(table ->
+                table.foreignKeys().forEach(key -> referencedIndexes.add(key.parentIndexOid())));
+        for (TableDefinition table : tables) update(edit, table, needed(table, referencedIndexes));
+    }
+
+    private static void update(SchemaEdit edit, TableDefinition table, Set<Shape> needed) {
+        TableDefinition updated = table;
+        for (IndexDefinition index : table.allIndexes()) {
+            if (index.isHidden() && !needed.remove(new Shape(index.kind(), index.columns())))
+                updated = updated.without(index.oid());
+        }
+        for (Shape shape : needed) {
+            int id = edit.change().newStorageId(table.storage().keyspace());
+            List<IndexDefinition.Part> parts =
+                    shape.columns().stream().map(IndexDefinition.Part::ascending).toList();
+            updated =
+                    updated.with(
+                            new IndexDefinition(
+                                    id, "foreign key", shape.kind(), 0, id, parts, null, true));
+        }
+        if (!updated.equals(table)) edit.put(updated);
+    }
+
+    private static Set<Shape> needed(TableDefinition table, Set<Integer> referencedIndexes) {
+        Set<Shape> needed = new LinkedHashSet<>();
+        table.foreignKeys()
+                .forEach(key ->
+                        needed.add(new Shape(IndexDefinition.Kind.REFERENCING, key.columns())));
+        table.primaryKey()
+                .filter(key -> referencedIndexes.contains(key.oid()))
+                .ifPresent(key ->
+                        needed.add(new Shape(IndexDefinition.Kind.REFERENCED, key.columns())));
+        return needed;
+    }
+}

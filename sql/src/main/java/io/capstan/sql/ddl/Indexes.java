@@ -1,0 +1,154 @@
+package io.capstan.sql.ddl;
+
+import io.capstan.sql.binder.Clause;
+import io.capstan.sql.binder.RowExpression;
+import io.capstan.sql.binder.TypeResolver;
+import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.schema.IndexDefinition;
+import io.capstan.sql.schema.StoredExpression;
+import io.capstan.sql.schema.TableColumn;
+import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.store.Keyspace;
+import io.capstan.sql.syntax.Ddl;
+import io.capstan.sql.syntax.Expr;
+import io.capstan.sql.syntax.IndexElement;
+import io.capstan.sql.syntax.QualifiedName;
+import io.capstan.sql.syntax.SourceExpr;
+import io.capstan.sql.type.KeyEncoding;
+import io.capstan.sql.type.SqlType;
+import java.util.List;
+
+/// CREATE INDEX, and the rules for all index keys.
+record Indexes(SchemaEdit edit) {
+    private static final int MAX_PARTS = 32;
+
+    /// These order text by bytes, as the C collation does anyway.
+    private static final List<String> OPERATOR_CLASSES =
+            List.of("text_pattern_ops", "varchar_pattern_ops", "bpchar_pattern_ops");
+
+    void create(Ddl.CreateIndex create) {
+        refuseUnsupported(create);
+        TableDefinition table = edit.requireTable(create.table());
+        requirePartCount(create.elements().size());
+        var expressions = new TableExpressions(edit, table);
+        List<IndexDefinition.Part> parts =
+                create.elements().stream()
+                        .map(element -> part(element, table, expressions))
+                        .toList();
+        SourceExpr where = create.where();
+        StoredExpression predicate =
+                where == null
+                        ? null
+                        : expressions.store(
+                                immutable(
+                                        expressions
+                                                .scope()
+                                                .condition(where.expr(), Clause.INDEX_PREDICATE),
+                                        "predicate"));
+        String name =
+                create.name() != null ? create.name() : generatedName(table, create.elements());
+        if (!edit.claimName(table.schemaOid(), name, create.ifNotExists())) return;
+        var kind = create.unique() ? IndexDefinition.Kind.UNIQUE : IndexDefinition.Kind.PLAIN;
+        edit.put(
+                table.with(
+                        new IndexDefinition(
+                                edit.newId(),
+                                name,
+                                kind,
+                                0,
+                                newStorageId(table),
+                                parts,
+                                predicate,
+                                !create.nullsNotDistinct())));
+    }
+
+    int newStorageId(TableDefinition table) {
+        Keyspace keyspace = table.storage().keyspace();
+        if (keyspace.transactional()) return edit.change().newStorageId(keyspace);
+        throw SqlException.unsupported("a secondary index on a quorum table")
+                .withDetail(
+                        "Without transactions, a row and its index entry cannot change together.");
+    }
+
+    static void requirePartCount(int count) {
+        if (count > MAX_PARTS)
+            throw SqlErrors.of(
+                    SqlState.TOO_MANY_COLUMNS,
+                    "cannot use more than %s columns in an index",
+                    MAX_PARTS);
+    }
+
+    static void requireIndexable(SqlType type) {
+        if (!type.isComparable())
+            throw SqlErrors.of(
+                    SqlState.UNDEFINED_OBJECT,
+                    "data type %s has no default operator class for access method \"btree\"",
+                    type.displayName());
+        if (!KeyEncoding.supports(type))
+            throw SqlException.unsupported("an index on type " + type.displayName());
+    }
+
+    private static void refuseUnsupported(Ddl.CreateIndex create) {
+        if (!create.method().equals("btree"))
+            throw SqlException.unsupported("index method \"" + create.method() + "\"");
+        if (!create.include().isEmpty()) throw SqlException.unsupported("CREATE INDEX ... INCLUDE");
+        if (!create.options().isEmpty()) throw SqlException.unsupported("CREATE INDEX ... WITH");
+        if (create.concurrently())
+            throw SqlException.unsupported("CREATE INDEX CONCURRENTLY")
+                    .withHint(
+                            "Without CONCURRENTLY, writers of the table wait while the index is"
+                                    + " built.");
+    }
+
+    private static IndexDefinition.Part part(
+            IndexElement element, TableDefinition table, TableExpressions expressions) {
+        if (element.collation() != null) TypeResolver.checkCollation(element.collation());
+        QualifiedName operatorClass = element.operatorClass();
+        if (operatorClass != null && !OPERATOR_CLASSES.contains(operatorClass.name()))
+            throw SqlException.unsupported("operator class \"" + operatorClass + "\"");
+        String name = element.column();
+        if (name == null) {
+            RowExpression key =
+                    immutable(
+                            expressions
+                                    .scope()
+                                    .value(element.key().expr(), Clause.INDEX_EXPRESSION),
+                            "expression");
+            requireIndexable(key.type());
+            return new IndexDefinition.Part(
+                    0, expressions.store(key), element.descending(), element.nullsFirst());
+        }
+        TableColumn column =
+                table.column(name)
+                        .orElseThrow(() ->
+                                SqlErrors.of(
+                                        SqlState.UNDEFINED_COLUMN,
+                                        "column \"%s\" does not exist",
+                                        name));
+        requireIndexable(column.type());
+        return new IndexDefinition.Part(
+                column.number(), null, element.descending(), element.nullsFirst());
+    }
+
+    static RowExpression immutable(RowExpression expression, String role) {
+        if (expression.isImmutable()) return expression;
+        throw SqlErrors.of(
+                SqlState.INVALID_OBJECT_DEFINITION,
+                "functions in index %s must be marked IMMUTABLE",
+                role);
+    }
+
+    private String generatedName(TableDefinition table, List<IndexElement> elements) {
+        List<String> labels =
+                elements.stream().map(element -> label(element.key().expr())).toList();
+        return GeneratedNames.choose(
+                table.name(), labels, "idx", name -> edit.isNameTaken(table.schemaOid(), name));
+    }
+
+    private static String label(Expr key) {
+        if (key instanceof Expr.ColumnRef column) return column.name();
+        return key instanceof Expr.FunctionCall call ? call.name().name() : "expr";
+    }
+}

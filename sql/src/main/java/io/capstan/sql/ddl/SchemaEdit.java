@@ -1,0 +1,214 @@
+package io.capstan.sql.ddl;
+
+import io.capstan.sql.error.Notice;
+import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.schema.Catalog;
+import io.capstan.sql.schema.CatalogEntry;
+import io.capstan.sql.schema.IndexDefinition;
+import io.capstan.sql.schema.RelationDefinition;
+import io.capstan.sql.schema.TableColumn;
+import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.store.Keyspace;
+import io.capstan.sql.syntax.Ddl;
+import io.capstan.sql.syntax.QualifiedName;
+import io.capstan.sql.table.CatalogNamespace;
+import io.capstan.sql.table.transaction.Database;
+import io.capstan.sql.table.transaction.SchemaChange;
+import io.capstan.sql.table.write.WriteContext;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/// The catalog while one statement changes it, with the lookups that all such statements need.
+/// Every edit is at once visible to the transaction; if the statement fails, its savepoint undoes
+/// them.
+final class SchemaEdit {
+    private final WriteContext context;
+    private final Consumer<Notice> notices;
+    private final SchemaChange change;
+    private Catalog matchingStorage;
+
+    SchemaEdit(WriteContext context, Consumer<Notice> notices) {
+        this.context = context;
+        this.notices = notices;
+        this.change = context.transaction().lockCatalog();
+        this.matchingStorage = context.transaction().catalog();
+    }
+
+    WriteContext context() {
+        return context;
+    }
+
+    SchemaChange change() {
+        return change;
+    }
+
+    Database database() {
+        return context.transaction().database();
+    }
+
+    Catalog catalog() {
+        return context.transaction().catalog();
+    }
+
+    /// The last catalog whose indexes and constraints the stored rows are known to match.
+    Catalog catalogOfStorage() {
+        return matchingStorage;
+    }
+
+    void markStorageCurrent() {
+        matchingStorage = catalog();
+    }
+
+    int newId() {
+        return database().newId();
+    }
+
+    TableDefinition table(int oid) {
+        return catalog().table(oid);
+    }
+
+    void put(CatalogEntry entry) {
+        context.transaction().editCatalog(catalog().with(entry));
+    }
+
+    void remove(int oid) {
+        context.transaction().editCatalog(catalog().without(oid));
+    }
+
+    /// The table with new, empty storage for its rows and indexes.
+    TableDefinition withNewStorage(TableDefinition table) {
+        Keyspace keyspace = table.storage().keyspace();
+        TableDefinition moved =
+                table.withStorage(table.storage().withId(change.newStorageId(keyspace)));
+        for (IndexDefinition index : table.allIndexes()) {
+            if (!index.isPrimary())
+                moved = moved.with(index.withStorageId(change.newStorageId(keyspace)));
+        }
+        return moved;
+    }
+
+    void notice(Notice notice) {
+        notices.accept(notice);
+    }
+
+    /// Throws the error, unless the statement has IF EXISTS or IF NOT EXISTS; then it is a notice.
+    void failUnless(boolean tolerated, SqlException error) {
+        if (!tolerated) throw error;
+        notice(Notice.of(error.getMessage() + ", skipping"));
+    }
+
+    /// The schema in which a relation with this name is created.
+    int schemaFor(QualifiedName name) {
+        context.names().requireThisDatabase(name);
+        List<String> candidates =
+                name.schema() == null
+                        ? context.names().existingSearchPath()
+                        : List.of(name.schema());
+        if (candidates.isEmpty())
+            throw new SqlException(
+                            SqlState.INVALID_SCHEMA_NAME,
+                            "no schema has been selected to create in")
+                    .at(name.position());
+        String schema = candidates.getFirst();
+        if (CatalogNamespace.isSystemSchema(schema))
+            throw SqlErrors.of(
+                    SqlState.INSUFFICIENT_PRIVILEGE,
+                    "permission denied to create \"%s.%s\"",
+                    schema,
+                    name.name());
+        return catalog()
+                .schema(schema)
+                .orElseThrow(() -> Schemas.undefined(schema).at(name.position()))
+                .oid();
+    }
+
+    boolean isNameTaken(int schemaOid, String name) {
+        return context.names().relation(catalog().schema(schemaOid).name(), name).isPresent()
+                || catalog().index(schemaOid, name).isPresent();
+    }
+
+    /// Whether a relation or index can get the name. If not, fails unless `ifNotExists`.
+    boolean claimName(int schemaOid, String name, boolean ifNotExists) {
+        if (!isNameTaken(schemaOid, name)) return true;
+        failUnless(
+                ifNotExists,
+                SqlErrors.of(SqlState.DUPLICATE_TABLE, "relation \"%s\" already exists", name));
+        return false;
+    }
+
+    /// A relation whose definition SQL may change.
+    Optional<RelationDefinition> find(QualifiedName name) {
+        Optional<RelationDefinition> found = context.names().find(name);
+        if (found.orElse(null) instanceof TableDefinition table
+                && table.storage().isKeyValueTable()) {
+            throw SqlException.unsupported("a schema statement on key-value table \"" + name + "\"")
+                    .withHint("Use the command capstan table.");
+        }
+        return found;
+    }
+
+    /// Empty, after a notice, only with `ifExists`.
+    Optional<RelationDefinition> relation(QualifiedName name, boolean ifExists) {
+        Optional<RelationDefinition> found = find(name);
+        if (found.isEmpty())
+            failUnless(
+                    ifExists,
+                    inMissingSchema(name).orElse(CatalogNamespace.undefinedRelation(name)));
+        return found;
+    }
+
+    Optional<SqlException> inMissingSchema(QualifiedName name) {
+        return Optional.ofNullable(name.schema())
+                .filter(schema ->
+                        !CatalogNamespace.isSystemSchema(schema)
+                                && catalog().schema(schema).isEmpty())
+                .map(Schemas::undefined);
+    }
+
+    TableDefinition requireTable(QualifiedName name) {
+        if (find(name).isEmpty() && context.names().findIndex(name).isPresent())
+            throw wrongKind(name, Ddl.ObjectKind.TABLE);
+        if (relation(name, false).orElseThrow() instanceof TableDefinition table) return table;
+        throw wrongKind(name, Ddl.ObjectKind.TABLE);
+    }
+
+    static void requireKind(RelationDefinition relation, QualifiedName name, Ddl.ObjectKind kind) {
+        if (!relation.kindName().equalsIgnoreCase(kind.name())) throw wrongKind(name, kind);
+    }
+
+    static SqlException wrongKind(QualifiedName name, Ddl.ObjectKind kind) {
+        return SqlErrors.of(
+                SqlState.WRONG_OBJECT_TYPE,
+                "\"%s\" is not %s %s",
+                name.name(),
+                kind == Ddl.ObjectKind.INDEX ? "an" : "a",
+                kind.name().toLowerCase(Locale.ROOT));
+    }
+
+    static TableColumn requireColumn(TableDefinition table, String name) {
+        return table.column(name).orElseThrow(() -> undefinedColumn(table, name));
+    }
+
+    static SqlException undefinedColumn(RelationDefinition relation, String name) {
+        return SqlErrors.of(
+                SqlState.UNDEFINED_COLUMN,
+                "column \"%s\" of relation \"%s\" does not exist",
+                name,
+                relation.name());
+    }
+
+    /// Deferred foreign key checks refer to the table's present indexes.
+    void requireNoDeferredChecks(TableDefinition table, String command) {
+        if (!context.deferredChecks().involve(table.oid())) return;
+        throw SqlErrors.of(
+                        SqlState.OBJECT_IN_USE,
+                        "cannot %s \"%s\" because it has pending trigger events",
+                        command,
+                        table.name())
+                .withHint("Run SET CONSTRAINTS ALL IMMEDIATE first.");
+    }
+}

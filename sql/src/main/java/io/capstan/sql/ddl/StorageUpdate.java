@@ -1,0 +1,139 @@
+package io.capstan.sql.ddl;
+
+import io.capstan.sql.relation.RowCursor;
+import io.capstan.sql.schema.Catalog;
+import io.capstan.sql.schema.CheckConstraint;
+import io.capstan.sql.schema.ForeignKey;
+import io.capstan.sql.schema.IndexDefinition;
+import io.capstan.sql.schema.TableColumn;
+import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.table.StoredTable;
+import io.capstan.sql.table.write.RowRules;
+import io.capstan.sql.table.write.TableBuilder;
+import io.capstan.sql.table.write.WriteContext;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Makes the stored rows match the edited catalog: rewrites tables, builds new indexes, and checks
+/// new constraints. It reads a table only after excluding its writers.
+final class StorageUpdate {
+    /// Asks for a rewrite of a table in which one column gets a value computed from the old row.
+    record Recomputation(int tableOid, int column, ValueSource value) {}
+
+    /// Computes a value, or [Rows#DEFAULT], from a row with the table's former columns.
+    interface ValueSource {
+        @Nullable Object compute(@Nullable Object[] oldRow);
+    }
+
+    private final SchemaEdit edit;
+    private final WriteContext context;
+    private final Catalog before;
+    private final @Nullable Recomputation recomputation;
+
+    StorageUpdate(SchemaEdit edit) {
+        this(edit, null);
+    }
+
+    StorageUpdate(SchemaEdit edit, @Nullable Recomputation recomputation) {
+        this.edit = edit;
+        this.context = edit.context();
+        this.before = edit.catalogOfStorage();
+        this.recomputation = recomputation;
+    }
+
+    void run() {
+        ForeignKeyIndexes.update(edit);
+        List<TableDefinition> surviving =
+                before.tables().stream()
+                        .filter(old -> edit.catalog().entry(old.oid()).isPresent())
+                        .toList();
+        for (TableDefinition old : surviving) update(old, edit.table(old.oid()));
+        for (TableDefinition old : surviving) validateForeignKeys(old, edit.table(old.oid()));
+        edit.markStorageCurrent();
+    }
+
+    private void update(TableDefinition old, TableDefinition table) {
+        boolean sameKey =
+                old.primaryKey()
+                        .map(IndexDefinition::oid)
+                        .equals(table.primaryKey().map(IndexDefinition::oid));
+        if (!sameKey || (recomputation != null && recomputation.tableOid() == table.oid())) {
+            rewrite(old, edit.withNewStorage(table));
+            return;
+        }
+        if (old.equals(table)) return;
+        List<Integer> newIndexes = new ArrayList<>(table.storageIds());
+        newIndexes.removeAll(old.storageIds());
+        if (newIndexes.isEmpty() && !hasNewNotNull(old, table) && !hasNewCheck(old, table)) return;
+        edit.change().excludeWriters(old);
+        new TableBuilder(context, table)
+                .fill(context.writable(table).stored().scanAll(context), newIndexes);
+    }
+
+    private static boolean hasNewNotNull(TableDefinition old, TableDefinition table) {
+        return table.columns().stream()
+                .filter(TableColumn::notNull)
+                .anyMatch(column ->
+                        old.position(column.number()) < 0
+                                ? column.missingValue() == null
+                                : !old.column(column.number()).notNull());
+    }
+
+    private static boolean hasNewCheck(TableDefinition old, TableDefinition table) {
+        return table.checks().stream()
+                .filter(CheckConstraint::validated)
+                .anyMatch(check ->
+                        old.checks().stream()
+                                .noneMatch(
+                                        known -> known.oid() == check.oid() && known.validated()));
+    }
+
+    private void rewrite(TableDefinition old, TableDefinition table) {
+        edit.change().excludeWriters(old);
+        edit.put(table);
+        RowCursor oldRows =
+                new StoredTable(before.schema(old.schemaOid()).name(), old).scanAll(context);
+        var rules = new RowRules(context.writable(table), context);
+        int[] oldPositions =
+                table.columns().stream()
+                        .mapToInt(column -> old.position(column.number()))
+                        .toArray();
+        RowCursor newRows =
+                () -> {
+                    @Nullable Object[] oldRow = oldRows.next();
+                    if (oldRow == null) return null;
+                    @Nullable Object[] row = rules.newRow();
+                    for (int i = 0; i < oldPositions.length; i++) {
+                        if (oldPositions[i] >= 0) row[i] = oldRow[oldPositions[i]];
+                    }
+                    if (recomputation != null)
+                        row[table.position(recomputation.column())] =
+                                recomputation.value().compute(oldRow);
+                    rules.complete(row);
+                    return row;
+                };
+        new TableBuilder(context, table).fill(newRows, table.storageIds());
+    }
+
+    private void validateForeignKeys(TableDefinition old, TableDefinition table) {
+        for (ForeignKey key : table.foreignKeys()) {
+            boolean held =
+                    old.foreignKeys().stream()
+                            .anyMatch(known -> known.oid() == key.oid() && known.validated());
+            boolean valuesChanged =
+                    isRecomputed(table.oid(), key.columns())
+                            || isRecomputed(key.parentOid(), key.parentColumns());
+            if (!key.validated() || (held && !valuesChanged)) continue;
+            edit.change().excludeWriters(table);
+            edit.change().excludeWriters(edit.table(key.parentOid()));
+            new TableBuilder(context, table).validateForeignKey(key);
+        }
+    }
+
+    private boolean isRecomputed(int tableOid, List<Integer> columns) {
+        return recomputation != null
+                && recomputation.tableOid() == tableOid
+                && columns.contains(recomputation.column());
+    }
+}

@@ -1,0 +1,127 @@
+package io.capstan.sql.ddl;
+
+import io.capstan.sql.binder.TypeResolver;
+import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.schema.TableColumn;
+import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.syntax.AlterAction;
+import io.capstan.sql.syntax.Ddl;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// ALTER TABLE. The actions take effect in the order in which they are written.
+///
+/// @param table the definition before one action
+record TableAlteration(SchemaEdit edit, TableDefinition table) {
+    static void run(Ddl.AlterTable alter, SchemaEdit edit) {
+        if (edit.relation(alter.name(), alter.ifExists()).isEmpty()) return;
+        TableDefinition table = edit.requireTable(alter.name());
+        edit.requireNoDeferredChecks(table, "ALTER TABLE");
+        for (AlterAction action : alter.actions()) {
+            new TableAlteration(edit, edit.table(table.oid())).apply(action);
+            new StorageUpdate(edit).run();
+        }
+    }
+
+    private void apply(AlterAction action) {
+        switch (action) {
+            case AlterAction.AddColumn add -> addColumn(add);
+            case AlterAction.DropColumn drop -> dropColumn(drop);
+            case AlterAction.RenameColumn rename -> new Renames(edit).renameColumn(table, rename);
+            case AlterAction.SetDefault set -> column(set.column()).setDefault(set.value());
+            case AlterAction.SetNotNull set -> column(set.column()).setNotNull(set.notNull());
+            case AlterAction.SetType set ->
+                    new TypeChange(edit, table, SchemaEdit.requireColumn(table, set.column()))
+                            .run(TypeResolver.resolve(set.type()), set.using());
+            case AlterAction.AddIdentity add -> column(add.column()).addIdentity(add.identity());
+            case AlterAction.DropIdentity drop ->
+                    column(drop.column()).dropIdentity(drop.ifExists());
+            case AlterAction.AddConstraint add ->
+                    new Constraints(edit, table.oid()).add(add.constraint(), !add.notValid());
+            case AlterAction.DropConstraint drop -> dropConstraint(drop);
+            case AlterAction.ValidateConstraint validate -> validateConstraint(validate.name());
+            case AlterAction.RenameConstraint rename ->
+                    new Renames(edit).renameConstraint(table, rename);
+            case AlterAction.SetOptions _ ->
+                    throw SqlException.unsupported("changing the policy of a table")
+                            .withHint(
+                                    "Create a table with the new policy, copy the rows, and rename"
+                                            + " it.");
+        }
+    }
+
+    private ColumnAlteration column(String name) {
+        return new ColumnAlteration(edit, table, SchemaEdit.requireColumn(table, name));
+    }
+
+    private void addColumn(AlterAction.AddColumn add) {
+        if (table.column(add.column().name()).isPresent()) {
+            edit.failUnless(add.ifNotExists(), duplicateColumn(table, add.column().name()));
+            return;
+        }
+        new NewColumns(edit, table.oid()).add(List.of(add.column()));
+        new Constraints(edit, table.oid()).addAll(add.column().constraints());
+        TableDefinition widened = edit.table(table.oid());
+        new ColumnAlteration(edit, widened, widened.columns().getLast()).fillWithDefault();
+    }
+
+    static SqlException duplicateColumn(TableDefinition table, String name) {
+        return SqlErrors.of(
+                SqlState.DUPLICATE_COLUMN,
+                "column \"%s\" of relation \"%s\" already exists",
+                name,
+                table.name());
+    }
+
+    private void dropColumn(AlterAction.DropColumn drop) {
+        Optional<TableColumn> column = table.column(drop.column());
+        if (column.isEmpty()) {
+            edit.failUnless(drop.ifExists(), SchemaEdit.undefinedColumn(table, drop.column()));
+            return;
+        }
+        var removal = new Removal(edit);
+        removal.removeColumn(table, column.get());
+        removal.finish(drop.cascade(), Removal.describe(table, column.get()));
+    }
+
+    private void dropConstraint(AlterAction.DropConstraint drop) {
+        Integer oid = table.constraintOids().get(drop.name());
+        if (oid == null) {
+            edit.failUnless(drop.ifExists(), Constraints.undefined(table, drop.name()));
+            return;
+        }
+        var removal = new Removal(edit);
+        table.indexes().stream()
+                .filter(index -> index.constraintOid() == oid)
+                .findFirst()
+                .ifPresentOrElse(
+                        index -> removal.removeIndex(table.oid(), index),
+                        () -> edit.put(table.without(oid)));
+        removal.finish(drop.cascade(), Removal.describeConstraint(table, drop.name()));
+    }
+
+    private void validateConstraint(String name) {
+        if (!table.constraintOids().containsKey(name)) throw Constraints.undefined(table, name);
+        Stream<TableDefinition> asCheck =
+                table.checks().stream()
+                        .filter(check -> check.name().equals(name))
+                        .map(check -> table.with(check.asValidated()));
+        Stream<TableDefinition> asKey =
+                table.foreignKeys().stream()
+                        .filter(key -> key.name().equals(name))
+                        .map(key -> table.with(key.asValidated()));
+        edit.put(
+                Stream.concat(asCheck, asKey)
+                        .findFirst()
+                        .orElseThrow(() ->
+                                SqlErrors.of(
+                                        SqlState.WRONG_OBJECT_TYPE,
+                                        "constraint \"%s\" of relation \"%s\" is not a foreign key"
+                                                + " or check constraint",
+                                        name,
+                                        table.name())));
+    }
+}

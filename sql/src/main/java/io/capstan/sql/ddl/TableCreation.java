@@ -1,0 +1,103 @@
+package io.capstan.sql.ddl;
+
+import io.capstan.sql.binder.BoundStatement;
+import io.capstan.sql.binder.StatementBinder;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.plan.QueryPlan;
+import io.capstan.sql.relation.RowCursor;
+import io.capstan.sql.schema.TableColumn;
+import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.syntax.Ddl;
+import io.capstan.sql.syntax.Option;
+import io.capstan.sql.syntax.QualifiedName;
+import io.capstan.sql.syntax.TableConstraint;
+import io.capstan.sql.table.write.TableBuilder;
+import io.capstan.sql.table.write.WritableTable;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+
+/// CREATE TABLE and CREATE TABLE AS.
+record TableCreation(SchemaEdit edit) {
+    void create(Ddl.CreateTable create) {
+        OptionalInt created =
+                createEmpty(
+                        create.name(),
+                        create.ifNotExists(),
+                        create.persistence(),
+                        create.options());
+        if (created.isEmpty()) return;
+        int oid = created.getAsInt();
+        new NewColumns(edit, oid).add(create.columns());
+        List<TableConstraint> constraints = new ArrayList<>(create.constraints());
+        create.columns().forEach(column -> constraints.addAll(column.constraints()));
+        new Constraints(edit, oid).addAll(constraints);
+        requireKeyIfQuorum(edit.table(oid));
+    }
+
+    /// Returns the number of rows if the query ran.
+    OptionalLong createFromQuery(Ddl.CreateTableAs create) {
+        StatementBinder binder = WritableTable.expressionBinder(edit.context().names());
+        QueryPlan query = binder.query(create.query());
+        BoundStatement bound = binder.finish();
+        if (create.columns().size() > query.columns().size())
+            throw new SqlException(SqlState.SYNTAX_ERROR, "too many column names were specified");
+        OptionalInt created =
+                createEmpty(
+                        create.name(),
+                        create.ifNotExists(),
+                        create.persistence(),
+                        create.options());
+        if (created.isEmpty()) return OptionalLong.empty();
+        TableDefinition table = edit.table(created.getAsInt());
+        requireKeyIfQuorum(table);
+        for (TableColumn column : NewColumns.ofQuery(query, create.columns()))
+            table = table.with(column);
+        edit.put(table);
+        return create.withData()
+                ? OptionalLong.of(
+                        fill(table, query.open(bound.start(edit.context(), new Object[0]))))
+                : OptionalLong.empty();
+    }
+
+    private long fill(TableDefinition table, RowCursor source) {
+        int columnCount = table.columns().size();
+        RowCursor rows =
+                () -> {
+                    @Nullable Object[] values = source.next();
+                    if (values == null) return null;
+                    @Nullable Object[] row = Arrays.copyOf(values, columnCount + 1);
+                    row[columnCount] = edit.context().newRowId();
+                    return row;
+                };
+        return new TableBuilder(edit.context(), table).fill(rows, table.storageIds());
+    }
+
+    private OptionalInt createEmpty(
+            QualifiedName name,
+            boolean ifNotExists,
+            Ddl.Persistence persistence,
+            List<Option> options) {
+        if (persistence != Ddl.Persistence.PERMANENT)
+            throw SqlException.unsupported("CREATE " + persistence + " TABLE");
+        int schemaOid = edit.schemaFor(name);
+        if (!edit.claimName(schemaOid, name.name(), ifNotExists)) return OptionalInt.empty();
+        int oid = edit.newId();
+        edit.put(
+                TableDefinition.empty(
+                        oid,
+                        schemaOid,
+                        name.name(),
+                        new TablePlacement(edit).place(oid, name.name(), options)));
+        return OptionalInt.of(oid);
+    }
+
+    private static void requireKeyIfQuorum(TableDefinition table) {
+        if (!table.storage().keyspace().transactional() && table.primaryKey().isEmpty())
+            throw SqlException.unsupported("a quorum table without a primary key");
+    }
+}

@@ -1,0 +1,110 @@
+package io.capstan.sql.ddl;
+
+import io.capstan.sql.binder.Clause;
+import io.capstan.sql.binder.RowExpression;
+import io.capstan.sql.binder.RowScope;
+import io.capstan.sql.binder.StatementBinder;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.expression.Execution;
+import io.capstan.sql.parser.Parser;
+import io.capstan.sql.relation.Column;
+import io.capstan.sql.schema.Catalog;
+import io.capstan.sql.schema.ColumnDefault;
+import io.capstan.sql.schema.SchemaDefinition;
+import io.capstan.sql.schema.SequenceDefinition;
+import io.capstan.sql.schema.StoredExpression;
+import io.capstan.sql.schema.TableColumn;
+import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.syntax.Expr;
+import io.capstan.sql.table.StoredTable;
+import io.capstan.sql.table.write.WritableTable;
+import io.capstan.sql.type.Identifiers;
+import java.util.List;
+import java.util.Optional;
+
+/// Binds the expressions of a table's definition, and gives them their stored form.
+final class TableExpressions {
+    private final SchemaEdit edit;
+    private final StoredTable table;
+    private final StatementBinder binder;
+    private final RowScope scope;
+
+    TableExpressions(SchemaEdit edit, TableDefinition definition) {
+        this.edit = edit;
+        this.table =
+                new StoredTable(edit.catalog().schema(definition.schemaOid()).name(), definition);
+        this.binder = WritableTable.expressionBinder(edit.context().names());
+        this.scope = binder.scope(table.name(), table.columns());
+    }
+
+    RowScope scope() {
+        return scope;
+    }
+
+    /// Ends the binding, so that the expressions can be evaluated.
+    Execution start() {
+        return binder.finish().start(edit.context(), new Object[0]);
+    }
+
+    StoredExpression store(RowExpression expression) {
+        try {
+            // The stored text has more parentheses, so it can be too deep although the original is
+            // not.
+            var _ = Parser.parseExpression(expression.sql());
+        } catch (SqlException error) {
+            throw error.withoutPosition();
+        }
+        return new StoredExpression(
+                expression.sql(),
+                expression.columns().stream()
+                        .map(position -> table.columns().get(position).number())
+                        .toList());
+    }
+
+    RowExpression assignment(Expr value, TableColumn column, Clause clause) {
+        RowScope visible = clause == Clause.COLUMN_DEFAULT ? binder.emptyScope() : scope;
+        return visible.assignment(
+                value, new Column(column.name(), column.type(), column.number()), clause);
+    }
+
+    ColumnDefault defaultValue(Expr value, TableColumn column) {
+        RowExpression bound = assignment(value, column, Clause.COLUMN_DEFAULT);
+        if (value instanceof Expr.NullLiteral) return ColumnDefault.NONE;
+        return calledSequence(value)
+                .map(sequence -> nextValueOf(sequence, edit.catalog()))
+                .orElseGet(() -> new ColumnDefault.Value(store(bound), 0));
+    }
+
+    static ColumnDefault nextValueOf(SequenceDefinition sequence, Catalog catalog) {
+        String schema = catalog.schema(sequence.schemaOid()).name();
+        String prefix =
+                schema.equals(SchemaDefinition.PUBLIC.name())
+                        ? ""
+                        : Identifiers.quote(schema) + ".";
+        String sql =
+                "nextval("
+                        + Identifiers.quoteLiteral(prefix + Identifiers.quote(sequence.name()))
+                        + "::regclass)";
+        return new ColumnDefault.Value(new StoredExpression(sql, List.of()), sequence.oid());
+    }
+
+    private Optional<SequenceDefinition> calledSequence(Expr value) {
+        if (!(value instanceof Expr.FunctionCall call && call.name().name().equals("nextval")))
+            return Optional.empty();
+        Expr argument = call.arguments().getFirst();
+        Expr name = argument instanceof Expr.Cast cast ? cast.operand() : argument;
+        if (!(name instanceof Expr.StringLiteral literal)) return Optional.empty();
+        return edit.find(Parser.parseQualifiedName(literal.value()))
+                .filter(SequenceDefinition.class::isInstance)
+                .map(SequenceDefinition.class::cast);
+    }
+
+    ColumnDefault generated(Expr value, TableColumn column) {
+        RowExpression bound = assignment(value, column, Clause.GENERATED_COLUMN);
+        if (!bound.isImmutable())
+            throw new SqlException(
+                    SqlState.INVALID_OBJECT_DEFINITION, "generation expression is not immutable");
+        return new ColumnDefault.Generated(store(bound));
+    }
+}

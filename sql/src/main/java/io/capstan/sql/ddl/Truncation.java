@@ -1,0 +1,53 @@
+package io.capstan.sql.ddl;
+
+import io.capstan.sql.error.Notice;
+import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.schema.Catalog;
+import io.capstan.sql.schema.SequenceDefinition;
+import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.syntax.Ddl;
+import java.util.ArrayList;
+import java.util.List;
+
+/// TRUNCATE gives tables new, empty storage. The old rows are removed later, so it takes the same
+/// time for any number of rows.
+record Truncation(SchemaEdit edit) {
+    void run(Ddl.Truncate truncate) {
+        for (TableDefinition table : withChildren(truncate)) {
+            edit.requireNoDeferredChecks(table, "TRUNCATE");
+            edit.put(edit.withNewStorage(table));
+            if (!truncate.restartIdentity()) continue;
+            for (SequenceDefinition sequence : edit.catalog().sequencesOf(table.oid()))
+                edit.put(sequence.restarted(edit.newId(), sequence.options().start()));
+        }
+        edit.markStorageCurrent();
+    }
+
+    private List<TableDefinition> withChildren(Ddl.Truncate truncate) {
+        List<TableDefinition> tables =
+                new ArrayList<>(
+                        truncate.tables().stream().map(edit::requireTable).distinct().toList());
+        for (int i = 0; i < tables.size(); i++) {
+            for (Catalog.Reference reference : edit.catalog().referencesTo(tables.get(i).oid())) {
+                TableDefinition child = reference.child();
+                if (tables.contains(child)) continue;
+                if (!truncate.cascade()) throw referenced(tables.get(i), child);
+                edit.notice(Notice.of("truncate cascades to table \"" + child.name() + "\""));
+                tables.add(child);
+            }
+        }
+        return tables;
+    }
+
+    private static SqlException referenced(TableDefinition parent, TableDefinition child) {
+        return new SqlException(
+                        SqlState.FEATURE_NOT_SUPPORTED,
+                        "cannot truncate a table referenced in a foreign key constraint")
+                .withDetail(
+                        SqlErrors.format(
+                                "Table \"%s\" references \"%s\".", child.name(), parent.name()))
+                .withHint("Name both tables, or use TRUNCATE ... CASCADE.");
+    }
+}

@@ -1,0 +1,134 @@
+package io.capstan.sql.ddl;
+
+import io.capstan.sql.binder.BoundStatement;
+import io.capstan.sql.binder.StatementBinder;
+import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.plan.OutputColumn;
+import io.capstan.sql.plan.QueryPlan;
+import io.capstan.sql.relation.Column;
+import io.capstan.sql.relation.Relation;
+import io.capstan.sql.relation.View;
+import io.capstan.sql.schema.RelationDefinition;
+import io.capstan.sql.schema.TableColumn;
+import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.schema.ViewDefinition;
+import io.capstan.sql.syntax.Ddl;
+import io.capstan.sql.table.CatalogNamespace;
+import io.capstan.sql.table.write.WritableTable;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/// CREATE VIEW, and the search for the views that a change would break.
+record Views(SchemaEdit edit) {
+    void create(Ddl.CreateView create) {
+        StatementBinder binder = WritableTable.expressionBinder(edit.context().names());
+        QueryPlan query = binder.query(create.query());
+        List<ViewDefinition.Dependency> dependencies = dependencies(binder.finish());
+        if (create.columns().size() > query.columns().size())
+            throw new SqlException(
+                    SqlState.SYNTAX_ERROR, "CREATE VIEW specifies more column names than columns");
+        int schemaOid = edit.schemaFor(create.name());
+        String name = create.name().name();
+        RelationDefinition old =
+                create.orReplace() ? edit.catalog().relation(schemaOid, name).orElse(null) : null;
+        var view =
+                new ViewDefinition(
+                        old == null ? edit.newId() : old.oid(),
+                        schemaOid,
+                        name,
+                        NewColumns.ofQuery(query, create.columns()),
+                        create.queryText(),
+                        dependencies);
+        if (old == null) edit.claimName(schemaOid, name, false);
+        else if (old instanceof ViewDefinition replaced) requireCompatible(replaced, view);
+        else throw SchemaEdit.wrongKind(create.name(), Ddl.ObjectKind.VIEW);
+        edit.put(view);
+    }
+
+    /// Of relations with the same name, the one in the search path comes first: an unqualified name
+    /// in the query means that one.
+    private List<ViewDefinition.Dependency> dependencies(BoundStatement query) {
+        return query.relations().stream()
+                .filter(relation -> edit.catalog().entry(relation.oid()).isPresent())
+                .sorted(Comparator.comparing(relation -> !isInSearchPath(relation)))
+                .map(relation ->
+                        new ViewDefinition.Dependency(
+                                relation.oid(),
+                                relation.columns().stream()
+                                        .mapToInt(Column::number)
+                                        .max()
+                                        .orElse(0)))
+                .distinct()
+                .toList();
+    }
+
+    private boolean isInSearchPath(Relation relation) {
+        return edit.context()
+                .names()
+                .relation(null, relation.name())
+                .filter(found -> found.oid() == relation.oid())
+                .isPresent();
+    }
+
+    private static void requireCompatible(ViewDefinition old, ViewDefinition view) {
+        if (view.reads(view.oid()))
+            throw SqlErrors.of(
+                    SqlState.INVALID_OBJECT_DEFINITION,
+                    "view \"%s\" cannot read itself",
+                    view.name());
+        if (view.columns().size() < old.columns().size())
+            throw new SqlException(
+                    SqlState.INVALID_TABLE_DEFINITION, "cannot drop columns from view");
+        for (int i = 0; i < old.columns().size(); i++) {
+            TableColumn was = old.columns().get(i);
+            TableColumn now = view.columns().get(i);
+            if (!was.name().equals(now.name()))
+                throw SqlErrors.of(
+                        SqlState.INVALID_TABLE_DEFINITION,
+                        "cannot change name of view column \"%s\" to \"%s\"",
+                        was.name(),
+                        now.name());
+            if (!was.type().equals(now.type()))
+                throw SqlErrors.of(
+                        SqlState.INVALID_TABLE_DEFINITION,
+                        "cannot change data type of view column \"%s\" from %s to %s",
+                        was.name(),
+                        was.type().format(),
+                        now.type().format());
+        }
+    }
+
+    List<ViewDefinition> reading(int relationOid) {
+        return edit.catalog().views().stream().filter(view -> view.reads(relationOid)).toList();
+    }
+
+    /// A view uses a column if it notices that the column has another name.
+    List<ViewDefinition> using(TableDefinition table, TableColumn column) {
+        return changedBy(table.with(column.withName("")));
+    }
+
+    /// The views whose query would fail, or have other columns or another plan, with this table.
+    List<ViewDefinition> changedBy(TableDefinition changed) {
+        CatalogNamespace before = edit.context().names();
+        CatalogNamespace after = before.with(edit.catalog().with(changed));
+        return reading(changed.oid()).stream()
+                .filter(view -> !meaning(view, before).equals(meaning(view, after)))
+                .toList();
+    }
+
+    private record Meaning(List<OutputColumn> columns, List<String> plan) {}
+
+    private static Optional<Meaning> meaning(ViewDefinition definition, CatalogNamespace names) {
+        var view = (View) names.relation(definition);
+        try {
+            QueryPlan plan =
+                    WritableTable.expressionBinder(names.forView(view)).query(view.query());
+            return Optional.of(new Meaning(plan.columns(), plan.explain(null)));
+        } catch (SqlException _) {
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,93 @@
+package io.capstan.sql.dml;
+
+import io.capstan.sql.binder.Clause;
+import io.capstan.sql.binder.RowScope;
+import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.parser.Parser;
+import io.capstan.sql.schema.IndexDefinition;
+import io.capstan.sql.schema.StoredExpression;
+import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.syntax.Dml;
+import io.capstan.sql.syntax.Expr;
+import io.capstan.sql.syntax.IndexElement;
+import io.capstan.sql.type.Identifiers;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/// Finds the unique indexes that an ON CONFLICT clause means. Expressions are compared by their
+/// canonical text.
+final class Arbiters {
+    private Arbiters() {}
+
+    static List<IndexDefinition> of(Dml.OnConflict clause, TableDefinition table, RowScope scope) {
+        List<IndexDefinition> unique =
+                table.indexes().stream().filter(IndexDefinition::isUnique).toList();
+        if (clause.constraint() != null) return List.of(named(clause.constraint(), table));
+        if (clause.target().isEmpty()) return unique;
+        Set<String> keys = new TreeSet<>();
+        for (IndexElement element : clause.target())
+            keys.add(scope.value(element.key().expr(), Clause.INDEX_EXPRESSION).sql());
+        Set<String> conditions =
+                clause.targetWhere() == null
+                        ? new TreeSet<>()
+                        : conjuncts(clause.targetWhere(), scope);
+        List<IndexDefinition> matching =
+                unique.stream()
+                        .filter(index ->
+                                keysOf(index, table).equals(keys)
+                                        && covers(index, conditions, scope))
+                        .toList();
+        if (!matching.isEmpty()) return matching;
+        throw new SqlException(
+                SqlState.INVALID_COLUMN_REFERENCE,
+                "there is no unique or exclusion constraint matching the ON CONFLICT"
+                        + " specification");
+    }
+
+    private static IndexDefinition named(String constraint, TableDefinition table) {
+        if (!table.constraintOids().containsKey(constraint)) {
+            throw SqlErrors.of(
+                    SqlState.UNDEFINED_OBJECT,
+                    "constraint \"%s\" for table \"%s\" does not exist",
+                    constraint,
+                    table.name());
+        }
+        return table.indexes().stream()
+                .filter(index -> index.isConstraint() && index.name().equals(constraint))
+                .findFirst()
+                .orElseThrow(() ->
+                        new SqlException(
+                                SqlState.WRONG_OBJECT_TYPE,
+                                "constraint in ON CONFLICT clause has no associated index"));
+    }
+
+    private static Set<String> keysOf(IndexDefinition index, TableDefinition table) {
+        Set<String> keys = new TreeSet<>();
+        for (IndexDefinition.Part part : index.parts()) {
+            keys.add(
+                    part.expression() == null
+                            ? Identifiers.quote(table.column(part.column()).name())
+                            : part.expression().sql());
+        }
+        return keys;
+    }
+
+    /// Whether every row that meets the conditions is in the index.
+    private static boolean covers(IndexDefinition index, Set<String> conditions, RowScope scope) {
+        StoredExpression predicate = index.predicate();
+        return predicate == null
+                || conditions.containsAll(
+                        conjuncts(Parser.parseExpression(predicate.sql()), scope));
+    }
+
+    private static Set<String> conjuncts(Expr condition, RowScope scope) {
+        Set<String> texts = new TreeSet<>();
+        if (condition instanceof Expr.And and)
+            and.operands().forEach(operand -> texts.addAll(conjuncts(operand, scope)));
+        else texts.add(scope.condition(condition, Clause.INDEX_PREDICATE).sql());
+        return texts;
+    }
+}

@@ -1,0 +1,104 @@
+package io.capstan.sql.dml;
+
+import io.capstan.sql.api.ResultColumn;
+import io.capstan.sql.api.SqlClient;
+import io.capstan.sql.copy.CopyOptions;
+import io.capstan.sql.copy.CopyReader;
+import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.schema.ColumnDefault;
+import io.capstan.sql.schema.TableColumn;
+import io.capstan.sql.syntax.Command;
+import io.capstan.sql.syntax.Name;
+import io.capstan.sql.syntax.Option;
+import io.capstan.sql.syntax.QualifiedName;
+import io.capstan.sql.table.write.RowBatches;
+import io.capstan.sql.table.write.RowRules;
+import io.capstan.sql.table.write.WritableTable;
+import io.capstan.sql.table.write.WriteContext;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// COPY FROM STDIN: an INSERT of the rows that the client sends.
+public final class CopyIn {
+    private final WriteContext context;
+    private final WritableTable table;
+    private final List<Integer> positions = new ArrayList<>();
+    private final List<ResultColumn> columns = new ArrayList<>();
+    private final CopyOptions options;
+
+    /// Does everything that may have to be repeated, because the client sends its data only once.
+    public CopyIn(Command.CopyFrom copy, WriteContext context) {
+        this.context = context;
+        QualifiedName name = copy.table();
+        this.table =
+                TargetColumns.table(
+                        new QualifiedName(
+                                name.database(),
+                                name.schema(),
+                                name.name(),
+                                SqlException.NO_POSITION),
+                        context);
+        List<Name> names =
+                copy.columns().stream()
+                        .map(column -> new Name(column, SqlException.NO_POSITION))
+                        .toList();
+        for (int position : TargetColumns.positions(table.definition(), names)) {
+            TableColumn column = table.definition().columns().get(position);
+            if (column.defaultValue() instanceof ColumnDefault.Generated) {
+                if (names.isEmpty()) continue;
+                throw SqlErrors.of(
+                        SqlState.INVALID_COLUMN_REFERENCE,
+                        "column \"%s\" is a generated column",
+                        column.name());
+            }
+            positions.add(position);
+            columns.add(
+                    new ResultColumn(
+                            column.name(), column.type(), table.stored().oid(), column.number()));
+        }
+        this.options = options(copy.options(), true, columns);
+        context.transaction().dependOn(table.definition());
+        context.transaction().verifyCatalog();
+    }
+
+    /// Checks the options of a COPY in either direction.
+    public static CopyOptions options(
+            List<Option> written, boolean isFrom, List<ResultColumn> columns) {
+        List<CopyOptions.Option> options =
+                written.stream()
+                        .map(option ->
+                                new CopyOptions.Option(
+                                        option.name(),
+                                        option.value() == null
+                                                ? option.columns()
+                                                : List.of(option.value()),
+                                        option.position()))
+                        .toList();
+        return CopyOptions.of(options, isFrom, columns.stream().map(ResultColumn::name).toList());
+    }
+
+    /// Returns the number of rows.
+    public long run(SqlClient client) {
+        CopyReader reader =
+                CopyReader.open(
+                        options, table.stored().name(), columns, client, context.functions());
+        var rules = new RowRules(table, context);
+        var batches = new RowBatches(() -> nextRow(reader, rules), context.functions());
+        batches.forEach(context.writes().writer(table, batches.isLarge())::insert);
+        context.writes().finish();
+        return batches.rowCount();
+    }
+
+    private @Nullable Object @Nullable [] nextRow(CopyReader reader, RowRules rules) {
+        @Nullable Object[] values = reader.next();
+        if (values == null) return null;
+        @Nullable Object[] row = rules.newRow();
+        for (int i = 0; i < values.length; i++) row[positions.get(i)] = values[i];
+        rules.complete(row);
+
+        return row;
+    }
+}

@@ -1,0 +1,86 @@
+package io.capstan.sql.dml;
+
+import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.schema.ColumnDefault;
+import io.capstan.sql.schema.SequenceDefinition;
+import io.capstan.sql.schema.TableColumn;
+import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.schema.ViewDefinition;
+import io.capstan.sql.syntax.Name;
+import io.capstan.sql.syntax.QualifiedName;
+import io.capstan.sql.table.CatalogNamespace;
+import io.capstan.sql.table.write.WritableTable;
+import io.capstan.sql.table.write.WriteContext;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/// Resolves the table and the columns that a statement writes.
+final class TargetColumns {
+    private TargetColumns() {}
+
+    static WritableTable table(QualifiedName name, WriteContext context) {
+        return switch (context.names()
+                .find(name)
+                .orElseThrow(() -> notFound(name, context.names()).at(name.position()))) {
+            case TableDefinition table -> context.writable(table);
+            case ViewDefinition view ->
+                    throw SqlException.unsupported("writing to view \"" + view.name() + "\"");
+            case SequenceDefinition sequence ->
+                    throw SqlErrors.of(
+                            SqlState.WRONG_OBJECT_TYPE,
+                            "cannot change sequence \"%s\"",
+                            sequence.name());
+        };
+    }
+
+    private static SqlException notFound(QualifiedName name, CatalogNamespace names) {
+        if (names.findIndex(name).isEmpty()) return CatalogNamespace.undefinedRelation(name);
+        return SqlErrors.of(SqlState.WRONG_OBJECT_TYPE, "\"%s\" is an index", name.name());
+    }
+
+    /// The positions of the named columns, or of all columns if none is named.
+    static List<Integer> positions(TableDefinition table, List<Name> names) {
+        if (names.isEmpty()) return IntStream.range(0, table.columns().size()).boxed().toList();
+        List<Integer> positions = new ArrayList<>();
+        for (Name name : names) {
+            TableColumn column =
+                    table.column(name.value())
+                            .orElseThrow(() ->
+                                    SqlErrors.of(
+                                                    SqlState.UNDEFINED_COLUMN,
+                                                    "column \"%s\" of relation \"%s\" does not"
+                                                            + " exist",
+                                                    name.value(),
+                                                    table.name())
+                                            .at(name.position()));
+            int position = table.position(column.number());
+            if (positions.contains(position))
+                throw SqlErrors.of(
+                                SqlState.DUPLICATE_COLUMN,
+                                "column \"%s\" specified more than once",
+                                name.value())
+                        .at(name.position());
+            positions.add(position);
+        }
+        return positions;
+    }
+
+    /// Whether only the table itself may give the column a value.
+    static boolean isGeneratedAlways(TableColumn column) {
+        return column.defaultValue() instanceof ColumnDefault.Generated
+                || (column.defaultValue() instanceof ColumnDefault.Identity identity
+                        && identity.always());
+    }
+
+    static SqlException generatedAlways(String template, TableColumn column) {
+        String kind =
+                column.defaultValue() instanceof ColumnDefault.Generated
+                        ? "a generated column"
+                        : "an identity column defined as GENERATED ALWAYS";
+        return SqlErrors.of(SqlState.GENERATED_ALWAYS, template, column.name())
+                .withDetail(SqlErrors.format("Column \"%s\" is %s.", column.name(), kind));
+    }
+}

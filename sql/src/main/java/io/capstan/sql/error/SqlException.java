@@ -1,0 +1,128 @@
+package io.capstan.sql.error;
+
+import org.jspecify.annotations.Nullable;
+
+/// Ends a statement with an error for the client.
+///
+/// The code that detects the error gives the state and the message. Its callers add what only they
+/// know, such as the position; these methods change the exception and return it.
+public final class SqlException extends RuntimeException {
+    /// The position of an error that does not point into the statement.
+    public static final int NO_POSITION = 0;
+
+    private static final long serialVersionUID = 1;
+
+    private final SqlState state;
+    private final String message;
+    private int position = NO_POSITION;
+    private @Nullable String detail;
+    private @Nullable String hint;
+    private @Nullable String context;
+    private @Nullable String schema;
+    private @Nullable String table;
+    private @Nullable String column;
+    private @Nullable String constraint;
+
+    public SqlException(SqlState state, String message) {
+        this(state, message, null);
+    }
+
+    public SqlException(SqlState state, String message, @Nullable Throwable cause) {
+        super(message, cause);
+        this.state = state;
+        this.message = message;
+    }
+
+    /// Refuses a feature by name: "`feature` is not supported".
+    public static SqlException unsupported(String feature) {
+        return new SqlException(SqlState.FEATURE_NOT_SUPPORTED, feature + " is not supported");
+    }
+
+    /// Points at a character of the statement, counted from 1. The first position given stays,
+    /// because the innermost caller knows the most exact one.
+    public SqlException at(int characterPosition) {
+        if (position == NO_POSITION) {
+            position = characterPosition;
+        }
+        return this;
+    }
+
+    /// Removes a position that points into a text the client did not send, such as a view.
+    public SqlException withoutPosition() {
+        position = NO_POSITION;
+        return this;
+    }
+
+    public SqlException withDetail(String text) {
+        detail = text;
+        return this;
+    }
+
+    public SqlException withHint(String text) {
+        hint = text;
+        return this;
+    }
+
+    /// Says what was in progress, for example `COPY accounts, line 3`.
+    public SqlException withContext(String text) {
+        context = text;
+        return this;
+    }
+
+    public SqlException withTable(String schemaName, String tableName) {
+        schema = schemaName;
+        table = tableName;
+        return this;
+    }
+
+    public SqlException withColumn(String name) {
+        column = name;
+        return this;
+    }
+
+    public SqlException withConstraint(String name) {
+        constraint = name;
+        return this;
+    }
+
+    @Override
+    public String getMessage() {
+        return message;
+    }
+
+    public SqlState state() {
+        return state;
+    }
+
+    public int position() {
+        return position;
+    }
+
+    public @Nullable String detail() {
+        return detail;
+    }
+
+    public @Nullable String hint() {
+        return hint;
+    }
+
+    public @Nullable String context() {
+        return context;
+    }
+
+    public @Nullable String schema() {
+        return schema;
+    }
+
+    public @Nullable String table() {
+        return table;
+    }
+
+    public @Nullable String column() {
+        return column;
+    }
+
+    public @Nullable String constraint() {
+        return constraint;
+    }
+}

@@ -1,0 +1,55 @@
+package io.capstan.sql.execution;
+
+import io.capstan.sql.expression.Execution;
+import io.capstan.sql.expression.MemoryBudget;
+import io.capstan.sql.expression.SlotList;
+import io.capstan.sql.relation.RowCursor;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Reads a query of WITH. All its scans share one cache, so the query runs once, and only as far as
+/// some scan reads.
+public record CommonTableScan(String name, Subplan query, StateCache cache, SlotList slots)
+        implements Operator {
+    private record SharedRows(
+            List<@Nullable Object[]> known, RowCursor remaining, MemoryBudget memory) {
+        @Nullable Object @Nullable [] get(int index) {
+            if (index < known.size()) {
+                return known.get(index);
+            }
+            @Nullable Object[] row = remaining.next();
+            if (row != null) {
+                memory.reserve(row);
+                known.add(row);
+            }
+            return row;
+        }
+    }
+
+    @Override
+    public Cursor newCursor(Execution execution, int demand) {
+        SharedRows shared =
+                cache.get(
+                        execution,
+                        SharedRows.class,
+                        memory ->
+                                new SharedRows(
+                                        new ArrayList<>(), query.open(execution, demand), memory));
+        RowCursor rows =
+                new RowCursor() {
+                    private int position;
+
+                    @Override
+                    public @Nullable Object @Nullable [] next() {
+                        return shared.get(position++);
+                    }
+                };
+        return Cursor.over(rows, slots, execution);
+    }
+
+    @Override
+    public Description describe() {
+        return Description.of("CTE Scan on " + name, query.root());
+    }
+}

@@ -1,0 +1,39 @@
+package io.capstan.sql.execution;
+
+import io.capstan.sql.expression.Execution;
+import io.capstan.sql.expression.Expression;
+import io.capstan.sql.type.Values;
+import java.util.List;
+
+/// Evaluates expressions into slots for each row.
+public record Compute(Operator input, List<Output> outputs) implements Operator {
+    /// An expression and the slot of its value.
+    public record Output(Expression value, int slot) {}
+
+    public static Operator of(Operator input, List<Output> outputs) {
+        return outputs.isEmpty() ? input : new Compute(input, outputs);
+    }
+
+    @Override
+    public Cursor newCursor(Execution execution, int demand) {
+        Cursor rows = input.open(execution, demand);
+        return () -> {
+            if (!rows.next()) {
+                return false;
+            }
+            long computedBytes = 0;
+            for (Output output : outputs) {
+                Object value = output.value().evaluate(execution);
+                computedBytes += Values.sizeBytes(value);
+                execution.memory().requireFree(computedBytes);
+                execution.set(output.slot(), value);
+            }
+            return true;
+        };
+    }
+
+    @Override
+    public Description describe() {
+        return input.describe().using(outputs.stream().map(Output::value).toList());
+    }
+}

@@ -1,0 +1,50 @@
+package io.capstan.sql.execution;
+
+import io.capstan.sql.expression.Execution;
+import io.capstan.sql.expression.SlotList;
+
+/// FULL JOIN: a left join, followed by the right rows that found no match.
+public record FullJoin(
+        Operator left,
+        SlotList leftSlots,
+        Operator right,
+        SlotList rightSlots,
+        HashMatch match,
+        int memorySlot)
+        implements Operator {
+    @Override
+    public Cursor newCursor(Execution execution, int demand) {
+        var table = new JoinTable(rightSlots, match, execution);
+        table.fill(right, execution.renewMemory(memorySlot), Long.MAX_VALUE);
+        Cursor outer = left.open(execution, demand);
+        return new Cursor() {
+            private Cursor inner = Cursor.EMPTY;
+            private boolean leftFinished;
+
+            @Override
+            public boolean next() {
+                return inner.next() || (!leftFinished && nextOuterRow());
+            }
+
+            private boolean nextOuterRow() {
+                if (!outer.next()) {
+                    leftFinished = true;
+                    leftSlots.setNull(execution);
+                    inner = table.unmatched();
+                    return inner.next();
+                }
+                inner = table.probe();
+                if (!inner.next()) {
+                    inner = Cursor.EMPTY;
+                    rightSlots.setNull(execution);
+                }
+                return true;
+            }
+        };
+    }
+
+    @Override
+    public Description describe() {
+        return match.describe(Description.of("Hash Full Join", left, right));
+    }
+}

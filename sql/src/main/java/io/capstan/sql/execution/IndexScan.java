@@ -1,0 +1,82 @@
+package io.capstan.sql.execution;
+
+import io.capstan.sql.expression.Execution;
+import io.capstan.sql.expression.Expression;
+import io.capstan.sql.relation.Index;
+import io.capstan.sql.relation.KeyRange;
+import io.capstan.sql.relation.TableReader;
+import io.capstan.sql.type.Values;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Scans one range of an ordered index for each combination of the `prefix` values. The rows come
+/// in the order of the index.
+///
+/// @param conditions what the ranges stand for; each row is checked against them
+public record IndexScan(
+        TableColumns table,
+        Index index,
+        List<KeyValues> prefix,
+        @Nullable Bound lower,
+        @Nullable Bound upper,
+        List<Expression> conditions)
+        implements Operator {
+    /// One end of the range of the column after the prefix.
+    public record Bound(Expression value, boolean inclusive) {}
+
+    @Override
+    public Cursor newCursor(Execution execution, int demand) {
+        KeyRange.Bound from = evaluate(lower, execution);
+        KeyRange.Bound to = evaluate(upper, execution);
+        if ((lower != null && from == null)
+                || (upper != null && to == null)
+                || isInverted(from, to)) {
+            return Cursor.EMPTY;
+        }
+        var prefixes = new KeyCombinations(index, prefix, execution);
+        TableReader reader = table.reader(execution);
+        return new Cursor() {
+            private Cursor range = Cursor.EMPTY;
+
+            @Override
+            public boolean next() {
+                while (!Filter.nextMatch(range, conditions, execution)) {
+                    @Nullable Object[] values = prefixes.next();
+                    if (values == null) {
+                        return false;
+                    }
+                    var keys = new KeyRange(Arrays.asList(values), from, to);
+                    range =
+                            Cursor.over(
+                                    reader.scan(index, keys, table.used(), demand),
+                                    table.slots(),
+                                    execution);
+                }
+                return true;
+            }
+        };
+    }
+
+    private boolean isInverted(KeyRange.@Nullable Bound from, KeyRange.@Nullable Bound to) {
+        if (lower == null || from == null || to == null) {
+            return false;
+        }
+        int order = Values.compare(lower.value().type(), from.value(), to.value());
+        return (from.inclusive() && to.inclusive()) ? order > 0 : order >= 0;
+    }
+
+    private static KeyRange.@Nullable Bound evaluate(@Nullable Bound bound, Execution execution) {
+        if (bound == null) {
+            return null;
+        }
+        Object value = bound.value().evaluate(execution);
+        return value == null ? null : new KeyRange.Bound(value, bound.inclusive());
+    }
+
+    @Override
+    public Description describe() {
+        return Description.of("Index Scan using " + index.name() + " on " + table.label())
+                .withConditions("Index Cond", conditions);
+    }
+}

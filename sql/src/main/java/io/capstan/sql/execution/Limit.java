@@ -1,0 +1,75 @@
+package io.capstan.sql.execution;
+
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.expression.Execution;
+import io.capstan.sql.expression.Expression;
+import io.capstan.sql.expression.Expressions;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// LIMIT and OFFSET. The demand on the input is the most that it reads, apart from ties.
+public record Limit(Operator input, Bounds bounds) implements Operator {
+    /// The clauses; an absent one is NULL.
+    ///
+    /// @param ties the sort keys for WITH TIES, otherwise empty
+    public record Bounds(Expression count, Expression offset, List<Expression> ties) {}
+
+    @Override
+    public Cursor newCursor(Execution execution, int demand) {
+        long offset = bounds.offset().evaluate(execution) instanceof Long value ? value : 0;
+        long count =
+                bounds.count().evaluate(execution) instanceof Long value ? value : Long.MAX_VALUE;
+        if (offset < 0) {
+            throw new SqlException(
+                    SqlState.INVALID_ROW_COUNT_IN_RESULT_OFFSET_CLAUSE,
+                    "OFFSET must not be negative");
+        }
+        if (count < 0) {
+            throw new SqlException(
+                    SqlState.INVALID_ROW_COUNT_IN_LIMIT_CLAUSE, "LIMIT must not be negative");
+        }
+        if (count == 0) {
+            return Cursor.EMPTY;
+        }
+        Cursor rows =
+                input.open(
+                        execution,
+                        Math.clamp(
+                                Math.min(offset, ALL_ROWS) + Math.min(count, ALL_ROWS),
+                                1,
+                                ALL_ROWS));
+        for (long skipped = 0; skipped < offset; skipped++) {
+            if (!rows.next()) {
+                return Cursor.EMPTY;
+            }
+        }
+        return first(count, rows, execution);
+    }
+
+    private Cursor first(long count, Cursor rows, Execution execution) {
+        return new Cursor() {
+            private long returned;
+
+            @Override
+            public boolean next() {
+                return returned++ < count ? rows.next() : !bounds.ties().isEmpty() && nextIsTie();
+            }
+
+            private boolean nextIsTie() {
+                List<@Nullable Object> last = sortKey();
+                return rows.next() && last.equals(sortKey());
+            }
+
+            private List<@Nullable Object> sortKey() {
+                return Expressions.hashKey(
+                        bounds.ties(), Expressions.evaluate(bounds.ties(), execution));
+            }
+        };
+    }
+
+    @Override
+    public Description describe() {
+        return Description.of("Limit", input).using(List.of(bounds.count(), bounds.offset()));
+    }
+}

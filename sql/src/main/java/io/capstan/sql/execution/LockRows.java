@@ -1,0 +1,107 @@
+package io.capstan.sql.execution;
+
+import static java.util.Objects.requireNonNull;
+
+import io.capstan.sql.expression.Execution;
+import io.capstan.sql.expression.Expression;
+import io.capstan.sql.expression.SlotList;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Locks the table rows behind each input row, and replaces them by their newest versions.
+///
+/// Another transaction may have changed a row since the statement's snapshot. Then the conditions
+/// are checked again, with the same rows of the other tables, as in PostgreSQL's READ COMMITTED. A
+/// batch is never larger than the remaining demand, so `LIMIT 1` locks one row.
+///
+/// @param locks for each table, a locking lookup of the primary key that is in its slots
+public record LockRows(
+        Operator input, SlotList slots, List<KeyLookup> locks, Recheck recheck, int memorySlot)
+        implements Operator {
+    /// What a changed row must still satisfy.
+    public record Recheck(List<OuterJoin> outerJoins, List<Expression> conditions) {
+        boolean passes(Execution execution) {
+            for (OuterJoin join : outerJoins) {
+                if (!Filter.allHold(join.conditions(), execution)) {
+                    join.nullExtended().setNull(execution);
+                }
+            }
+            return Filter.allHold(conditions, execution);
+        }
+    }
+
+    /// A left join, whose right row turns null if it no longer matches.
+    public record OuterJoin(List<Expression> conditions, SlotList nullExtended) {}
+
+    @Override
+    public Cursor newCursor(Execution execution, int demand) {
+        var batch =
+                new Batches(
+                        input.open(execution, Filter.withSpareRows(demand)),
+                        slots,
+                        memorySlot,
+                        execution);
+        return new Cursor() {
+            private final List<List<@Nullable Object @Nullable []>> newest = new ArrayList<>();
+            private final BitSet missing = new BitSet();
+            private int position;
+            private int remainingDemand = demand;
+
+            @Override
+            public boolean next() {
+                while (position < batch.size() || lockBatch()) {
+                    int row = position++;
+                    if (!missing.get(row) && (!loadNewest(row) || recheck.passes(execution))) {
+                        remainingDemand--;
+                        return true;
+                    }
+                }
+                return false;
+            }
+
+            private boolean lockBatch() {
+                if (!batch.read(remainingDemand)) {
+                    return false;
+                }
+                position = 0;
+                newest.clear();
+                missing.clear();
+                for (KeyLookup lock : locks) {
+                    newest.add(batch.fetch(lock, missing));
+                    for (int row = 0; row < batch.size(); row++) {
+                        missing.set(row, newest.getLast().get(row) == null);
+                    }
+                }
+                return true;
+            }
+
+            // Returns whether a value has changed.
+            private boolean loadNewest(int row) {
+                batch.load(row);
+                boolean changed = false;
+                for (int i = 0; i < locks.size(); i++) {
+                    TableColumns table = locks.get(i).table();
+                    @Nullable Object[] values = requireNonNull(newest.get(i).get(row));
+                    changed |= differs(table, values, execution);
+                    table.slots().load(execution, values);
+                }
+                return changed;
+            }
+        };
+    }
+
+    private static boolean differs(
+            TableColumns table, @Nullable Object[] values, Execution execution) {
+        return table.used().stream()
+                .anyMatch(column ->
+                        !Objects.equals(values[column], execution.get(table.slots().get(column))));
+    }
+
+    @Override
+    public Description describe() {
+        return Description.of("LockRows", input);
+    }
+}

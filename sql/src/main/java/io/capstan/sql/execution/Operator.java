@@ -1,0 +1,34 @@
+package io.capstan.sql.execution;
+
+import io.capstan.sql.expression.Execution;
+import io.capstan.sql.expression.Statistics;
+
+/// One step of a plan.
+public interface Operator {
+    /// The demand of a caller that will probably read every row.
+    int ALL_ROWS = Integer.MAX_VALUE;
+
+    /// Implements [#open], which callers use.
+    Cursor newCursor(Execution execution, int demand);
+
+    Description describe();
+
+    /// Starts a pass over the rows. `demand` is how many the caller expects to read; it sizes reads
+    /// and batches, and is no limit.
+    default Cursor open(Execution execution, int demand) {
+        Cursor cursor = newCursor(execution, demand);
+        Statistics statistics = execution.statistics();
+        if (statistics == null) {
+            return cursor;
+        }
+        Statistics.Counter counter = statistics.of(this);
+        counter.countLoop();
+        return () -> {
+            boolean found = cursor.next();
+            if (found) {
+                counter.countRow();
+            }
+            return found;
+        };
+    }
+}

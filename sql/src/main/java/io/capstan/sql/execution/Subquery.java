@@ -1,0 +1,110 @@
+package io.capstan.sql.execution;
+
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.expression.Composite;
+import io.capstan.sql.expression.Execution;
+import io.capstan.sql.expression.Expression;
+import io.capstan.sql.expression.MemoryBudget;
+import io.capstan.sql.function.Volatility;
+import io.capstan.sql.type.ArrayValue;
+import io.capstan.sql.type.SqlType;
+import io.capstan.sql.type.Values;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// A query inside an expression. It runs each time the expression is evaluated; the binder wraps an
+/// uncorrelated one in a [Cached].
+///
+/// @param number identifies the subquery in its statement
+/// @param operands the outer columns that the query reads, and what its rows are compared with
+public record Subquery(
+        int number,
+        Kind kind,
+        Operator root,
+        Expression output,
+        List<Expression> operands,
+        Volatility volatility,
+        int memorySlot)
+        implements Expression {
+    /// How the `output` of the rows becomes one value. For ANY and ALL, it is the comparison.
+    public enum Kind {
+        SCALAR,
+        EXISTS,
+        ARRAY,
+        ANY,
+        ALL
+    }
+
+    @Override
+    public SqlType type() {
+        return kind == Kind.ARRAY && !output.type().isArray()
+                ? output.type().array()
+                : output.type();
+    }
+
+    @Override
+    public @Nullable Object evaluate(Execution execution) {
+        return switch (kind) {
+            case SCALAR -> onlyValue(execution);
+            case EXISTS -> root.open(execution, 1).next();
+            case ARRAY -> allValues(execution);
+            case ANY -> search(true, execution);
+            case ALL -> search(false, execution);
+        };
+    }
+
+    private @Nullable Object onlyValue(Execution execution) {
+        Cursor rows = root.open(execution, 2);
+        if (!rows.next()) {
+            return null;
+        }
+        Object value = output.evaluate(execution);
+        execution.renewMemory(memorySlot).adjust(Values.sizeBytes(value));
+        if (rows.next()) {
+            throw new SqlException(
+                    SqlState.CARDINALITY_VIOLATION,
+                    "more than one row returned by a subquery used as an expression");
+        }
+        return value;
+    }
+
+    private ArrayValue allValues(Execution execution) {
+        MemoryBudget memory = execution.renewMemory(memorySlot);
+        List<@Nullable Object> values = new ArrayList<>();
+        Cursor rows = root.open(execution, Operator.ALL_ROWS);
+        while (rows.next()) {
+            values.add(output.evaluate(execution));
+            memory.adjust(Long.BYTES + Values.sizeBytes(values.getLast()));
+        }
+        if (output.type().isArray() && values.contains(null)) {
+            throw new SqlException(
+                    SqlState.NULL_VALUE_NOT_ALLOWED, "cannot accumulate null arrays");
+        }
+        return Composite.NewArray.of(values, output.type().isArray());
+    }
+
+    private @Nullable Boolean search(boolean decisive, Execution execution) {
+        boolean sawNull = false;
+        Cursor rows = root.open(execution, Operator.ALL_ROWS);
+        while (rows.next()) {
+            if (!(output.evaluate(execution) instanceof Boolean result)) {
+                sawNull = true;
+            } else if (result == decisive) {
+                return decisive;
+            }
+        }
+        return sawNull ? null : !decisive;
+    }
+
+    @Override
+    public Object attributes() {
+        return number;
+    }
+
+    @Override
+    public String sql() {
+        return "(SubPlan " + number + ")";
+    }
+}

@@ -1,0 +1,82 @@
+package io.capstan.sql.expression;
+
+import io.capstan.sql.function.FunctionContext;
+import io.capstan.sql.relation.StatementContext;
+import org.jspecify.annotations.Nullable;
+
+/// Everything that changes while one statement runs. Plans hold no state, so they can be reused.
+public final class Execution {
+    /// A statement notices a cancel request or its deadline after at most this many steps.
+    private static final int STEPS_PER_INTERRUPT_CHECK = 128;
+
+    private final StatementContext context;
+    private final FunctionContext functions;
+    private final @Nullable Object[] parameters;
+    private final @Nullable Object[] slots;
+    private @Nullable MemoryBudget memory;
+    private @Nullable Statistics statistics;
+    private int steps;
+
+    public Execution(StatementContext context, @Nullable Object[] parameters, int slotCount) {
+        this.context = context;
+        this.functions = context.functions();
+        this.parameters = parameters;
+        this.slots = new @Nullable Object[slotCount];
+    }
+
+    public StatementContext context() {
+        return context;
+    }
+
+    public FunctionContext functions() {
+        return functions;
+    }
+
+    @Nullable Object parameter(int number) {
+        return parameters[number - 1];
+    }
+
+    public @Nullable Object get(int slot) {
+        return slots[slot];
+    }
+
+    public void set(int slot, @Nullable Object value) {
+        slots[slot] = value;
+    }
+
+    /// Counts one step of work. Every loop whose length depends on the data calls this.
+    public void step() {
+        if (++steps % STEPS_PER_INTERRUPT_CHECK == 0) {
+            functions.checkInterrupt();
+        }
+    }
+
+    /// The budget of the whole statement.
+    public MemoryBudget memory() {
+        if (memory == null) {
+            memory = new MemoryBudget(context.memoryLimitBytes());
+        }
+        return memory;
+    }
+
+    /// An empty share of the budget for the operator that owns `slot`. What the operator reserved
+    /// the last time is released, so cursors need not be closed.
+    public MemoryBudget renewMemory(int slot) {
+        if (slots[slot] instanceof MemoryBudget earlier) {
+            earlier.releaseAll();
+            return earlier;
+        }
+        MemoryBudget share = memory().newShare();
+        slots[slot] = share;
+        return share;
+    }
+
+    /// Counts the rows of each operator from now on, for EXPLAIN ANALYZE.
+    public void collectStatistics() {
+        statistics = new Statistics();
+    }
+
+    public @Nullable Statistics statistics() {
+        return statistics;
+    }
+}

@@ -1,0 +1,31 @@
+package io.capstan.sql.function;
+
+import java.util.Iterator;
+import org.jspecify.annotations.Nullable;
+
+/// The code of a function, in one form for each [FunctionKind].
+public sealed interface FunctionBody {
+    /// Gives one value.
+    @FunctionalInterface
+    non-sealed interface Scalar extends FunctionBody {
+        @Nullable Object apply(Arguments arguments);
+    }
+
+    /// Gives a value for each row. It reads its arguments before it returns.
+    @FunctionalInterface
+    non-sealed interface SetReturning extends FunctionBody {
+        Iterator<? extends @Nullable Object> rows(Arguments arguments);
+    }
+
+    /// Starts a group.
+    @FunctionalInterface
+    non-sealed interface Aggregate extends FunctionBody {
+        AggregateState start();
+    }
+
+    /// Gives the value for one row of a partition.
+    @FunctionalInterface
+    non-sealed interface Window extends FunctionBody {
+        @Nullable Object apply(WindowRow row);
+    }
+}

@@ -1,0 +1,98 @@
+package io.capstan.sql.function;
+
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/// An immutable set of functions and operators. Its errors have no position; the binder adds it.
+public final class FunctionCatalog {
+    public static final FunctionCatalog EMPTY = new FunctionCatalog(List.of());
+
+    /// A call with more arguments fails with 54023.
+    private static final int MAX_ARGUMENTS = 100;
+
+    private final List<FunctionDefinition> definitions;
+    private final Map<String, List<FunctionDefinition>> byName = new LinkedHashMap<>();
+
+    private FunctionCatalog(List<FunctionDefinition> definitions) {
+        this.definitions = List.copyOf(definitions);
+        for (FunctionDefinition definition : definitions)
+            byName.computeIfAbsent(definition.name(), _ -> new ArrayList<>()).add(definition);
+    }
+
+    /// A catalog that also has what `additions` registers.
+    public FunctionCatalog with(Consumer<FunctionRegistry> additions) {
+        var all = new ArrayList<>(definitions);
+        additions.accept(new FunctionRegistry(all));
+        return new FunctionCatalog(all);
+    }
+
+    public List<FunctionDefinition> definitions() {
+        return definitions;
+    }
+
+    public Optional<FunctionKind> kindOf(String name) {
+        return overloads(name).stream().findFirst().map(FunctionDefinition::kind);
+    }
+
+    public ResolvedCall function(String name, List<SqlType> arguments) {
+        if (arguments.size() > MAX_ARGUMENTS)
+            throw new SqlException(
+                    SqlState.TOO_MANY_ARGUMENTS,
+                    "cannot pass more than " + MAX_ARGUMENTS + " arguments to a function");
+        List<FunctionDefinition> best = Overloads.best(overloads(name), arguments, arguments);
+        if (best.size() == 1) return TypeBinding.resolve(best.getFirst(), arguments);
+
+        String call =
+                arguments.stream()
+                        .map(SqlType::displayName)
+                        .collect(Collectors.joining(", ", name + "(", ")"));
+        UnsupportedFunctions.refuse("function", name, call);
+        throw unresolved("function", best.isEmpty(), " " + call, "");
+    }
+
+    public ResolvedCall operator(String symbol, SqlType left, SqlType right) {
+        List<SqlType> operands = List.of(left, right);
+        List<SqlType> assumed =
+                List.of(left.isUnknown() ? right : left, right.isUnknown() ? left : right);
+        List<FunctionDefinition> best = Overloads.best(overloads(symbol), operands, assumed);
+        if (best.size() == 1) return TypeBinding.resolve(best.getFirst(), operands);
+        String call = left.displayName() + " " + symbol + " " + right.displayName();
+        UnsupportedFunctions.refuse("operator", symbol, call);
+        throw unresolved("operator", best.isEmpty(), "", ": " + call);
+    }
+
+    public ResolvedCall prefixOperator(String symbol, SqlType operand) {
+        List<SqlType> operands = List.of(operand);
+        List<FunctionDefinition> best = Overloads.best(overloads(symbol), operands, operands);
+        if (best.size() == 1) return TypeBinding.resolve(best.getFirst(), operands);
+        throw unresolved(
+                "operator", best.isEmpty(), "", ": " + symbol + " " + operand.displayName());
+    }
+
+    private List<FunctionDefinition> overloads(String name) {
+        return byName.getOrDefault(name, List.of());
+    }
+
+    private static SqlException unresolved(
+            String what, boolean missing, String beforeVerb, String afterVerb) {
+        String advice = " You might need to add explicit type casts.";
+        if (missing)
+            return new SqlException(
+                            SqlState.UNDEFINED_FUNCTION,
+                            what + beforeVerb + " does not exist" + afterVerb)
+                    .withHint(
+                            "No " + what + " matches the given name and argument types." + advice);
+        return new SqlException(
+                        SqlState.AMBIGUOUS_FUNCTION,
+                        what + beforeVerb + " is not unique" + afterVerb)
+                .withHint("Could not choose a best candidate " + what + "." + advice);
+    }
+}

@@ -1,0 +1,78 @@
+package io.capstan.sql.function;
+
+import io.capstan.core.Bytes;
+import io.capstan.sql.type.SqlType;
+import io.capstan.sql.type.ValueLimits;
+import io.capstan.sql.type.Values;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// The overload that was chosen for a call, with all types made concrete. The caller casts the
+/// arguments to `argumentTypes`. It is immutable, so sessions can share it.
+public record ResolvedCall(
+        FunctionDefinition definition, List<SqlType> argumentTypes, SqlType resultType) {
+    public String name() {
+        return definition.name();
+    }
+
+    public FunctionKind kind() {
+        return definition.kind();
+    }
+
+    public Volatility volatility() {
+        return definition.volatility();
+    }
+
+    public boolean isStrict() {
+        return definition.isStrict();
+    }
+
+    /// The name of the only result column, if it has one of its own.
+    public Optional<String> columnName() {
+        List<Signature.Part> results = definition.signature().results();
+        return Optional.of(results.getFirst().name())
+                .filter(name -> results.size() == 1 && !name.isEmpty());
+    }
+
+    public @Nullable Object invoke(FunctionContext context, @Nullable Object... arguments) {
+        if (skips(arguments)) return null;
+        for (Object argument : arguments) {
+            if (Values.isLarge(argument)) context.checkInterrupt();
+        }
+        Object result =
+                ((FunctionBody.Scalar) definition.body())
+                        .apply(new Arguments(this, context, arguments));
+        // A function whose result can be many times its input also checks before it allocates.
+        if (result instanceof String text) ValueLimits.checkLength(text.length());
+        else if (result instanceof Bytes bytes) ValueLimits.checkLength(bytes.length());
+        if (Values.isLarge(result)) context.checkInterrupt();
+        return result;
+    }
+
+    @SuppressWarnings("unchecked") // An iterator only hands values out.
+    public Iterator<@Nullable Object> rows(FunctionContext context, @Nullable Object... arguments) {
+        if (skips(arguments)) return Collections.<@Nullable Object>emptyIterator();
+        return (Iterator<@Nullable Object>)
+                ((FunctionBody.SetReturning) definition.body())
+                        .rows(new Arguments(this, context, arguments));
+    }
+
+    public Accumulator newAccumulator(FunctionContext context) {
+        return new Accumulator(this, context, ((FunctionBody.Aggregate) definition.body()).start());
+    }
+
+    public @Nullable Object windowValue(WindowRow row) {
+        return ((FunctionBody.Window) definition.body()).apply(row);
+    }
+
+    boolean skips(@Nullable Object[] arguments) {
+        if (!isStrict()) return false;
+        for (Object argument : arguments) {
+            if (argument == null) return true;
+        }
+        return false;
+    }
+}

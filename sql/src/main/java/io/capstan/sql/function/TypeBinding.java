@@ -1,0 +1,99 @@
+package io.capstan.sql.function;
+
+import io.capstan.core.Invariant;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.type.Casts;
+import io.capstan.sql.type.CommonType;
+import io.capstan.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Matches the argument types of a call to one signature, and finds what its polymorphic types
+/// stand for.
+final class TypeBinding {
+    private final List<SqlType> identical = new ArrayList<>();
+    private final List<SqlType> compatible = new ArrayList<>();
+
+    private TypeBinding() {}
+
+    static boolean fits(Signature signature, List<SqlType> arguments) {
+        return signature.accepts(arguments.size())
+                && new TypeBinding().bindAll(signature, arguments);
+    }
+
+    static ResolvedCall resolve(FunctionDefinition definition, List<SqlType> arguments) {
+        Signature signature = definition.signature();
+        var binding = new TypeBinding();
+        Invariant.check(
+                binding.bindAll(signature, arguments), "the arguments do not fit %s", signature);
+        var types = new ArrayList<SqlType>();
+        for (int i = 0; i < arguments.size(); i++) {
+            DeclaredType parameter = signature.parameter(i);
+            types.add(
+                    parameter == DeclaredType.Polymorphic.ANY
+                            ? arguments.get(i)
+                            : binding.concrete(parameter));
+        }
+        return new ResolvedCall(
+                definition, List.copyOf(types), binding.result(signature.results()));
+    }
+
+    private boolean bindAll(Signature signature, List<SqlType> arguments) {
+        for (int i = 0; i < arguments.size(); i++) {
+            if (!arguments.get(i).isUnknown() && !bind(signature.parameter(i), arguments.get(i)))
+                return false;
+        }
+        return compatible.isEmpty() || CommonType.find(compatible).isPresent();
+    }
+
+    private boolean bind(DeclaredType parameter, SqlType argument) {
+        return switch (parameter) {
+            case DeclaredType.Concrete(SqlType type) -> Casts.isImplicit(argument, type);
+            case DeclaredType.Polymorphic polymorphic -> bindPolymorphic(polymorphic, argument);
+        };
+    }
+
+    private boolean bindPolymorphic(DeclaredType.Polymorphic parameter, SqlType argument) {
+        if (parameter == DeclaredType.Polymorphic.ANY) return true;
+        if (argument.hasElements()
+                ? parameter == DeclaredType.Polymorphic.ANYNONARRAY
+                : parameter.isArray()) return false;
+        SqlType element = parameter.isArray() ? argument.element() : argument;
+        (parameter.allowsCasts() ? compatible : identical).add(element);
+        return parameter.allowsCasts() || element.is(identical.getFirst());
+    }
+
+    private SqlType result(List<Signature.Part> columns) {
+        if (columns.size() == 1) return concrete(columns.getFirst().type());
+        return SqlType.record(
+                columns.stream()
+                        .map(column -> new SqlType.Field(column.name(), concrete(column.type())))
+                        .toList());
+    }
+
+    private SqlType concrete(DeclaredType declared) {
+        return switch (declared) {
+            case DeclaredType.Concrete(SqlType type) -> type;
+            case DeclaredType.Polymorphic type ->
+                    type.isArray() ? arrayOf(element(type)) : element(type);
+        };
+    }
+
+    private SqlType element(DeclaredType.Polymorphic type) {
+        if (!type.allowsCasts() && identical.isEmpty())
+            throw new SqlException(
+                    SqlState.DATATYPE_MISMATCH,
+                    "could not determine polymorphic type because input has type unknown");
+        return CommonType.of("argument", type.allowsCasts() ? compatible : identical)
+                .withoutTypmod();
+    }
+
+    private static SqlType arrayOf(SqlType element) {
+        if (element.isArray())
+            throw new SqlException(
+                    SqlState.UNDEFINED_OBJECT,
+                    "could not find array type for data type " + element.displayName());
+        return element.array();
+    }
+}

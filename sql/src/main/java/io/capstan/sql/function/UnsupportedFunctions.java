@@ -1,0 +1,37 @@
+package io.capstan.sql.function;
+
+import io.capstan.sql.error.SqlException;
+import java.util.regex.Pattern;
+
+/// Well-known functions and operators of PostgreSQL that Capstan lacks. They are refused as
+/// unsupported, so that nobody looks for a spelling mistake.
+final class UnsupportedFunctions {
+    private static final Pattern NAMES =
+            Pattern.compile(
+                    String.join(
+                            "|",
+                            "@@|@\\?|\\w*to_ts(vector|query)|ts_\\w+|setweight",
+                            "jsonb_path_\\w+|jsonb?_(populate|to)_record(set)?|jsonb?_object|jsonb_set_lax",
+                            "percentile_(cont|disc)|mode|corr|covar_(pop|samp)|regr_\\w+",
+                            "(int4|int8|num|ts|tstz|date)(multi)?range|range_\\w+|enum_\\w+|xml\\w+|xpath\\w*",
+                            "pg_(try_)?advisory_\\w+|pg_notify|lo_\\w+",
+                            "hashtext|json_strip_nulls|regexp_instr|to_number",
+                            "current_time|timeofday|setseed|normalize|is_normalized|unistr|to_ascii|convert",
+                            "parse_ident|a?(sin|cos|tan|cot)d|atan2d|a(sin|cos|tan)h|[gs]et_bit|bit_count"));
+
+    /// Missing overloads of names that exist, as an error message spells the call.
+    private static final Pattern CALLS =
+            Pattern.compile(
+                    String.join(
+                            "|",
+                            "(string_agg|[blr]trim|overlay)\\(bytea.*|bytea !?~~ (bytea|unknown)",
+                            "(row|array)_to_json\\(.*, boolean\\)|(gcd|lcm)\\(.*numeric.*",
+                            "array_fill\\(.*,.*,.*|width_bucket\\(.*]\\)"));
+
+    private UnsupportedFunctions() {}
+
+    static void refuse(String what, String name, String call) {
+        if (CALLS.matcher(call).matches()) throw SqlException.unsupported(what + " " + call);
+        if (NAMES.matcher(name).matches()) throw SqlException.unsupported(what + " " + name);
+    }
+}

@@ -1,0 +1,56 @@
+package io.capstan.sql.function.builtin;
+
+import io.capstan.sql.function.FunctionCatalog;
+import io.capstan.sql.function.FunctionRegistry;
+import io.capstan.sql.function.aggregate.Aggregates;
+import io.capstan.sql.function.aggregate.WindowFunctions;
+import io.capstan.sql.function.array.ArrayEditing;
+import io.capstan.sql.function.array.ArrayFunctions;
+import io.capstan.sql.function.array.Series;
+import io.capstan.sql.function.datetime.DateTimeFunctions;
+import io.capstan.sql.function.datetime.DateTimeOperators;
+import io.capstan.sql.function.json.JsonAccess;
+import io.capstan.sql.function.json.JsonConstruction;
+import io.capstan.sql.function.json.JsonContainment;
+import io.capstan.sql.function.json.JsonEditing;
+import io.capstan.sql.function.math.FloatFunctions;
+import io.capstan.sql.function.math.IntegerFunctions;
+import io.capstan.sql.function.math.NumericFunctions;
+import io.capstan.sql.function.pattern.PatternFunctions;
+import io.capstan.sql.function.template.TemplateFunctions;
+import io.capstan.sql.function.text.ByteaFunctions;
+import io.capstan.sql.function.text.FormatFunctions;
+import io.capstan.sql.function.text.SearchFunctions;
+import io.capstan.sql.function.text.TextFunctions;
+
+/// All functions and operators that need neither the catalog nor the session's state.
+public final class BuiltIns {
+    public static final FunctionCatalog CATALOG = FunctionCatalog.EMPTY.with(BuiltIns::register);
+
+    private BuiltIns() {}
+
+    private static void register(FunctionRegistry registry) {
+        Comparisons.register(registry);
+        GeneralFunctions.register(registry);
+        IntegerFunctions.register(registry);
+        FloatFunctions.register(registry);
+        NumericFunctions.register(registry);
+        TextFunctions.register(registry);
+        SearchFunctions.register(registry);
+        FormatFunctions.register(registry);
+        ByteaFunctions.register(registry);
+        PatternFunctions.register(registry);
+        DateTimeOperators.register(registry);
+        DateTimeFunctions.register(registry);
+        TemplateFunctions.register(registry);
+        JsonAccess.register(registry);
+        JsonConstruction.register(registry);
+        JsonContainment.register(registry);
+        JsonEditing.register(registry);
+        ArrayFunctions.register(registry);
+        ArrayEditing.register(registry);
+        Series.register(registry);
+        Aggregates.register(registry);
+        WindowFunctions.register(registry);
+    }
+}

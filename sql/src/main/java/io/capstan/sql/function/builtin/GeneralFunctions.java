@@ -1,0 +1,46 @@
+package io.capstan.sql.function.builtin;
+
+import io.capstan.sql.function.Arguments;
+import io.capstan.sql.function.FunctionContext;
+import io.capstan.sql.function.FunctionRegistry;
+import io.capstan.sql.type.SqlType;
+import java.util.UUID;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// Functions about types and NULLs, and random values.
+final class GeneralFunctions {
+    private GeneralFunctions() {}
+
+    static void register(FunctionRegistry registry) {
+        FunctionRegistry withNulls = registry.acceptingNulls();
+        withNulls.stable().scalar("pg_typeof(any) regtype", a -> (long) a.type(0).oid());
+        withNulls.stable().scalar("format_type(oid, int4) text", GeneralFunctions::formatType);
+        withNulls.scalar("num_nulls(any...) int4", GeneralFunctions::countNulls);
+        withNulls.scalar("num_nonnulls(any...) int4", a -> a.count() - countNulls(a));
+        registry.volatileResult()
+                .scalar(
+                        "random() float8",
+                        a -> (double) (a.context().randomLong() >>> 11) * 0x1p-53);
+        registry.volatileResult().scalar("gen_random_uuid() uuid", a -> randomUuid(a.context()));
+    }
+
+    private static @Nullable String formatType(Arguments a) {
+        if (a.isNull(0)) return null;
+        if (a.int8(0) == 0) return "-";
+        return SqlType.byOid(a.int8(0))
+                .map(type -> a.isNull(1) ? type.displayName() : type.withTypmod(a.int4(1)).format())
+                .orElse("???");
+    }
+
+    private static long countNulls(Arguments a) {
+        return IntStream.range(0, a.count()).filter(a::isNull).count();
+    }
+
+    /// Version 4, variant 2.
+    private static UUID randomUuid(FunctionContext context) {
+        return new UUID(
+                (context.randomLong() & ~0xf000L) | 0x4000,
+                (context.randomLong() >>> 2) | Long.MIN_VALUE);
+    }
+}

@@ -1,0 +1,60 @@
+package io.capstan.sql.function.pattern;
+
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
+
+/// The option letters of a regular expression. A later letter overrides an earlier one.
+record RegexFlags(String letters) {
+    RegexFlags {
+        for (int i = 0; i < letters.length(); i++) {
+            char letter = letters.charAt(i);
+            if (letter == 'b' || letter == 'e')
+                throw SqlException.unsupported("regular expression option \"" + letter + "\"");
+            if ("gicnmpwsxtq".indexOf(letter) < 0)
+                throw new SqlException(
+                        SqlState.INVALID_PARAMETER_VALUE,
+                        "invalid regular expression option: \"" + letter + "\"");
+        }
+        letters = withoutRepeats(letters);
+    }
+
+    boolean isGlobal() {
+        return isOn("g", "");
+    }
+
+    boolean ignoresCase() {
+        return isOn("i", "c");
+    }
+
+    boolean isLiteral() {
+        return isOn("q", "");
+    }
+
+    boolean ignoresSpaces() {
+        return isOn("x", "t");
+    }
+
+    boolean dotSkipsNewlines() {
+        return isOn("nmp", "sw");
+    }
+
+    boolean anchorsMatchLines() {
+        return isOn("nmw", "sp");
+    }
+
+    private boolean isOn(String on, String off) {
+        for (int i = letters.length() - 1; i >= 0; i--) {
+            if (on.indexOf(letters.charAt(i)) >= 0) return true;
+            if (off.indexOf(letters.charAt(i)) >= 0) return false;
+        }
+        return false;
+    }
+
+    private static String withoutRepeats(String letters) {
+        var out = new StringBuilder();
+        for (int i = 0; i < letters.length(); i++) {
+            if (letters.indexOf(letters.charAt(i), i + 1) < 0) out.append(letters.charAt(i));
+        }
+        return out.toString();
+    }
+}

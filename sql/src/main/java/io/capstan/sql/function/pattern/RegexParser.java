@@ -1,0 +1,237 @@
+package io.capstan.sql.function.pattern;
+
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.IntPredicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Parses PostgreSQL's advanced regular expressions, except for back references and collating
+/// elements. An expression beyond a limit is refused as too complex.
+final class RegexParser {
+    private static final int MAX_LENGTH = 20_000;
+    private static final int MAX_DEPTH = 50;
+    private static final int MAX_GROUPS = 100;
+    private static final int MAX_COUNT = 255;
+    private static final Pattern OPTIONS = Pattern.compile("\\(\\?([a-z]++)\\)");
+    private static final Pattern COUNTS = Pattern.compile("\\{(\\d{1,9})(,?)(\\d{0,9})}");
+
+    private final String pattern;
+    private final RegexFlags flags;
+    private int at;
+    private int groupCount;
+    private int openLookarounds;
+
+    RegexParser(String pattern, RegexFlags given) {
+        if (pattern.length() > MAX_LENGTH) throw tooComplex();
+        Matcher options = OPTIONS.matcher(pattern);
+        boolean hasOptions = !given.isLiteral() && options.lookingAt();
+        this.pattern = hasOptions ? pattern.substring(options.end()) : pattern;
+        this.flags = hasOptions ? new RegexFlags(given.letters() + options.group(1)) : given;
+    }
+
+    RegexNode parse() {
+        if (flags.isLiteral())
+            return new RegexNode.Sequence(pattern.codePoints().mapToObj(this::literal).toList());
+        RegexNode root = choice(0);
+        if (at < pattern.length()) throw invalid("parentheses () not balanced");
+        return root;
+    }
+
+    int groupCount() {
+        return groupCount;
+    }
+
+    private RegexNode choice(int depth) {
+        if (depth > MAX_DEPTH || groupCount > MAX_GROUPS) throw tooComplex();
+        var branches = new ArrayList<>(List.of(sequence(depth)));
+        while (accept("|")) branches.add(sequence(depth));
+        return branches.size() == 1 ? branches.getFirst() : new RegexNode.Choice(branches);
+    }
+
+    private RegexNode sequence(int depth) {
+        var parts = new ArrayList<RegexNode>();
+        for (skipSpaces();
+                at < pattern.length() && peek(0) != '|' && peek(0) != ')';
+                skipSpaces()) {
+            if (atQuantifier()) throw invalid("quantifier operand invalid");
+            RegexNode atom = atom(depth);
+            skipSpaces();
+            boolean isConstraint =
+                    atom instanceof RegexNode.Anchor || atom instanceof RegexNode.Lookaround;
+            parts.add(atQuantifier() && !isConstraint ? quantified(atom) : atom);
+        }
+        return new RegexNode.Sequence(parts);
+    }
+
+    private boolean atQuantifier() {
+        return "*+?".indexOf(peek(0)) >= 0 || (peek(0) == '{' && Character.isDigit(peek(1)));
+    }
+
+    private RegexNode quantified(RegexNode atom) {
+        if (accept("*")) return repetition(atom, 0, RegexNode.UNBOUNDED);
+        if (accept("+")) return repetition(atom, 1, RegexNode.UNBOUNDED);
+        if (accept("?")) return repetition(atom, 0, 1);
+        Matcher counts = COUNTS.matcher(pattern).region(at, pattern.length());
+        if (!counts.lookingAt()) throw invalid("invalid repetition count(s)");
+        at = counts.end();
+        int min = Integer.parseInt(counts.group(1));
+        int max = counts.group(3).isEmpty() ? min : Integer.parseInt(counts.group(3));
+        if (min > max || max > MAX_COUNT) throw invalid("invalid repetition count(s)");
+        return repetition(atom, min, counts.group().endsWith(",}") ? RegexNode.UNBOUNDED : max);
+    }
+
+    private RegexNode repetition(RegexNode atom, int min, int max) {
+        return new RegexNode.Repetition(atom, min, max, !accept("?"));
+    }
+
+    private RegexNode atom(int depth) {
+        int first = next();
+        boolean lines = flags.anchorsMatchLines();
+        return switch (first) {
+            case '(' -> parenthesized(depth + 1);
+            case '[' -> brackets();
+            case '.' -> anyExcept(_ -> false);
+            case '^' ->
+                    new RegexNode.Anchor((before, _) -> before < 0 || (lines && before == '\n'));
+            case '$' -> new RegexNode.Anchor((_, after) -> after < 0 || (lines && after == '\n'));
+            case '\\' -> escape(next());
+            default -> literal(first);
+        };
+    }
+
+    private RegexNode parenthesized(int depth) {
+        for (String opening : List.of("?=", "?!", "?<=", "?<!")) {
+            if (!accept(opening)) continue;
+            openLookarounds++;
+            RegexNode body = upToParenthesis(depth);
+            openLookarounds--;
+            return new RegexNode.Lookaround(body, opening.contains("<"), opening.endsWith("="));
+        }
+        if (accept("?:") || openLookarounds > 0) return upToParenthesis(depth);
+        return new RegexNode.Group(++groupCount, upToParenthesis(depth));
+    }
+
+    private RegexNode upToParenthesis(int depth) {
+        RegexNode body = choice(depth);
+        if (!accept(")")) throw invalid("parentheses () not balanced");
+        return body;
+    }
+
+    private RegexNode brackets() {
+        boolean negated = accept("^");
+        var sets = new ArrayList<>(List.of(bracketItem()));
+        while (!accept("]")) sets.add(bracketItem());
+        IntPredicate set = withCase(CharacterClasses.union(sets));
+        return negated ? anyExcept(set) : new RegexNode.OneOf(set);
+    }
+
+    private IntPredicate bracketItem() {
+        if (accept("[.") || accept("[="))
+            throw SqlException.unsupported("a collating element in a regular expression");
+        if (accept("[:")) {
+            var name = new StringBuilder();
+            while (!accept(":]")) name.appendCodePoint(next());
+            return CharacterClasses.named(name.toString());
+        }
+        IntPredicate escaped = peek(0) == '\\' ? CharacterClasses.escaped(peek(1)) : null;
+        if (escaped == null) return range();
+        at += 2;
+        return escaped;
+    }
+
+    private IntPredicate range() {
+        int first = bracketCharacter();
+        int last = peek(1) != ']' && accept("-") ? bracketCharacter() : first;
+        if (last < first) throw invalid("invalid character range");
+        return c -> c >= first && c <= last;
+    }
+
+    private int bracketCharacter() {
+        return accept("\\") ? escapedCharacter(next()) : next();
+    }
+
+    private RegexNode escape(int letter) {
+        if (letter >= '1' && letter <= '9' && letter - '0' <= groupCount)
+            throw SqlException.unsupported("a back reference in a regular expression");
+        RegexNode.Boundary boundary = CharacterClasses.boundary(letter);
+        if (boundary != null) return new RegexNode.Anchor(boundary);
+        IntPredicate set = CharacterClasses.escaped(letter);
+        return set != null ? new RegexNode.OneOf(set) : literal(escapedCharacter(letter));
+    }
+
+    private int escapedCharacter(int letter) {
+        if (letter >= 0x80 || !Character.isLetterOrDigit(letter)) return letter;
+        int simple = "abBefnrtv".indexOf(letter);
+        if (simple >= 0) return "\007\b\\\033\f\n\r\t\013".charAt(simple);
+        return switch (letter) {
+            case '0' -> code(8, 0, 2);
+            case 'x' -> code(16, 1, 7);
+            case 'u' -> code(16, 4, 4);
+            case 'U' -> code(16, 8, 8);
+            case 'c' -> next() & 0x1f;
+            default -> throw invalid("invalid escape \\ sequence");
+        };
+    }
+
+    private int code(int radix, int minDigits, int maxDigits) {
+        int start = at;
+        int code = 0;
+        while (at - start < maxDigits && Character.digit(peek(0), radix) >= 0)
+            code = code * radix + Character.digit(next(), radix);
+        if (at - start < minDigits) throw invalid("invalid escape \\ sequence");
+        return code;
+    }
+
+    private RegexNode literal(int character) {
+        return new RegexNode.OneOf(withCase(c -> c == character));
+    }
+
+    private RegexNode anyExcept(IntPredicate set) {
+        return new RegexNode.OneOf(
+                (flags.dotSkipsNewlines() ? set.or(c -> c == '\n') : set).negate());
+    }
+
+    private IntPredicate withCase(IntPredicate set) {
+        if (!flags.ignoresCase()) return set;
+        return c ->
+                set.test(c)
+                        || set.test(Character.toLowerCase(c))
+                        || set.test(Character.toUpperCase(c));
+    }
+
+    private void skipSpaces() {
+        while (flags.ignoresSpaces() && (Character.isWhitespace(peek(0)) || peek(0) == '#')) {
+            if (next() != '#') continue;
+            while (at < pattern.length() && peek(0) != '\n') at++;
+        }
+    }
+
+    private char peek(int ahead) {
+        return at + ahead < pattern.length() ? pattern.charAt(at + ahead) : 0;
+    }
+
+    private int next() {
+        if (at == pattern.length()) throw invalid("it ends within brackets or an escape");
+        int c = pattern.codePointAt(at);
+        at += Character.charCount(c);
+        return c;
+    }
+
+    private boolean accept(String token) {
+        if (!pattern.startsWith(token, at)) return false;
+        at += token.length();
+        return true;
+    }
+
+    static SqlException tooComplex() {
+        return invalid("regular expression is too complex");
+    }
+
+    static SqlException invalid(String reason) {
+        return new SqlException(
+                SqlState.INVALID_REGULAR_EXPRESSION, "invalid regular expression: " + reason);
+    }
+}

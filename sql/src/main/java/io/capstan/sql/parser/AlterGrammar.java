@@ -1,0 +1,182 @@
+package io.capstan.sql.parser;
+
+import io.capstan.sql.syntax.AlterAction;
+import io.capstan.sql.syntax.Ddl;
+import io.capstan.sql.syntax.Ddl.ObjectKind;
+import io.capstan.sql.syntax.QualifiedName;
+import io.capstan.sql.syntax.Statement;
+import io.capstan.sql.syntax.TypeName;
+import java.util.List;
+
+/// ALTER TABLE, ALTER SEQUENCE, and RENAME TO for every kind of object.
+final class AlterGrammar {
+    private AlterGrammar() {}
+
+    static Statement alter(Tokens in) {
+        in.expect("alter");
+        ObjectKind kind = ObjectGrammar.kind(in, "ALTER");
+        in.refuse("all", "TABLESPACE");
+        boolean ifExists = ObjectGrammar.isRelation(kind) && ObjectGrammar.ifExists(in);
+        QualifiedName name =
+                kind == ObjectKind.TABLE ? NameGrammar.table(in) : ObjectGrammar.name(in, kind);
+        if (in.accept("rename", "to")) {
+            return new Ddl.Rename(kind, name, ifExists, NameGrammar.name(in));
+        }
+        return switch (kind) {
+            case TABLE ->
+                    new Ddl.AlterTable(
+                            name,
+                            ifExists,
+                            in.accept("rename")
+                                    ? List.of(rename(in))
+                                    : in.list(_ -> action(in, name.name())));
+            case SEQUENCE -> {
+                in.refuseAny(
+                        "ALTER SEQUENCE ...",
+                        "owner",
+                        "set",
+                        "reset",
+                        "rename",
+                        "add",
+                        "drop",
+                        "alter");
+                yield new Ddl.AlterSequence(name, ifExists, SequenceGrammar.options(in));
+            }
+            case INDEX, VIEW, SCHEMA, DATABASE ->
+                    throw in.unsupported("ALTER " + kind + " other than RENAME TO");
+        };
+    }
+
+    private static AlterAction rename(Tokens in) {
+        boolean constraint = !in.accept("column") && in.accept("constraint");
+        String oldName = NameGrammar.name(in);
+        in.expect("to");
+        String newName = NameGrammar.name(in);
+        return constraint
+                ? new AlterAction.RenameConstraint(oldName, newName)
+                : new AlterAction.RenameColumn(oldName, newName);
+    }
+
+    private static AlterAction action(Tokens in, String table) {
+        in.refuseAny(
+                "ALTER TABLE ...",
+                "attach",
+                "cluster",
+                "detach",
+                "disable",
+                "enable",
+                "force",
+                "inherit",
+                "no",
+                "not",
+                "of",
+                "options",
+                "owner",
+                "replica",
+                "reset");
+        return switch (in.expectAny("add", "drop", "alter", "validate", "set")) {
+            case "validate" -> {
+                in.expect("constraint");
+                yield new AlterAction.ValidateConstraint(NameGrammar.name(in));
+            }
+            case "add" -> add(in, table);
+            case "drop" -> drop(in);
+            case "alter" -> alterColumn(in);
+            default -> {
+                in.refuseAny(
+                        "ALTER TABLE ... SET",
+                        "access",
+                        "logged",
+                        "schema",
+                        "tablespace",
+                        "unlogged",
+                        "without");
+                yield new AlterAction.SetOptions(OptionGrammar.assignments(in));
+            }
+        };
+    }
+
+    private static AlterAction add(Tokens in, String table) {
+        if (ConstraintGrammar.atTableConstraint(in)) {
+            return ConstraintGrammar.ofTable(in);
+        }
+        in.accept("column");
+        boolean ifNotExists = ObjectGrammar.ifNotExists(in);
+        return new AlterAction.AddColumn(ColumnClauses.definition(in, table), ifNotExists);
+    }
+
+    private static AlterAction drop(Tokens in) {
+        boolean constraint = !in.accept("column") && in.accept("constraint");
+        boolean ifExists = ObjectGrammar.ifExists(in);
+        String name = NameGrammar.name(in);
+        boolean cascade = ObjectGrammar.cascade(in);
+        return constraint
+                ? new AlterAction.DropConstraint(name, ifExists, cascade)
+                : new AlterAction.DropColumn(name, ifExists, cascade);
+    }
+
+    private static AlterAction alterColumn(Tokens in) {
+        in.refuse("constraint", "ALTER CONSTRAINT");
+        in.accept("column");
+        if (in.at(Token.Kind.INTEGER)) {
+            throw in.unsupported("ALTER COLUMN by number");
+        }
+        String column = NameGrammar.name(in);
+        in.refuseAny("ALTER COLUMN ...", "options", "reset", "restart");
+        return switch (in.expectAny("set", "drop", "add", "type")) {
+            case "set" -> setProperty(in, column);
+            case "drop" -> dropProperty(in, column);
+            case "add" ->
+                    new AlterAction.AddIdentity(
+                            column, ColumnClauses.identity(in, ColumnClauses.generatedAlways(in)));
+            default -> setType(in, column);
+        };
+    }
+
+    private static AlterAction setProperty(Tokens in, String column) {
+        if (in.accept("default")) {
+            return new AlterAction.SetDefault(column, ExpressionGrammar.withText(in));
+        }
+        if (in.acceptPhrase("not", "null")) {
+            return new AlterAction.SetNotNull(column, true);
+        }
+        in.refuse("(", "a column with options");
+        in.refuseAny(
+                "ALTER COLUMN ... SET",
+                "as",
+                "cache",
+                "compression",
+                "cycle",
+                "generated",
+                "increment",
+                "maxvalue",
+                "minvalue",
+                "no",
+                "owned",
+                "restart",
+                "sequence",
+                "start",
+                "statistics",
+                "storage");
+        in.expect("data", "type");
+        return setType(in, column);
+    }
+
+    private static AlterAction dropProperty(Tokens in, String column) {
+        if (in.accept("default")) {
+            return new AlterAction.SetDefault(column, null);
+        }
+        if (in.acceptPhrase("not", "null")) {
+            return new AlterAction.SetNotNull(column, false);
+        }
+        in.refuse("expression", "DROP EXPRESSION");
+        in.expect("identity");
+        return new AlterAction.DropIdentity(column, in.acceptPhrase("if", "exists"));
+    }
+
+    private static AlterAction setType(Tokens in, String column) {
+        TypeName type = TypeGrammar.type(in);
+        in.refuse("collate", "ALTER COLUMN ... COLLATE");
+        return new AlterAction.SetType(column, type, ExpressionGrammar.after(in, "using"));
+    }
+}

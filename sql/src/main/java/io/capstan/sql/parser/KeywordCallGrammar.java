@@ -1,0 +1,182 @@
+package io.capstan.sql.parser;
+
+import static io.capstan.sql.parser.ExpressionGrammar.expression;
+
+import io.capstan.sql.syntax.Expr;
+import io.capstan.sql.syntax.QualifiedName;
+import io.capstan.sql.syntax.TypeName;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// The functions that have a syntax of their own, such as `EXTRACT(year FROM x)`.
+final class KeywordCallGrammar {
+    private KeywordCallGrammar() {}
+
+    /// Such a call, or null if something else comes next.
+    static @Nullable Expr optionalCall(Tokens in) {
+        return switch (in.syntax()) {
+            case "current_time", "current_timestamp", "localtime", "localtimestamp" ->
+                    sessionValue(in, true);
+            case "current_date",
+                    "current_user",
+                    "current_role",
+                    "session_user",
+                    "user",
+                    "current_catalog" ->
+                    sessionValue(in, false);
+            case "current_schema" -> in.at("current_schema", "(") ? null : sessionValue(in, false);
+            case "cast" -> cast(in);
+            default -> {
+                if (in.at("collation", "for")) {
+                    throw in.unsupported("COLLATION FOR");
+                }
+                yield in.following().syntax().equals("(") ? beforeParenthesis(in) : null;
+            }
+        };
+    }
+
+    private static @Nullable Expr beforeParenthesis(Tokens in) {
+        return switch (in.syntax()) {
+            case "coalesce", "greatest", "least" -> conditional(in, ExpressionGrammar::expressions);
+            case "nullif" -> conditional(in, _ -> List.of(expression(in), required(in, ",")));
+            case "extract" -> call(in, KeywordCallGrammar::extractArguments);
+            case "position" -> call(in, KeywordCallGrammar::positionArguments);
+            case "substring" -> call(in, KeywordCallGrammar::substringArguments);
+            case "overlay" -> call(in, KeywordCallGrammar::overlayArguments);
+            case "trim" -> trim(in);
+            case "grouping",
+                    "normalize",
+                    "treat",
+                    "xmlconcat",
+                    "xmlelement",
+                    "xmlexists",
+                    "xmlforest",
+                    "xmlparse",
+                    "xmlpi",
+                    "xmlroot",
+                    "xmlserialize",
+                    "xmltable" ->
+                    throw in.unsupported(in.syntax().toUpperCase(Locale.ROOT));
+            default -> null;
+        };
+    }
+
+    private static Expr sessionValue(Tokens in, boolean hasPrecision) {
+        int position = in.position();
+        Expr.SessionValueKind kind = in.expectConstant(Expr.SessionValueKind.class);
+        Integer precision =
+                hasPrecision && in.at("(") ? in.parenthesized(LiteralGrammar::unsignedInt) : null;
+        return new Expr.SessionValue(kind, precision, position);
+    }
+
+    private static Expr cast(Tokens in) {
+        int position = in.next().position();
+        Expr operand = required(in, "(");
+        in.expect("as");
+        TypeName type = TypeGrammar.type(in);
+        in.expect(")");
+        return new Expr.Cast(operand, type, position);
+    }
+
+    private static Expr conditional(Tokens in, Function<Tokens, List<Expr>> arguments) {
+        int position = in.position();
+        return new Expr.Conditional(
+                in.expectConstant(Expr.ConditionalKind.class),
+                in.parenthesized(arguments),
+                position);
+    }
+
+    private static Expr call(Tokens in, Function<Tokens, List<Expr>> arguments) {
+        Token name = in.next();
+        return CallGrammar.builtIn(name.value(), name.position(), in.parenthesized(arguments));
+    }
+
+    private static List<Expr> extractArguments(Tokens in) {
+        boolean identifier = in.current().isLabel() && in.current().keyword() == null;
+        Token field =
+                in.nextIf(
+                        identifier
+                                || in.at(Token.Kind.STRING)
+                                || in.atAny("year", "month", "day", "hour", "minute", "second"));
+        return List.of(
+                new Expr.StringLiteral(field.value(), field.position()), required(in, "from"));
+    }
+
+    private static List<Expr> positionArguments(Tokens in) {
+        Expr part = ExpressionGrammar.restricted(in);
+        in.expect("in");
+        return List.of(ExpressionGrammar.restricted(in), part);
+    }
+
+    private static List<Expr> substringArguments(Tokens in) {
+        if (in.at(")")) {
+            return List.of();
+        }
+        Expr text = expression(in, ExpressionGrammar.Context.SUBSTRING);
+        if (in.accept("similar")) {
+            return List.of(text, expression(in), required(in, "escape"));
+        }
+        if (in.accept("from")) {
+            Expr start = expression(in);
+            return in.accept("for") ? List.of(text, start, expression(in)) : List.of(text, start);
+        }
+        return in.at("for")
+                ? substringFor(in, text)
+                : in.listAfter(text, ",", ExpressionGrammar::expression);
+    }
+
+    private static List<Expr> substringFor(Tokens in, Expr text) {
+        int position = in.next().position();
+        Expr length = expression(in);
+        if (in.accept("from")) {
+            return List.of(text, expression(in), length);
+        }
+        var integer = new TypeName(QualifiedName.builtIn("int4", position), List.of(), false, null);
+        return List.of(
+                text,
+                new Expr.IntegerLiteral(1, position),
+                new Expr.Cast(length, integer, length.position()));
+    }
+
+    private static List<Expr> overlayArguments(Tokens in) {
+        if (in.at(")")) {
+            return List.of();
+        }
+        Expr text = expression(in);
+        if (!in.accept("placing")) {
+            return in.listAfter(text, ",", ExpressionGrammar::expression);
+        }
+        Expr replacement = expression(in);
+        Expr start = required(in, "from");
+        return in.accept("for")
+                ? List.of(text, replacement, start, expression(in))
+                : List.of(text, replacement, start);
+    }
+
+    private static Expr trim(Tokens in) {
+        int position = in.position();
+        in.expect("trim", "(");
+        String function =
+                switch (in.syntax()) {
+                    case "leading" -> "ltrim";
+                    case "trailing" -> "rtrim";
+                    default -> "btrim";
+                };
+        in.acceptAny("leading", "trailing", "both");
+        boolean afterFrom = in.accept("from");
+        List<Expr> arguments = new ArrayList<>(ExpressionGrammar.expressions(in));
+        if (!afterFrom && arguments.size() == 1 && in.accept("from")) {
+            arguments.addAll(0, ExpressionGrammar.expressions(in));
+        }
+        in.expect(")");
+        return CallGrammar.builtIn(function, position, arguments);
+    }
+
+    private static Expr required(Tokens in, String introduction) {
+        in.expect(introduction);
+        return expression(in);
+    }
+}

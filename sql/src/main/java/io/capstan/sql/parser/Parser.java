@@ -1,0 +1,89 @@
+package io.capstan.sql.parser;
+
+import io.capstan.sql.error.Notice;
+import io.capstan.sql.syntax.Expr;
+import io.capstan.sql.syntax.QualifiedName;
+import io.capstan.sql.syntax.Query;
+import io.capstan.sql.syntax.Statement;
+import io.capstan.sql.syntax.TypeName;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/// Parses SQL text. Invalid text fails with a [SqlException] that points at the error.
+public final class Parser {
+    /// A deeper tree fails with 54001, so recursive walks fit in a thread's default stack. An
+    /// operator, a pair of parentheses, a join and a UNION count one level, a call three and a
+    /// subquery about four.
+    public static final int MAX_DEPTH = 300;
+
+    /// A longer list, or chain of AND or OR, fails with 54000.
+    public static final int MAX_LIST_ITEMS = 100_000;
+
+    /// A text with more tokens fails with 54000. This bounds the memory of its trees.
+    public static final int MAX_TOKENS = 2_000_000;
+
+    private Parser() {}
+
+    public static List<Statement> parse(String text) {
+        return parse(text, _ -> {});
+    }
+
+    /// Parses statements with semicolons between them, and leaves out the empty ones.
+    public static List<Statement> parse(String text, Consumer<Notice> notices) {
+        var in = new Tokens(text, notices);
+        List<Statement> statements = new ArrayList<>();
+        while (!in.at(Token.Kind.END)) {
+            if (!in.accept(";")) {
+                in.add(statements, wholeStatement(in));
+            }
+        }
+        return Collections.unmodifiableList(statements);
+    }
+
+    public static Expr parseExpression(String text) {
+        return whole(text, ExpressionGrammar::expression);
+    }
+
+    public static Query parseQuery(String text) {
+        return whole(text, QueryGrammar::query);
+    }
+
+    public static TypeName parseTypeName(String text) {
+        return whole(text, TypeGrammar::type);
+    }
+
+    /// Parses a name inside a string, as in `nextval('app."Ids"')`. No word is reserved there, and
+    /// neither the result nor an error has a position.
+    public static QualifiedName parseQualifiedName(String text) {
+        return NameGrammar.inString(text);
+    }
+
+    private static Statement wholeStatement(Tokens in) {
+        try {
+            Statement statement = in.nesting().below(0, () -> StatementGrammar.statement(in));
+            if (!in.atStatementEnd()) {
+                throw in.syntaxError();
+            }
+            return statement;
+        } catch (UnsupportedSyntaxException unsupported) {
+            while (!in.atStatementEnd()) {
+                in.next();
+            }
+            return unsupported.toStatement();
+        }
+    }
+
+    private static <T> T whole(String text, Function<Tokens, T> rule) {
+        var in = new Tokens(text, _ -> {});
+        try {
+            T result = rule.apply(in);
+            in.nextIf(in.at(Token.Kind.END));
+            return result;
+        } catch (UnsupportedSyntaxException unsupported) {
+            throw unsupported.toError();
+        }
+    }
+}

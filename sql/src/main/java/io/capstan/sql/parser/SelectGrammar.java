@@ -1,0 +1,112 @@
+package io.capstan.sql.parser;
+
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.syntax.Expr;
+import io.capstan.sql.syntax.FromItem;
+import io.capstan.sql.syntax.QualifiedName;
+import io.capstan.sql.syntax.Query;
+import io.capstan.sql.syntax.SelectItem;
+import io.capstan.sql.syntax.Window;
+import java.util.List;
+import java.util.Locale;
+
+/// One SELECT, from its list to its WINDOW clause.
+final class SelectGrammar {
+    private SelectGrammar() {}
+
+    static Query.Select select(Tokens in) {
+        in.expect("select");
+        boolean distinct = !in.accept("all") && in.accept("distinct");
+        List<Expr> distinctOn =
+                distinct && in.accept("on")
+                        ? in.parenthesized(ExpressionGrammar::expressions)
+                        : List.of();
+        List<SelectItem> items =
+                !distinct && endsItem(in.current()) ? List.of() : in.list(SelectGrammar::item);
+        in.refuse("into", "SELECT INTO");
+        List<FromItem> from = FromGrammar.after(in, "from");
+        Expr where = ExpressionGrammar.after(in, "where");
+        List<Expr> groupBy = groupBy(in);
+        Expr having = ExpressionGrammar.after(in, "having");
+        List<Window.Definition> windows =
+                in.accept("window") ? in.list(WindowGrammar::definition) : List.of();
+        return new Query.Select(distinct, distinctOn, items, from, where, groupBy, having, windows);
+    }
+
+    static SelectItem item(Tokens in) {
+        int position = in.position();
+        if (in.accept("*")) {
+            return new SelectItem(new Expr.Star(List.of(), position), null, position);
+        }
+        Expr expr = ExpressionGrammar.expression(in, ExpressionGrammar.Context.SELECT_ITEM);
+        String alias = in.accept("as") || in.current().isBareLabel() ? NameGrammar.label(in) : null;
+        return new SelectItem(expr, alias, position);
+    }
+
+    static boolean endsItem(Token token) {
+        return switch (token.syntax()) {
+            case ",",
+                    ")",
+                    ";",
+                    "from",
+                    "into",
+                    "where",
+                    "group",
+                    "having",
+                    "window",
+                    "union",
+                    "intersect",
+                    "except",
+                    "order",
+                    "limit",
+                    "offset",
+                    "fetch",
+                    "for",
+                    "on",
+                    "returning",
+                    "with" ->
+                    true;
+            default -> token.kind() == Token.Kind.END;
+        };
+    }
+
+    /// Builds `SELECT columns FROM table`, with `*` for no columns.
+    static Query columnsOf(QualifiedName table, List<String> columns) {
+        int position = SqlException.NO_POSITION;
+        List<SelectItem> items =
+                columns.isEmpty()
+                        ? List.of(
+                                new SelectItem(new Expr.Star(List.of(), position), null, position))
+                        : columns.stream()
+                                .map(name -> new Expr.ColumnRef(List.of(), name, position))
+                                .map(column -> new SelectItem(column, null, position))
+                                .toList();
+        List<FromItem> from = List.of(new FromItem.Table(table, null));
+        return Query.of(
+                new Query.Select(false, List.of(), items, from, null, List.of(), null, List.of()));
+    }
+
+    private static List<Expr> groupBy(Tokens in) {
+        if (!in.acceptPhrase("group", "by")) {
+            return List.of();
+        }
+        in.refuse("distinct", "GROUP BY DISTINCT");
+        in.accept("all");
+        return in.list(SelectGrammar::groupingKeys).stream().flatMap(List::stream).toList();
+    }
+
+    /// `GROUP BY (a, b)` groups by both columns, not by a row of them.
+    private static List<Expr> groupingKeys(Tokens in) {
+        if (in.at("rollup", "(") || in.at("cube", "(")) {
+            throw in.unsupported(in.syntax().toUpperCase(Locale.ROOT));
+        }
+        if (in.at("grouping", "sets") || in.at("(", ")")) {
+            throw in.unsupported("GROUPING SETS");
+        }
+        int parenthesis = in.at("(") ? in.position() : SqlException.NO_POSITION;
+        Expr key = ExpressionGrammar.expression(in);
+        return key instanceof Expr.Row row && row.position() == parenthesis
+                ? row.fields()
+                : List.of(key);
+    }
+}

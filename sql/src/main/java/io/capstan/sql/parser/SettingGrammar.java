@@ -1,0 +1,121 @@
+package io.capstan.sql.parser;
+
+import io.capstan.sql.syntax.Command;
+import io.capstan.sql.syntax.QualifiedName;
+import io.capstan.sql.syntax.Statement;
+import io.capstan.sql.syntax.TransactionControl;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// SET, RESET and SHOW.
+final class SettingGrammar {
+    private SettingGrammar() {}
+
+    static Statement set(Tokens in) {
+        in.expect("set");
+        if (!atAssignment(in) && in.accept("constraints")) {
+            List<QualifiedName> names =
+                    in.accept("all") ? List.of() : in.list(NameGrammar::qualified);
+            return new TransactionControl.SetConstraints(
+                    names, in.expectAny("deferred", "immediate").equals("deferred"));
+        }
+        boolean local = false;
+        if (!atAssignment(in)
+                && !in.at("session", "characteristics")
+                && !in.at("session", "authorization")) {
+            local = !in.accept("session") && in.accept("local");
+        }
+        return atAssignment(in) ? assignment(in, local) : specialForm(in, local);
+    }
+
+    static Statement reset(Tokens in) {
+        in.expect("reset");
+        return new Command.Reset(nameOrAll(in));
+    }
+
+    static Statement show(Tokens in) {
+        in.expect("show");
+        return new Command.Show(nameOrAll(in));
+    }
+
+    /// Whether the current word is a setting's name, even if it is also a keyword.
+    private static boolean atAssignment(Tokens in) {
+        return List.of("=", "to", ".", "from").contains(in.following().syntax());
+    }
+
+    private static Statement assignment(Tokens in, boolean local) {
+        String name = name(in);
+        in.refuse("from", "SET ... FROM CURRENT");
+        in.expectAny("=", "to");
+        return new Command.Set(
+                name,
+                in.accept("default") ? List.of() : in.list(LiteralGrammar::settingValue),
+                local);
+    }
+
+    private static Statement specialForm(Tokens in, boolean local) {
+        in.refuseAny("SET", "catalog", "xml");
+        if (in.accept("transaction")) {
+            in.refuse("snapshot", "SET TRANSACTION SNAPSHOT");
+            return new TransactionControl.SetTransaction(TransactionGrammar.modes(in));
+        }
+        if (in.accept("session", "characteristics")) {
+            in.expect("as", "transaction");
+            return new TransactionControl.SetSessionCharacteristics(TransactionGrammar.modes(in));
+        }
+        if (in.accept("session", "authorization")) {
+            return new Command.Set(
+                    "session_authorization", in.accept("default") ? List.of() : role(in), local);
+        }
+        if (in.accept("role")) {
+            return new Command.Set("role", role(in), local);
+        }
+        if (in.accept("time", "zone")) {
+            return new Command.Set("timezone", timeZone(in), local);
+        }
+        if (in.accept("schema")) {
+            return new Command.Set("search_path", List.of(LiteralGrammar.string(in)), local);
+        }
+        if (in.accept("names")) {
+            boolean reset = in.accept("default") || in.atStatementEnd();
+            return new Command.Set(
+                    "client_encoding",
+                    reset ? List.of() : List.of(LiteralGrammar.string(in)),
+                    local);
+        }
+        return assignment(in, local);
+    }
+
+    private static List<String> role(Tokens in) {
+        return List.of(in.nextIf(in.at(Token.Kind.STRING) || in.current().isNonReserved()).value());
+    }
+
+    private static List<String> timeZone(Tokens in) {
+        in.refuse("interval", "SET TIME ZONE INTERVAL");
+        if (in.acceptAny("default", "local")) {
+            return List.of();
+        }
+        if (in.current().keyword() != null) {
+            throw in.syntaxError();
+        }
+        return List.of(LiteralGrammar.settingValue(in));
+    }
+
+    private static @Nullable String nameOrAll(Tokens in) {
+        if (in.accept("time", "zone")) {
+            return "timezone";
+        }
+        if (in.accept("session", "authorization")) {
+            return "session_authorization";
+        }
+        if (in.accept("transaction", "isolation")) {
+            in.expect("level");
+            return "transaction_isolation";
+        }
+        return in.accept("all") ? null : name(in);
+    }
+
+    private static String name(Tokens in) {
+        return String.join(".", in.listAfter(NameGrammar.name(in), ".", NameGrammar::name));
+    }
+}

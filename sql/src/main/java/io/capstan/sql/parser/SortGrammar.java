@@ -1,0 +1,67 @@
+package io.capstan.sql.parser;
+
+import io.capstan.sql.syntax.Expr;
+import io.capstan.sql.syntax.IndexElement;
+import io.capstan.sql.syntax.QualifiedName;
+import io.capstan.sql.syntax.SortKey;
+import io.capstan.sql.syntax.SourceExpr;
+import java.util.List;
+
+/// The keys of ORDER BY and of indexes.
+final class SortGrammar {
+    private SortGrammar() {}
+
+    static List<SortKey> orderBy(Tokens in) {
+        return in.acceptPhrase("order", "by") ? in.list(SortGrammar::sortKey) : List.of();
+    }
+
+    static IndexElement indexElement(Tokens in) {
+        SourceExpr key =
+                in.at("(")
+                        ? in.parenthesized(ExpressionGrammar::withText)
+                        : ExpressionGrammar.withText(in, SortGrammar::columnOrCall);
+        QualifiedName collation = in.accept("collate") ? NameGrammar.qualified(in) : null;
+        QualifiedName operatorClass =
+                in.current().isName() && !atNullsOrder(in) ? NameGrammar.qualified(in) : null;
+        if (operatorClass != null) {
+            in.refuse("(", "an operator class with parameters");
+        }
+        boolean descending = descending(in);
+        return new IndexElement(
+                key, collation, operatorClass, descending, nullsFirst(in, descending));
+    }
+
+    private static SortKey sortKey(Tokens in) {
+        Expr expr = ExpressionGrammar.expression(in);
+        in.refuse("using", "ORDER BY ... USING");
+        boolean descending = descending(in);
+        return new SortKey(expr, descending, nullsFirst(in, descending));
+    }
+
+    private static Expr columnOrCall(Tokens in) {
+        Expr call = CallGrammar.optionalUnqualifiedCall(in);
+        if (call != null) {
+            return call;
+        }
+        if (atNullsOrder(in)) {
+            throw in.syntaxError();
+        }
+        QualifiedName name = NameGrammar.qualified(in);
+        return name.schema() == null
+                ? new Expr.ColumnRef(List.of(), name.name(), name.position())
+                : CallGrammar.call(in, name);
+    }
+
+    private static boolean descending(Tokens in) {
+        return !in.accept("asc") && in.accept("desc");
+    }
+
+    private static boolean nullsFirst(Tokens in, boolean descending) {
+        return in.accept("nulls", "first") || (!in.accept("nulls", "last") && descending);
+    }
+
+    /// Whether NULLS begins a clause here, and so cannot be a name.
+    static boolean atNullsOrder(Tokens in) {
+        return in.at("nulls", "first") || in.at("nulls", "last");
+    }
+}

@@ -1,0 +1,56 @@
+package io.capstan.sql.parser;
+
+import io.capstan.sql.syntax.Statement;
+import java.util.Locale;
+
+/// Chooses the grammar of a statement by its first word.
+final class StatementGrammar {
+    private StatementGrammar() {}
+
+    static Statement statement(Tokens in) {
+        return switch (in.syntax()) {
+            case "begin", "start" -> TransactionGrammar.begin(in);
+            case "commit", "end" -> TransactionGrammar.commit(in);
+            case "rollback", "abort" -> TransactionGrammar.rollback(in);
+            case "savepoint" -> TransactionGrammar.savepoint(in);
+            case "release" -> TransactionGrammar.release(in);
+            case "create" -> CreateGrammar.create(in);
+            case "alter" -> AlterGrammar.alter(in);
+            case "drop" -> ObjectGrammar.drop(in);
+            case "truncate" -> ObjectGrammar.truncate(in);
+            case "comment" -> ObjectGrammar.comment(in);
+            case "set" -> SettingGrammar.set(in);
+            case "reset" -> SettingGrammar.reset(in);
+            case "show" -> SettingGrammar.show(in);
+            case "copy" -> CopyGrammar.copy(in);
+            case "discard" -> CommandGrammar.discard(in);
+            case "prepare" -> CommandGrammar.prepare(in);
+            case "execute" -> CommandGrammar.execute(in);
+            case "deallocate" -> CommandGrammar.deallocate(in);
+            case "explain" -> CommandGrammar.explain(in);
+            case "vacuum" -> CommandGrammar.vacuum(in);
+            case "analyze", "analyse" -> CommandGrammar.analyze(in);
+            case "declare" -> CursorGrammar.declare(in);
+            case "fetch", "move" -> CursorGrammar.fetch(in);
+            case "close" -> CursorGrammar.close(in);
+            case "call",
+                    "checkpoint",
+                    "cluster",
+                    "do",
+                    "grant",
+                    "import",
+                    "listen",
+                    "load",
+                    "lock",
+                    "notify",
+                    "reassign",
+                    "refresh",
+                    "reindex",
+                    "revoke",
+                    "security",
+                    "unlisten" ->
+                    throw in.unsupported(in.syntax().toUpperCase(Locale.ROOT));
+            default -> DmlGrammar.queryOrDml(in);
+        };
+    }
+}

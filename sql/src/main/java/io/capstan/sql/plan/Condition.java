@@ -1,0 +1,85 @@
+package io.capstan.sql.plan;
+
+import io.capstan.sql.execution.Subquery;
+import io.capstan.sql.expression.Call;
+import io.capstan.sql.expression.Constant;
+import io.capstan.sql.expression.Conversion;
+import io.capstan.sql.expression.Expression;
+import io.capstan.sql.expression.Expressions;
+import io.capstan.sql.expression.Logic;
+import io.capstan.sql.expression.SlotValue;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.function.Predicate;
+
+/// One operand of the AND in WHERE or ON. The planner places each on its own, and compares them by
+/// identity.
+public final class Condition {
+    private final Expression expression;
+    private final BitSet slots;
+    private final boolean isVolatile;
+
+    private Condition(Expression expression) {
+        this.expression = expression;
+        this.slots = Expressions.slots(expression);
+        this.isVolatile = Expressions.isVolatile(expression);
+    }
+
+    public static List<Condition> split(Expression expression) {
+        if (expression instanceof Logic.And and) {
+            return and.operands().stream().flatMap(operand -> split(operand).stream()).toList();
+        }
+        return Constant.TRUE.equals(expression) ? List.of() : List.of(new Condition(expression));
+    }
+
+    /// The expressions in the order of evaluation: last those that run a subquery or have effects.
+    static List<Expression> expressions(List<Condition> conditions) {
+        List<Expression> cheap = new ArrayList<>();
+        List<Expression> expensive = new ArrayList<>();
+        for (Condition condition : conditions) {
+            boolean late =
+                    condition.isVolatile
+                            || Expressions.anyMatch(
+                                    condition.expression, Subquery.class::isInstance);
+            (late ? expensive : cheap).add(condition.expression);
+        }
+        cheap.addAll(expensive);
+        return cheap;
+    }
+
+    /// Removes the conditions that pass the test from `conditions`, and returns them.
+    static List<Condition> take(List<Condition> conditions, Predicate<Condition> test) {
+        List<Condition> taken = new ArrayList<>();
+        conditions.removeIf(condition -> test.test(condition) && taken.add(condition));
+        return taken;
+    }
+
+    Expression expression() {
+        return expression;
+    }
+
+    BitSet slots() {
+        return slots;
+    }
+
+    boolean isVolatile() {
+        return isVolatile;
+    }
+
+    /// Whether the condition certainly fails when all of `nullSlots` are null.
+    boolean rejectsNulls(BitSet nullSlots) {
+        return isNull(expression, nullSlots);
+    }
+
+    private static boolean isNull(Expression expression, BitSet nullSlots) {
+        if (expression instanceof SlotValue value) {
+            return nullSlots.get(value.slot());
+        }
+        boolean strict =
+                expression instanceof Conversion
+                        || (expression instanceof Call call && call.function().isStrict());
+        return strict
+                && expression.operands().stream().anyMatch(operand -> isNull(operand, nullSlots));
+    }
+}

@@ -1,0 +1,203 @@
+package io.capstan.sql.plan;
+
+import io.capstan.sql.execution.Filter;
+import io.capstan.sql.execution.FullJoin;
+import io.capstan.sql.execution.HashLookup;
+import io.capstan.sql.execution.HashMatch;
+import io.capstan.sql.execution.KeyLookup;
+import io.capstan.sql.execution.LookupJoin;
+import io.capstan.sql.execution.NestedLoop;
+import io.capstan.sql.execution.Operator;
+import io.capstan.sql.expression.Call;
+import io.capstan.sql.expression.Expression;
+import io.capstan.sql.expression.Expressions;
+import io.capstan.sql.expression.SlotList;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// Chooses how to read a source whose conditions depend on other rows: with batched lookups by a
+/// unique key, again for each row (at best through an index), or once into a hash table.
+final class JoinMethods {
+    private final Planner planner;
+    private final Slots slots;
+
+    /// A way to read a source repeatedly: `setupCost` is paid once, the cost of `pass` each time.
+    private record Access(Candidate pass, double setupCost) {
+        double cost(double passes) {
+            return setupCost + passes * pass.cost();
+        }
+    }
+
+    JoinMethods(Planner planner) {
+        this.planner = planner;
+        this.slots = planner.slots();
+    }
+
+    /// Plans the first member of a join. In a correlated subquery, even that is read repeatedly.
+    Candidate first(Source source, List<Condition> conditions, Goal goal) {
+        Candidate direct = planner.planSource(source, conditions, goal);
+        boolean correlated = conditions.stream().anyMatch(condition -> !isLocal(condition, source));
+        if (!correlated || !source.dependencies().isEmpty() || !planner.comparesCandidates()) {
+            return direct;
+        }
+        Access hashed = hashed(source, conditions, direct.operator());
+        if (Costs.UNKNOWN_COUNT * direct.cost() * goal.fractionOf(direct)
+                <= hashed.cost(Costs.UNKNOWN_COUNT)) {
+            return direct;
+        }
+        return new Candidate(hashed.pass().operator(), direct.rows(), hashed.cost(1), false);
+    }
+
+    Candidate join(
+            Candidate left,
+            BitSet leftSlots,
+            JoinList.Member member,
+            List<Condition> conditions,
+            Goal goal) {
+        Source source = member.source();
+        boolean lateral = source.dependencies().intersects(leftSlots);
+        boolean compare = source instanceof Source.Stored || planner.comparesCandidates();
+        if (!lateral && !(compare && isRepeatable(source))) {
+            return loop(left, member, hashed(source, conditions, null));
+        }
+        var direct = new Access(planner.planSource(source, conditions, Goal.ALL_ROWS), 0);
+        Optional<Candidate> batched =
+                lookupJoin(left, leftSlots, direct.pass().operator(), member.outer());
+        if (lateral || batched.isPresent()) {
+            return batched.orElseGet(() -> loop(left, member, direct));
+        }
+        Access hashed = hashed(source, conditions, direct.pass().operator());
+        double passes =
+                Math.max(
+                        left.rows() * goal.fractionOf(left), Math.min(left.rows(), Costs.FEW_ROWS));
+        // Without a join condition, every pass would repeat exactly the same work.
+        boolean repeatsWork =
+                passes > 1 && conditions.stream().allMatch(condition -> isLocal(condition, source));
+        return loop(
+                left,
+                member,
+                repeatsWork || hashed.cost(passes) < direct.cost(passes) ? hashed : direct);
+    }
+
+    /// Whether reading the source again gives the same rows and has no effects.
+    private static boolean isRepeatable(Source source) {
+        return switch (source) {
+            case Source.Stored _ -> true;
+            case Source.Fixed _ -> false;
+            case Source.Join join ->
+                    isRepeatable(join.left())
+                            && isRepeatable(join.right())
+                            && join.conditions().stream().noneMatch(Condition::isVolatile);
+            case Source.Derived(LogicalQuery query, _, _) ->
+                    !query.isVolatile() && query.acceptsConditions() && isRepeatable(query.from());
+        };
+    }
+
+    private Optional<Candidate> lookupJoin(
+            Candidate left, BitSet leftSlots, Operator right, boolean outer) {
+        Operator unfiltered = right instanceof Filter filter ? filter.input() : right;
+        if (!(unfiltered instanceof KeyLookup lookup)
+                || !lookup.hasOneKey()
+                || lookup.lock() != null) {
+            return Optional.empty();
+        }
+        List<Expression> residual =
+                right instanceof Filter filter ? filter.conditions() : List.of();
+        var join =
+                new LookupJoin(
+                        left.operator(),
+                        slots.usedAmong(leftSlots),
+                        lookup,
+                        residual,
+                        outer,
+                        slots.allocate());
+        double cost = left.cost() + Costs.ROUND_TRIP + left.rows() * Costs.FETCHED_ROW;
+        return Optional.of(new Candidate(join, left.rows(), cost, left.sorted()));
+    }
+
+    private Candidate loop(Candidate left, JoinList.Member member, Access right) {
+        SlotList nullExtended = member.outer() ? slots.usedAmong(member.source().slots()) : null;
+        var join = new NestedLoop(left.operator(), right.pass().operator(), nullExtended);
+        return new Candidate(
+                join,
+                left.rows() * right.pass().rows(),
+                left.cost() + right.cost(left.rows()),
+                left.sorted());
+    }
+
+    private Access hashed(Source source, List<Condition> conditions, @Nullable Operator fallback) {
+        List<Condition> joining = new ArrayList<>(conditions);
+        Candidate input =
+                planner.planSource(
+                        source,
+                        Condition.take(joining, condition -> isLocal(condition, source)),
+                        Goal.ALL_ROWS);
+        HashMatch match = match(source.slots(), Condition.expressions(joining));
+        var lookup =
+                new HashLookup(
+                        input.operator(),
+                        slots.usedAmong(source.slots()),
+                        match,
+                        slots.newCache(source.dependencies()),
+                        fallback);
+        double rows = Costs.rowsAfter(input.rows(), joining);
+        double compared = match.buildKeys().isEmpty() ? input.rows() : rows;
+        return new Access(
+                new Candidate(lookup, rows, compared * Costs.COMPARED_ROW, false),
+                input.cost() + input.rows() * Costs.HELD_ROW);
+    }
+
+    Candidate fullJoin(Source.Join join) {
+        Candidate left = planner.planSource(join.left(), List.of(), Goal.ALL_ROWS);
+        Candidate right = planner.planSource(join.right(), List.of(), Goal.ALL_ROWS);
+        HashMatch match = match(join.right().slots(), Condition.expressions(join.conditions()));
+        var operator =
+                new FullJoin(
+                        left.operator(),
+                        slots.usedAmong(join.left().slots()),
+                        right.operator(),
+                        slots.usedAmong(join.right().slots()),
+                        match,
+                        slots.allocate());
+        return new Candidate(
+                operator,
+                left.rows() + right.rows(),
+                left.cost() + right.cost() + right.rows() * Costs.HELD_ROW,
+                false);
+    }
+
+    private static boolean isLocal(Condition condition, Source source) {
+        return !condition.isVolatile() && SlotSets.isSubset(condition.slots(), source.slots());
+    }
+
+    private static HashMatch match(BitSet buildSlots, List<Expression> conditions) {
+        var match = new HashMatch(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+        for (Expression condition : conditions) {
+            boolean isKey =
+                    condition instanceof Call call
+                            && call.isInfix("=")
+                            && !Expressions.isVolatile(call)
+                            && (addKey(match, call.operands(), buildSlots)
+                                    || addKey(match, call.operands().reversed(), buildSlots));
+            if (!isKey) {
+                match.residual().add(condition);
+            }
+        }
+        return match;
+    }
+
+    private static boolean addKey(HashMatch match, List<Expression> sides, BitSet buildSlots) {
+        BitSet first = Expressions.slots(sides.getFirst());
+        if (first.isEmpty()
+                || !SlotSets.isSubset(first, buildSlots)
+                || Expressions.slots(sides.getLast()).intersects(buildSlots)) {
+            return false;
+        }
+        match.buildKeys().add(sides.getFirst());
+        match.probeKeys().add(sides.getLast());
+        return true;
+    }
+}

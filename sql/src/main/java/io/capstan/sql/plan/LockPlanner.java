@@ -1,0 +1,75 @@
+package io.capstan.sql.plan;
+
+import io.capstan.sql.execution.Filter;
+import io.capstan.sql.execution.KeyLookup;
+import io.capstan.sql.execution.KeyValues;
+import io.capstan.sql.execution.LockRows;
+import io.capstan.sql.execution.Operator;
+import io.capstan.sql.expression.Expression;
+import io.capstan.sql.expression.SlotList;
+import io.capstan.sql.relation.RowLock;
+import java.util.List;
+
+/// Adds row locks to a plan. A lock returns the row, so a lookup by primary key locks without
+/// reading first and saves a round trip.
+record LockPlanner(
+        Planner planner, Source from, List<Condition> where, List<LogicalQuery.TableLock> locks) {
+    /// For UPDATE and DELETE. A row that is named by its key is locked even if it then fails
+    /// another condition.
+    Operator forWrite(Operator rows) {
+        if (rows instanceof KeyLookup lookup && isByPrimaryKey(lookup)) {
+            return lookup.locking(RowLock.FOR_WRITE);
+        }
+        if (rows instanceof Filter(KeyLookup lookup, List<Expression> conditions)
+                && isByPrimaryKey(lookup)
+                && lookup.hasOneKey()) {
+            return new Filter(lookup.locking(RowLock.FOR_WRITE), conditions);
+        }
+        return lockEach(rows, planner.slots().usedAmong(from.slots()));
+    }
+
+    Operator forSelect(Operator rows, SlotList slots) {
+        if (rows instanceof KeyLookup lookup && isByPrimaryKey(lookup) && lookup.hasOneKey()) {
+            return lookup.locking(locks.getFirst().lock());
+        }
+        return lockEach(rows, slots);
+    }
+
+    private boolean isByPrimaryKey(KeyLookup lookup) {
+        return from instanceof Source.Stored && lookup.index().primary();
+    }
+
+    private Operator lockEach(Operator rows, SlotList slots) {
+        JoinList joins = JoinList.of(from, where);
+        List<LockRows.OuterJoin> outerJoins =
+                joins.members().stream()
+                        .filter(JoinList.Member::outer)
+                        .map(this::outerJoin)
+                        .toList();
+        var recheck = new LockRows.Recheck(outerJoins, Condition.expressions(joins.conditions()));
+        return new LockRows(
+                rows,
+                slots,
+                locks.stream().map(this::lockingLookup).toList(),
+                recheck,
+                planner.slots().allocate());
+    }
+
+    private LockRows.OuterJoin outerJoin(JoinList.Member member) {
+        return new LockRows.OuterJoin(
+                Condition.expressions(member.on()),
+                planner.slots().usedAmong(member.source().slots()));
+    }
+
+    private KeyLookup lockingLookup(LogicalQuery.TableLock lock) {
+        Source.Stored source = lock.table();
+        List<KeyValues> key =
+                source.primaryKey().stream().<KeyValues>map(KeyValues.One::new).toList();
+        return new KeyLookup(
+                planner.columnsOf(source),
+                source.table().primaryIndex().orElseThrow(),
+                key,
+                List.of(),
+                lock.lock());
+    }
+}

@@ -1,0 +1,67 @@
+package io.capstan.sql.plan;
+
+import io.capstan.sql.execution.AggregateCall;
+import io.capstan.sql.execution.Compute;
+import io.capstan.sql.execution.Limit;
+import io.capstan.sql.execution.Ordering;
+import io.capstan.sql.execution.ProjectSet;
+import io.capstan.sql.execution.WindowAggregate;
+import io.capstan.sql.expression.Expression;
+import io.capstan.sql.relation.RowLock;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// What one SELECT computes, without saying how. The components apply in their order.
+///
+/// @param setCalls the set-returning functions of the select list, by depth of nesting
+/// @param outputs the select list and the sort keys, unless they are in slots already
+/// @param isVolatile whether any part calls a volatile function or locks rows
+public record LogicalQuery(
+        Source from,
+        List<Condition> where,
+        @Nullable Grouping grouping,
+        List<Windowing> windows,
+        List<List<ProjectSet.SetCall>> setCalls,
+        List<Compute.Output> outputs,
+        List<Ordering> order,
+        @Nullable Deduplication distinct,
+        List<TableLock> locks,
+        Limit.@Nullable Bounds limit,
+        boolean isVolatile) {
+    /// GROUP BY, aggregates and HAVING. `setCalls` and `computedKeys` produce the keys.
+    public record Grouping(
+            List<List<ProjectSet.SetCall>> setCalls,
+            List<Compute.Output> computedKeys,
+            List<Expression> keys,
+            List<AggregateCall> aggregates,
+            List<Condition> having) {}
+
+    /// The window functions with one partitioning and order.
+    public record Windowing(
+            List<Expression> partition,
+            List<Ordering> order,
+            List<WindowAggregate.FramedCall> calls) {}
+
+    /// DISTINCT, or with `on` DISTINCT ON.
+    public record Deduplication(List<Expression> keys, boolean on) {}
+
+    /// FOR UPDATE or FOR SHARE of one table.
+    public record TableLock(Source.Stored table, RowLock lock) {}
+
+    public boolean onlyFiltersAndJoins() {
+        return acceptsConditions()
+                && !isVolatile
+                && grouping == null
+                && distinct == null
+                && order.isEmpty()
+                && !(from instanceof Source.Fixed);
+    }
+
+    /// Whether filtering the rows of FROM by an output column equals filtering the result.
+    boolean acceptsConditions() {
+        return limit == null
+                && windows.isEmpty()
+                && (distinct == null || !distinct.on())
+                && (grouping == null || !grouping.keys().isEmpty());
+    }
+}

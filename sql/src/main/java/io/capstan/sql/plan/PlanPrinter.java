@@ -1,0 +1,63 @@
+package io.capstan.sql.plan;
+
+import io.capstan.sql.execution.Description;
+import io.capstan.sql.execution.Operator;
+import io.capstan.sql.execution.Subquery;
+import io.capstan.sql.expression.Execution;
+import io.capstan.sql.expression.Expression;
+import io.capstan.sql.expression.Expressions;
+import io.capstan.sql.expression.Statistics;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Writes a plan in the layout of PostgreSQL's `EXPLAIN (COSTS OFF)`.
+public final class PlanPrinter {
+    private static final String ARROW = "->  ";
+
+    private final List<String> lines = new ArrayList<>();
+    private final List<Operator> printed = new ArrayList<>();
+    private final @Nullable Statistics statistics;
+
+    private PlanPrinter(@Nullable Statistics statistics) {
+        this.statistics = statistics;
+    }
+
+    public static List<String> print(Operator root, @Nullable Execution analyzed) {
+        var printer = new PlanPrinter(analyzed == null ? null : analyzed.statistics());
+        printer.printOperator(root, "");
+        return printer.lines;
+    }
+
+    private void printOperator(Operator operator, String prefix) {
+        printed.add(operator);
+        Description description = operator.describe();
+        lines.add(
+                prefix
+                        + description.title()
+                        + (statistics == null ? "" : " " + statistics.of(operator).summary()));
+        String indent = " ".repeat(prefix.length() + 2);
+        description.details().forEach(detail -> lines.add(indent + detail));
+        for (Operator input : description.inputs()) {
+            if (isNew(input)) {
+                printOperator(input, indent + ARROW);
+            }
+        }
+        for (Expression expression : description.expressions()) {
+            Expressions.forEach(expression, node -> printSubquery(node, indent));
+        }
+    }
+
+    private void printSubquery(Expression expression, String indent) {
+        if (expression instanceof Subquery subquery && isNew(subquery.root())) {
+            lines.add(indent + "SubPlan " + subquery.number());
+            printOperator(subquery.root(), indent + "  " + ARROW);
+        }
+    }
+
+    /// A query of WITH is shown only below its first scan.
+    @SuppressWarnings("ReferenceEquality")
+    private boolean isNew(Operator operator) {
+        return printed.stream().noneMatch(earlier -> earlier == operator);
+    }
+}

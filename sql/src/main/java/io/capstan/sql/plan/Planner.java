@@ -1,0 +1,121 @@
+package io.capstan.sql.plan;
+
+import io.capstan.sql.execution.Distinct;
+import io.capstan.sql.execution.Operator;
+import io.capstan.sql.execution.Scan;
+import io.capstan.sql.execution.TableColumns;
+import io.capstan.sql.expression.SlotList;
+import io.capstan.sql.relation.Index;
+import io.capstan.sql.relation.RowLock;
+import io.capstan.sql.relation.Table;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Optional;
+
+/// Plans the queries of one statement. Each source gets the conditions that it can check, so they
+/// reach the indexes also through joins, subqueries and views.
+public final class Planner {
+    /// After this many candidates the planner stops comparing join orders and methods, whose number
+    /// grows exponentially with nested views, and takes the first that works.
+    private static final int MAX_COMPARED_CANDIDATES = 5_000;
+
+    private final Slots slots;
+    private final Runnable interruptCheck;
+    private int candidates;
+
+    public Planner(Slots slots, Runnable interruptCheck) {
+        this.slots = slots;
+        this.interruptCheck = interruptCheck;
+    }
+
+    public Candidate plan(LogicalQuery query) {
+        return new SelectPlanner(this, query).plan(List.of(), Goal.ALL_ROWS);
+    }
+
+    /// Plans the rows that UPDATE or DELETE changes in `target`, which is part of `from`.
+    public Operator planTarget(Source.Stored target, Source from, List<Condition> where) {
+        var locking =
+                new LockPlanner(
+                        this,
+                        from,
+                        where,
+                        List.of(new LogicalQuery.TableLock(target, RowLock.FOR_WRITE)));
+        Operator locked = locking.forWrite(planFrom(from, where, Goal.ALL_ROWS).operator());
+        return from instanceof Source.Stored
+                ? locked
+                : new Distinct(locked, target.primaryKey(), slots.allocate());
+    }
+
+    Slots slots() {
+        return slots;
+    }
+
+    boolean comparesCandidates() {
+        return candidates < MAX_COMPARED_CANDIDATES;
+    }
+
+    Candidate planFrom(Source from, List<Condition> conditions, Goal goal) {
+        return new JoinOrder(this, JoinList.of(from, conditions), goal).plan();
+    }
+
+    /// Plans one pass over the rows of `source` for which `conditions` hold. They may read slots
+    /// outside the source, which stay the same during the pass.
+    Candidate planSource(Source source, List<Condition> conditions, Goal goal) {
+        if (candidates++ > 0) {
+            interruptCheck.run();
+        }
+        return switch (source) {
+            case Source.Stored stored -> planTable(stored, conditions, goal);
+            case Source.Derived derived -> planDerived(derived, conditions, goal);
+            case Source.Fixed fixed ->
+                    new Candidate(fixed.operator(), fixed.rows(), fixed.rows(), false)
+                            .filter(conditions);
+            case Source.Join join when join.kind() == Source.JoinKind.FULL ->
+                    new JoinMethods(this).fullJoin(join).filter(conditions);
+            case Source.Join join -> planFrom(join, conditions, goal);
+        };
+    }
+
+    private Candidate planTable(Source.Stored source, List<Condition> conditions, Goal goal) {
+        TableColumns table = columnsOf(source);
+        // A cached plan outlives the time when a table was small.
+        double rows =
+                (double) Math.max(source.table().estimatedRows(), Table.DEFAULT_ESTIMATED_ROWS);
+        Candidate best = null;
+        for (Index index : source.table().indexes()) {
+            Optional<Candidate> candidate =
+                    new IndexMatch(source, table, index, conditions).candidate(rows, goal);
+            if (candidate.isPresent()) {
+                best = goal.cheaper(best, candidate.get());
+            }
+        }
+        return best != null
+                ? best
+                : new Candidate(new Scan.OfTable(table), rows, Costs.ROUND_TRIP + rows, false)
+                        .filter(conditions);
+    }
+
+    TableColumns columnsOf(Source.Stored source) {
+        var used = new BitSet();
+        for (int i = 0; i < source.columns().size(); i++) {
+            used.set(i, slots.isUsed(source.columns().get(i).slot()));
+        }
+        return new TableColumns(
+                source.table(), source.alias(), SlotList.of(source.columns()), used);
+    }
+
+    private Candidate planDerived(Source.Derived source, List<Condition> conditions, Goal goal) {
+        LogicalQuery query = source.query();
+        BitSet computed = SlotSets.difference(source.slots(), query.from().slots());
+        List<Condition> outside = new ArrayList<>(conditions);
+        List<Condition> inside =
+                Condition.take(
+                        outside,
+                        condition ->
+                                query.acceptsConditions()
+                                        && !condition.isVolatile()
+                                        && !condition.slots().intersects(computed));
+        return new SelectPlanner(this, query).plan(inside, goal).filter(outside);
+    }
+}

@@ -1,0 +1,198 @@
+package io.capstan.sql.plan;
+
+import io.capstan.sql.execution.IndexScan;
+import io.capstan.sql.execution.KeyValues;
+import io.capstan.sql.expression.ArrayComparison;
+import io.capstan.sql.expression.Call;
+import io.capstan.sql.expression.Composite;
+import io.capstan.sql.expression.Constant;
+import io.capstan.sql.expression.Conversion;
+import io.capstan.sql.expression.Expression;
+import io.capstan.sql.expression.Expressions;
+import io.capstan.sql.expression.Logic;
+import io.capstan.sql.expression.SlotValue;
+import io.capstan.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// What the conditions of a query say about one column, in the forms that an index can use.
+final class Restrictions {
+    private static final List<String> COMPARISONS = List.of("<", "<=", "=", ">=", ">");
+    private static final char LAST_ASCII = 0x7f;
+
+    private final SlotValue column;
+    private final BitSet tableSlots;
+    private @Nullable Equality equality;
+    private @Nullable Range lower;
+    private @Nullable Range upper;
+
+    /// The column has one of some values.
+    ///
+    /// @param exact whether that is all that the condition says
+    record Equality(KeyValues values, Condition condition, boolean exact) {}
+
+    /// The column is above or below a value.
+    record Range(IndexScan.Bound bound, Condition condition) {}
+
+    /// `column operator value`.
+    private record Comparison(String operator, Expression value) {}
+
+    Restrictions(SlotValue column, BitSet tableSlots, List<Condition> conditions) {
+        this.column = column;
+        this.tableSlots = tableSlots;
+        for (Condition condition : conditions) {
+            if (condition.slots().get(column.slot()) && !condition.isVolatile()) {
+                add(condition);
+            }
+        }
+    }
+
+    @Nullable Equality equality() {
+        return equality;
+    }
+
+    @Nullable Range lower() {
+        return lower;
+    }
+
+    @Nullable Range upper() {
+        return upper;
+    }
+
+    private void add(Condition condition) {
+        Expression expression = condition.expression();
+        Comparison comparison = comparison(expression);
+        if (comparison != null) {
+            addComparison(comparison, condition);
+        } else if (expression instanceof ArrayComparison any && isMembership(any)) {
+            addEquality(new KeyValues.AnyOf(any.array()), condition, true);
+        } else if (expression instanceof Logic.Is test
+                && test.expected() == null
+                && !test.negated()
+                && isColumn(test.operand())) {
+            addEquality(new KeyValues.Null(), condition, true);
+        } else if (expression instanceof Logic.Or or) {
+            addAlternatives(or, condition);
+        } else if (expression instanceof Call like
+                && like.isInfix("~~")
+                && isColumn(like.operands().getFirst())) {
+            addLikePrefix(like.operands().getLast(), condition);
+        }
+    }
+
+    private void addComparison(Comparison comparison, Condition condition) {
+        String operator = comparison.operator();
+        var range =
+                new Range(
+                        new IndexScan.Bound(comparison.value(), operator.endsWith("=")), condition);
+        if (operator.equals("=")) {
+            addEquality(new KeyValues.One(comparison.value()), condition, true);
+        } else if (operator.startsWith(">")) {
+            lower = range;
+        } else {
+            upper = range;
+        }
+    }
+
+    private void addEquality(KeyValues values, Condition condition, boolean exact) {
+        if (equality == null || values instanceof KeyValues.One) {
+            equality = new Equality(values, condition, exact);
+        }
+    }
+
+    /// Finds the values of `a` in `a = 1 OR (a = 2 AND b = 3)`.
+    private void addAlternatives(Logic.Or or, Condition condition) {
+        List<Expression> values = new ArrayList<>();
+        for (Expression alternative : or.operands()) {
+            Expression value = requiredValue(alternative);
+            if (value == null || column.type().isArray()) {
+                return;
+            }
+            values.add(value);
+        }
+        addEquality(
+                new KeyValues.AnyOf(new Composite.NewArray(values, column.type().array())),
+                condition,
+                false);
+    }
+
+    private @Nullable Expression requiredValue(Expression alternative) {
+        for (Expression part :
+                alternative instanceof Logic.And ? alternative.operands() : List.of(alternative)) {
+            Comparison comparison = comparison(part);
+            if (comparison != null && comparison.operator().equals("=")) {
+                return comparison.value();
+            }
+        }
+        return null;
+    }
+
+    /// `LIKE 'ab%'` lies between 'ab' and 'ac', because text is ordered by its bytes.
+    private void addLikePrefix(Expression pattern, Condition condition) {
+        if (!isPlainText(column.type()) || !(pattern instanceof Constant(String text, _))) {
+            return;
+        }
+        int length =
+                (int) text.chars().takeWhile(c -> c < LAST_ASCII && "%_\\".indexOf(c) < 0).count();
+        if (length > 0) {
+            String successor = text.substring(0, length - 1) + (char) (text.charAt(length - 1) + 1);
+            addComparison(
+                    new Comparison(">=", new Constant(text.substring(0, length), SqlType.TEXT)),
+                    condition);
+            addComparison(new Comparison("<", new Constant(successor, SqlType.TEXT)), condition);
+        }
+    }
+
+    private @Nullable Comparison comparison(Expression expression) {
+        if (isColumn(expression)) {
+            return new Comparison("=", Constant.TRUE);
+        }
+        if (expression instanceof Logic.Not not && isColumn(not.operand())) {
+            return new Comparison("=", new Constant(false, SqlType.BOOL));
+        }
+        if (!(expression instanceof Call call) || !COMPARISONS.contains(call.function().name())) {
+            return null;
+        }
+        String operator = call.function().name();
+        Expression left = call.operands().getFirst();
+        Expression right = call.operands().getLast();
+        if (isColumn(left) && isKey(right, right.type())) {
+            return new Comparison(operator, right);
+        }
+        String mirrored = COMPARISONS.reversed().get(COMPARISONS.indexOf(operator));
+        return isColumn(right) && isKey(left, left.type()) ? new Comparison(mirrored, left) : null;
+    }
+
+    private boolean isMembership(ArrayComparison any) {
+        return !any.all()
+                && any.operator().name().equals("=")
+                && isColumn(any.left())
+                && isKey(any.array(), any.array().type().element());
+    }
+
+    private boolean isColumn(Expression expression) {
+        if (expression instanceof Conversion conversion) {
+            return conversion.cast().keepsValue()
+                    && sortsLikeColumn(conversion.type())
+                    && isColumn(conversion.operand());
+        }
+        return expression instanceof SlotValue value && value.slot() == column.slot();
+    }
+
+    private boolean isKey(Expression value, SqlType type) {
+        return sortsLikeColumn(type) && !Expressions.slots(value).intersects(tableSlots);
+    }
+
+    private boolean sortsLikeColumn(SqlType type) {
+        SqlType own = column.type();
+        return type.is(own)
+                || (type.isInteger() && own.isInteger())
+                || (isPlainText(type) && isPlainText(own));
+    }
+
+    private static boolean isPlainText(SqlType type) {
+        return type.is(SqlType.TEXT) || type.is(SqlType.VARCHAR) || type.is(SqlType.NAME);
+    }
+}

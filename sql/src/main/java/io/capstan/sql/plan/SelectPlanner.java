@@ -1,0 +1,186 @@
+package io.capstan.sql.plan;
+
+import io.capstan.sql.execution.Aggregate;
+import io.capstan.sql.execution.Compute;
+import io.capstan.sql.execution.Distinct;
+import io.capstan.sql.execution.Filter;
+import io.capstan.sql.execution.Limit;
+import io.capstan.sql.execution.Operator;
+import io.capstan.sql.execution.Ordering;
+import io.capstan.sql.execution.ProjectSet;
+import io.capstan.sql.execution.Sort;
+import io.capstan.sql.execution.WindowAggregate;
+import io.capstan.sql.expression.Constant;
+import io.capstan.sql.expression.Conversion;
+import io.capstan.sql.expression.Expression;
+import io.capstan.sql.expression.Expressions;
+import io.capstan.sql.expression.SlotList;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// Stacks the operators of one SELECT on its FROM clause: grouping, windows, set-returning
+/// functions, sorting, locks, the select list and the limit.
+final class SelectPlanner {
+    private final Planner planner;
+    private final Slots slots;
+    private final LogicalQuery query;
+
+    /// The slots that the operators so far write.
+    private final BitSet written;
+
+    SelectPlanner(Planner planner, LogicalQuery query) {
+        this.planner = planner;
+        this.slots = planner.slots();
+        this.query = query;
+        this.written = (BitSet) query.from().slots().clone();
+    }
+
+    /// Plans the query with further conditions and a goal, both from the query around it.
+    Candidate plan(List<Condition> pushedDown, Goal outerGoal) {
+        List<Condition> where = new ArrayList<>(query.where());
+        where.addAll(pushedDown);
+        boolean keepsOrder =
+                query.grouping() == null && query.windows().isEmpty() && query.setCalls().isEmpty();
+        boolean servesOuterGoal =
+                keepsOrder && query.order().isEmpty() && query.acceptsConditions();
+        Goal ownGoal = keepsOrder ? new Goal(query.order(), limitRows()) : Goal.ALL_ROWS;
+        Candidate from =
+                planner.planFrom(query.from(), where, servesOuterGoal ? outerGoal : ownGoal);
+
+        Operator rows = expandSets(addWindows(group(from.operator())), query.setCalls());
+        boolean needsSort = !query.order().isEmpty() && !(keepsOrder && from.sorted());
+        LogicalQuery.Deduplication distinct = query.distinct();
+        rows =
+                distinct == null
+                        ? sortAndLock(rows, needsSort, where)
+                        : sortDistinct(rows, needsSort, distinct);
+        if (query.limit() != null) {
+            rows = new Limit(rows, query.limit());
+        }
+        double cost = from.cost() * ownGoal.fractionOf(from);
+        return new Candidate(rows, resultRows(from), cost, servesOuterGoal && from.sorted());
+    }
+
+    private double limitRows() {
+        if (query.limit() == null || query.limit().count() instanceof Constant) {
+            return Double.POSITIVE_INFINITY;
+        }
+        Expression count = query.limit().count();
+        return count instanceof Conversion(Constant(Long rows, _), _, _, _)
+                ? (double) Math.max(1, rows)
+                : Costs.UNKNOWN_COUNT;
+    }
+
+    private double resultRows(Candidate from) {
+        double rows =
+                query.grouping() != null && query.grouping().keys().isEmpty() ? 1 : from.rows();
+        return Math.min(
+                limitRows(), query.setCalls().isEmpty() ? rows : rows * Costs.UNKNOWN_COUNT);
+    }
+
+    private Operator group(Operator input) {
+        LogicalQuery.Grouping grouping = query.grouping();
+        if (grouping == null) {
+            return input;
+        }
+        Operator keyed = compute(expandSets(input, grouping.setCalls()), grouping.computedKeys());
+        var groups =
+                new Aggregate(
+                        keyed,
+                        currentRow(),
+                        grouping.keys(),
+                        grouping.aggregates(),
+                        slots.allocate());
+        grouping.aggregates().forEach(call -> written.set(call.slot()));
+        return Filter.of(groups, Condition.expressions(grouping.having()));
+    }
+
+    private Operator addWindows(Operator input) {
+        Operator rows = input;
+        for (LogicalQuery.Windowing window : query.windows()) {
+            List<Ordering> order =
+                    Stream.concat(
+                                    window.partition().stream().map(Ordering::ascending),
+                                    window.order().stream())
+                            .toList();
+            var sort = new Sort(rows, currentRow(), order, false, slots.allocate());
+            rows =
+                    new WindowAggregate(
+                            sort, window.partition().size(), window.calls(), slots.allocate());
+            window.calls().forEach(framed -> written.set(framed.call().slot()));
+        }
+        return rows;
+    }
+
+    private Operator expandSets(Operator input, List<List<ProjectSet.SetCall>> levels) {
+        Operator rows = input;
+        for (List<ProjectSet.SetCall> calls : levels) {
+            rows = new ProjectSet(rows, calls, slots.allocate());
+            calls.forEach(call -> written.set(call.slot()));
+        }
+        return rows;
+    }
+
+    /// Outputs that are no sort keys are computed last: only for the rows within the limit, and
+    /// from the newest version of a locked row.
+    private Operator sortAndLock(Operator input, boolean needsSort, List<Condition> where) {
+        Operator rows = input;
+        if (needsSort) {
+            var keySlots = new BitSet();
+            query.order().forEach(key -> key.value().addSlotsTo(keySlots));
+            rows =
+                    compute(
+                            rows,
+                            query.outputs().stream()
+                                    .filter(output -> keySlots.get(output.slot()))
+                                    .toList());
+            rows = sort(rows, query.locks().isEmpty());
+        }
+        if (query.locks().isEmpty()) {
+            return compute(
+                    rows,
+                    query.outputs().stream()
+                            .filter(output -> !written.get(output.slot()))
+                            .toList());
+        }
+        rows =
+                new LockPlanner(planner, query.from(), where, query.locks())
+                        .forSelect(rows, currentRow());
+        return compute(
+                rows,
+                query.outputs().stream()
+                        .filter(output ->
+                                !written.get(output.slot())
+                                        || !Expressions.isVolatile(output.value()))
+                        .toList());
+    }
+
+    private Operator sortDistinct(
+            Operator input, boolean needsSort, LogicalQuery.Deduplication distinct) {
+        Operator rows = compute(input, query.outputs());
+        if (distinct.on()) {
+            return new Distinct(
+                    needsSort ? sort(rows, false) : rows, distinct.keys(), slots.allocate());
+        }
+        rows = new Distinct(rows, distinct.keys(), slots.allocate());
+        return needsSort ? sort(rows, true) : rows;
+    }
+
+    private Operator sort(Operator input, boolean everyRowReachesLimit) {
+        boolean topOnly =
+                everyRowReachesLimit && query.limit() != null && query.limit().ties().isEmpty();
+        return new Sort(input, currentRow(), query.order(), topOnly, slots.allocate());
+    }
+
+    private Operator compute(Operator input, List<Compute.Output> outputs) {
+        outputs.forEach(output -> written.set(output.slot()));
+        return Compute.of(
+                input, outputs.stream().filter(output -> slots.isUsed(output.slot())).toList());
+    }
+
+    private SlotList currentRow() {
+        return slots.usedAmong(written);
+    }
+}

@@ -1,0 +1,77 @@
+package io.capstan.sql.plan;
+
+import io.capstan.sql.execution.Operator;
+import io.capstan.sql.execution.Scan;
+import io.capstan.sql.expression.Expression;
+import io.capstan.sql.expression.SlotValue;
+import io.capstan.sql.relation.Table;
+import java.util.BitSet;
+import java.util.List;
+
+/// A bound item of FROM.
+public sealed interface Source {
+    /// The slots that the source writes.
+    BitSet slots();
+
+    /// The slots outside the source that it reads: lateral and outer references.
+    BitSet dependencies();
+
+    /// A stored table, with one value for each of its columns.
+    record Stored(Table table, String alias, List<SlotValue> columns, BitSet slots)
+            implements Source {
+        @Override
+        public BitSet dependencies() {
+            return new BitSet();
+        }
+
+        /// The columns of the primary key; none if the table has no primary index.
+        public List<Expression> primaryKey() {
+            return table.primaryIndex().stream()
+                    .flatMap(index -> index.parts().stream())
+                    .<Expression>map(part -> columns.get(part.column()))
+                    .toList();
+        }
+    }
+
+    /// A subquery or view. An output that is a plain column keeps its slot, so a condition on it
+    /// can move into the query unchanged.
+    record Derived(LogicalQuery query, BitSet slots, BitSet dependencies) implements Source {}
+
+    /// Something that can be read in only one way, such as VALUES, a function or a UNION.
+    record Fixed(Operator operator, double rows, BitSet slots, BitSet dependencies)
+            implements Source {}
+
+    /// A join. RIGHT JOIN is LEFT with the sides exchanged.
+    record Join(
+            JoinKind kind,
+            Source left,
+            Source right,
+            List<Condition> conditions,
+            BitSet slots,
+            BitSet dependencies)
+            implements Source {}
+
+    /// Which sides keep their rows without a match.
+    enum JoinKind {
+        INNER,
+        LEFT,
+        FULL
+    }
+
+    static Source oneRow() {
+        return new Fixed(Scan.oneRow(), 1, new BitSet(), new BitSet());
+    }
+
+    static Source join(JoinKind kind, Source left, Source right, Expression condition) {
+        BitSet slots = SlotSets.union(left.slots(), right.slots());
+        BitSet read = SlotSets.union(left.dependencies(), right.dependencies());
+        condition.addSlotsTo(read);
+        return new Join(
+                kind,
+                left,
+                right,
+                Condition.split(condition),
+                slots,
+                SlotSets.difference(read, slots));
+    }
+}

@@ -1,0 +1,14 @@
+package io.capstan.sql.relation;
+
+import io.capstan.sql.type.SqlType;
+
+/// A column of a relation.
+///
+/// @param number the column's `attnum`, which clients see in row descriptions
+/// @param hidden whether SQL cannot name the column, like the row id of a table without primary key
+public record Column(String name, SqlType type, int number, boolean notNull, boolean hidden) {
+    /// A visible column that may be null.
+    public Column(String name, SqlType type, int number) {
+        this(name, type, number, false, false);
+    }
+}

@@ -1,0 +1,27 @@
+package io.capstan.sql.relation;
+
+import io.capstan.sql.function.FunctionCatalog;
+import io.capstan.sql.type.TypeContext;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// The names that a statement can use.
+public interface Namespace {
+    /// The relation in `schema`, or in the search path if `schema` is null.
+    Optional<Relation> relation(@Nullable String schema, String name);
+
+    FunctionCatalog functions();
+
+    /// Whether a name of three parts may start with `database`.
+    default boolean isCurrentDatabase(String database) {
+        return false;
+    }
+
+    /// The names as they were meant when the view was created.
+    default Namespace forView(View view) {
+        return this;
+    }
+
+    /// Used to check literals such as `'t'::regclass` while a statement is bound.
+    TypeContext typeContext();
+}

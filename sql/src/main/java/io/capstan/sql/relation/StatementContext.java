@@ -1,0 +1,13 @@
+package io.capstan.sql.relation;
+
+import io.capstan.sql.function.FunctionContext;
+
+/// What a running statement needs of its session.
+public interface StatementContext {
+    /// The context of function calls. A running statement regularly calls its `checkInterrupt`,
+    /// which throws 57014 after a cancel request or the deadline.
+    FunctionContext functions();
+
+    /// How much memory the statement may hold in rows. Beyond it, the statement fails with 53200.
+    long memoryLimitBytes();
+}

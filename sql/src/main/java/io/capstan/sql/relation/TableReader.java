@@ -1,0 +1,26 @@
+package io.capstan.sql.relation;
+
+import java.util.BitSet;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Reads and locks the rows of one table for one statement. Every call may be a round trip.
+///
+/// `columns` are the positions that the query uses; a reader may leave the others null.
+/// `expectedRows` sizes the first page of a scan. It is no limit, and `Integer.MAX_VALUE` if the
+/// query will probably read everything. A key has one value, never null, for each part of its
+/// index.
+public interface TableReader {
+    /// All rows, in any order.
+    RowCursor scan(BitSet columns, int expectedRows);
+
+    /// The rows in a range of an ordered index, in the order of the index.
+    RowCursor scan(Index index, KeyRange range, BitSet columns, int expectedRows);
+
+    /// For each key of a unique index, its row or null.
+    List<@Nullable Object @Nullable []> lookup(Index index, List<Object[]> keys, BitSet columns);
+
+    /// Locks rows by primary key. Returns, for each key, all columns of the newest version of its
+    /// row, or null if there is no such row or it was skipped.
+    List<@Nullable Object @Nullable []> lock(List<Object[]> primaryKeys, RowLock lock);
+}

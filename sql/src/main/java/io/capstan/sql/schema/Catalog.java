@@ -1,0 +1,147 @@
+package io.capstan.sql.schema;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// All definitions of the database at one moment. It is immutable, so sessions share it, and a plan
+/// is valid for as long as its session uses the same instance. Lists are in the order of oids.
+public final class Catalog {
+    /// The catalog of a database in which nothing was ever created.
+    public static final Catalog INITIAL = new Catalog(0, List.of(SchemaDefinition.PUBLIC));
+
+    /// An index with its table.
+    public record TableIndex(TableDefinition table, IndexDefinition index) {}
+
+    /// A foreign key with the table that has it.
+    public record Reference(TableDefinition child, ForeignKey key) {}
+
+    private record Name(int schemaOid, String name) {}
+
+    private final long version;
+    private final SortedMap<Integer, CatalogEntry> entries = new TreeMap<>();
+    private final Map<String, SchemaDefinition> schemas = new LinkedHashMap<>();
+    private final Map<Name, RelationDefinition> relations = new LinkedHashMap<>();
+
+    /// Of several entries with one oid, the last one counts.
+    public Catalog(long version, Collection<? extends CatalogEntry> content) {
+        this.version = version;
+        for (CatalogEntry entry : content) entries.put(entry.oid(), entry);
+        for (CatalogEntry entry : entries.values()) {
+            if (entry instanceof SchemaDefinition schema) schemas.put(schema.name(), schema);
+            if (entry instanceof RelationDefinition relation)
+                relations.put(new Name(relation.schemaOid(), relation.name()), relation);
+        }
+    }
+
+    /// Grows with every committed change. Uncommitted changes keep the version they started from.
+    public long version() {
+        return version;
+    }
+
+    public Collection<CatalogEntry> entries() {
+        return Collections.unmodifiableCollection(entries.values());
+    }
+
+    public Optional<CatalogEntry> entry(int oid) {
+        return Optional.ofNullable(entries.get(oid));
+    }
+
+    public List<SchemaDefinition> schemas() {
+        return List.copyOf(schemas.values());
+    }
+
+    public List<RelationDefinition> relations() {
+        return List.copyOf(relations.values());
+    }
+
+    public List<TableDefinition> tables() {
+        return all(TableDefinition.class);
+    }
+
+    public List<ViewDefinition> views() {
+        return all(ViewDefinition.class);
+    }
+
+    public List<SequenceDefinition> sequences() {
+        return all(SequenceDefinition.class);
+    }
+
+    public List<ObjectComment> comments() {
+        return all(ObjectComment.class);
+    }
+
+    public Optional<SchemaDefinition> schema(String name) {
+        return Optional.ofNullable(schemas.get(name));
+    }
+
+    /// The schema with this oid, which must exist.
+    public SchemaDefinition schema(int oid) {
+        return (SchemaDefinition) entry(oid).orElseThrow();
+    }
+
+    /// The table with this oid, which must exist.
+    public TableDefinition table(int oid) {
+        return (TableDefinition) entry(oid).orElseThrow();
+    }
+
+    /// The sequence with this oid, which must exist.
+    public SequenceDefinition sequence(int oid) {
+        return (SequenceDefinition) entry(oid).orElseThrow();
+    }
+
+    public Optional<RelationDefinition> relation(int schemaOid, String name) {
+        return Optional.ofNullable(relations.get(new Name(schemaOid, name)));
+    }
+
+    public Optional<TableIndex> index(int schemaOid, String name) {
+        for (TableDefinition table : tables()) {
+            if (table.schemaOid() != schemaOid) continue;
+            for (IndexDefinition index : table.indexes()) {
+                if (index.name().equals(name)) return Optional.of(new TableIndex(table, index));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /// The foreign keys whose parent is this table.
+    public List<Reference> referencesTo(int tableOid) {
+        List<Reference> found = new ArrayList<>();
+        for (TableDefinition child : tables()) {
+            for (ForeignKey key : child.foreignKeys()) {
+                if (key.parentOid() == tableOid) found.add(new Reference(child, key));
+            }
+        }
+        return found;
+    }
+
+    /// The sequences that belong to columns of this table.
+    public List<SequenceDefinition> sequencesOf(int tableOid) {
+        return sequences().stream()
+                .filter(sequence ->
+                        sequence.owner() != null && sequence.owner().tableOid() == tableOid)
+                .toList();
+    }
+
+    /// Adds the entry, or replaces the one with its oid.
+    public Catalog with(CatalogEntry entry) {
+        List<CatalogEntry> content = new ArrayList<>(entries.values());
+        content.add(entry);
+        return new Catalog(version, content);
+    }
+
+    public Catalog without(int oid) {
+        return new Catalog(
+                version, entries.values().stream().filter(entry -> entry.oid() != oid).toList());
+    }
+
+    private <T> List<T> all(Class<T> type) {
+        return entries.values().stream().filter(type::isInstance).map(type::cast).toList();
+    }
+}

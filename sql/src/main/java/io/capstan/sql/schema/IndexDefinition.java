@@ -1,0 +1,114 @@
+package io.capstan.sql.schema;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/// An index, and the PRIMARY KEY or UNIQUE constraint of the same name if it has one.
+///
+/// @param constraintOid the oid of that constraint, or 0
+/// @param storageId the prefix of its keys; 0 for a primary key, whose entries are the table's rows
+/// @param predicate the condition of a partial index
+/// @param nullsDistinct whether a unique index accepts equal keys that contain NULL
+public record IndexDefinition(
+        int oid,
+        String name,
+        Kind kind,
+        int constraintOid,
+        int storageId,
+        List<Part> parts,
+        @Nullable StoredExpression predicate,
+        boolean nullsDistinct) {
+
+    /// Why the index exists. The last two kinds serve foreign keys, and SQL does not show them.
+    public enum Kind {
+        PRIMARY_KEY,
+        UNIQUE_CONSTRAINT,
+        UNIQUE,
+        PLAIN,
+        /// Finds the rows that refer to a key.
+        REFERENCING,
+        /// Repeats a primary key, so that the key can be locked while its row is updated.
+        REFERENCED
+    }
+
+    /// One column or expression of the key.
+    ///
+    /// @param column the column's number, or 0 if `expression` is given
+    public record Part(
+            int column,
+            @Nullable StoredExpression expression,
+            boolean descending,
+            boolean nullsFirst) {
+        public static Part ascending(int column) {
+            return new Part(column, null, false, false);
+        }
+    }
+
+    public IndexDefinition {
+        parts = List.copyOf(parts);
+    }
+
+    public boolean isPrimary() {
+        return kind == Kind.PRIMARY_KEY;
+    }
+
+    public boolean isUnique() {
+        return kind != Kind.PLAIN && kind != Kind.REFERENCING;
+    }
+
+    public boolean isConstraint() {
+        return kind == Kind.PRIMARY_KEY || kind == Kind.UNIQUE_CONSTRAINT;
+    }
+
+    public boolean isHidden() {
+        return kind == Kind.REFERENCING || kind == Kind.REFERENCED;
+    }
+
+    /// Whether the key consists of columns, and every row has an entry.
+    public boolean isSimple() {
+        return predicate == null && !columns().contains(0);
+    }
+
+    /// The column of each part; 0 for an expression.
+    public List<Integer> columns() {
+        return parts.stream().map(Part::column).toList();
+    }
+
+    /// Whether the key or the predicate depends on the column.
+    public boolean uses(int column) {
+        for (Part part : parts) {
+            StoredExpression expression = part.expression();
+            if (expression == null
+                    ? part.column() == column
+                    : expression.columns().contains(column)) return true;
+        }
+        return predicate != null && predicate.columns().contains(column);
+    }
+
+    public IndexDefinition withName(String newName) {
+        return new IndexDefinition(
+                oid, newName, kind, constraintOid, storageId, parts, predicate, nullsDistinct);
+    }
+
+    public IndexDefinition withStorageId(int id) {
+        return new IndexDefinition(
+                oid, name, kind, constraintOid, id, parts, predicate, nullsDistinct);
+    }
+
+    /// This index with `change` applied to its key expressions and its predicate.
+    public IndexDefinition mapExpressions(UnaryOperator<StoredExpression> change) {
+        List<Part> changed = new ArrayList<>();
+        for (Part part : parts) {
+            StoredExpression old = part.expression();
+            changed.add(
+                    old == null
+                            ? part
+                            : new Part(0, change.apply(old), part.descending(), part.nullsFirst()));
+        }
+        StoredExpression condition = predicate == null ? null : change.apply(predicate);
+        return new IndexDefinition(
+                oid, name, kind, constraintOid, storageId, changed, condition, nullsDistinct);
+    }
+}

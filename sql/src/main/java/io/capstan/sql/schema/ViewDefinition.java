@@ -1,0 +1,34 @@
+package io.capstan.sql.schema;
+
+import java.util.List;
+
+/// A view.
+///
+/// @param sql the text of its query
+/// @param dependencies the relations that the query reads
+public record ViewDefinition(
+        int oid,
+        int schemaOid,
+        String name,
+        List<TableColumn> columns,
+        String sql,
+        List<Dependency> dependencies)
+        implements RelationDefinition {
+    /// A relation as the view knows it. Columns added after `lastColumnNumber` are hidden from the
+    /// query, so that its `*` keeps its meaning.
+    public record Dependency(int oid, int lastColumnNumber) {}
+
+    public ViewDefinition {
+        columns = List.copyOf(columns);
+        dependencies = List.copyOf(dependencies);
+    }
+
+    @Override
+    public ViewDefinition renamed(int newSchemaOid, String newName) {
+        return new ViewDefinition(oid, newSchemaOid, newName, columns, sql, dependencies);
+    }
+
+    public boolean reads(int relationOid) {
+        return dependencies.stream().anyMatch(dependency -> dependency.oid() == relationOid);
+    }
+}

@@ -1,0 +1,55 @@
+package io.capstan.sql.session;
+
+import io.capstan.sql.api.SessionRequest;
+import io.capstan.sql.api.SqlClient;
+import io.capstan.sql.api.SqlSession;
+import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.session.setting.Settings;
+import io.capstan.sql.store.KvDatabase;
+import io.capstan.sql.store.WaitLimit;
+import io.capstan.sql.table.transaction.CatalogCache;
+import io.capstan.sql.table.transaction.Database;
+import io.capstan.sql.table.transaction.KeyspaceNames;
+import io.capstan.sql.table.transaction.StorageCleaner;
+
+/// The SQL engine of one node. Its sessions share only the cached catalogs, and many threads may
+/// call it at once.
+public final class Engine {
+    private final Environment environment;
+    private final CatalogCache catalogs = new CatalogCache();
+
+    public Engine(Environment environment) {
+        this.environment = environment;
+    }
+
+    /// Opens a session that reaches its data through `store`.
+    public SqlSession open(KvDatabase store, SessionRequest request, SqlClient client) {
+        StoreErrors.run(() -> requireDatabase(store, request.database()));
+        var settings = new Settings(request, client);
+        var deadline = new StatementDeadline(environment, settings, client);
+        var database =
+                new Database(
+                        store, request.database(), catalogs, deadline, environment::unixMicros);
+        return new Session(
+                new SessionContext(request, environment, database, settings, deadline), client);
+    }
+
+    /// Removes the rows of dropped, truncated and rewritten tables, as VACUUM does. A node calls
+    /// this now and then in the background; after a [KvException], the next call goes on.
+    public void removeUnusedStorage(KvDatabase store, WaitLimit limit) {
+        for (String name : KeyspaceNames.databases(store))
+            new StorageCleaner(new Database(store, name, catalogs, limit, environment::unixMicros))
+                    .run();
+    }
+
+    private static void requireDatabase(KvDatabase store, String name) {
+        if (KeyspaceNames.databases(store).contains(name)) return;
+        if (!KeyspaceNames.BUILT_IN_DATABASES.contains(name)) {
+            throw SqlErrors.of(
+                            SqlState.INVALID_CATALOG_NAME, "database \"%s\" does not exist", name)
+                    .withHint("Connect to the database \"capstan\".");
+        }
+        Database.create(store, name);
+    }
+}

@@ -1,0 +1,126 @@
+package io.capstan.sql.session;
+
+import io.capstan.sql.api.ResultColumn;
+import io.capstan.sql.binder.BoundStatement;
+import io.capstan.sql.binder.StatementBinder;
+import io.capstan.sql.dml.AffectedRows;
+import io.capstan.sql.dml.DmlPlan;
+import io.capstan.sql.expression.Execution;
+import io.capstan.sql.plan.OutputColumn;
+import io.capstan.sql.plan.QueryPlan;
+import io.capstan.sql.syntax.Dml;
+import io.capstan.sql.syntax.Query;
+import io.capstan.sql.syntax.Statement;
+import io.capstan.sql.type.SqlType;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// The plan of a query, INSERT, UPDATE or DELETE.
+final class RowPlan implements Plan {
+    private sealed interface Body {}
+
+    private record Reading(QueryPlan plan) implements Body {}
+
+    private record Writing(DmlPlan plan) implements Body {}
+
+    private final SessionContext context;
+    private final Body body;
+    private final BoundStatement bound;
+    private final Optional<List<ResultColumn>> columns;
+
+    RowPlan(Statement statement, StatementBinder binder, SessionContext context) {
+        this.context = context;
+        if (statement instanceof Dml dml) {
+            DmlPlan plan = DmlPlan.bind(dml, binder, context);
+            body = new Writing(plan);
+            columns = dml.returning().isEmpty() ? Optional.empty() : describe(plan.columns());
+        } else {
+            QueryPlan plan = binder.query((Query) statement);
+            body = new Reading(plan);
+            columns = describe(plan.columns());
+        }
+        bound = binder.finish();
+    }
+
+    private static Optional<List<ResultColumn>> describe(List<OutputColumn> outputs) {
+        return Optional.of(
+                outputs.stream()
+                        .map(output ->
+                                new ResultColumn(
+                                        output.name(),
+                                        output.type(),
+                                        output.tableOid(),
+                                        output.columnNumber()))
+                        .toList());
+    }
+
+    @Override
+    public Optional<List<ResultColumn>> columns() {
+        return columns;
+    }
+
+    @Override
+    public Optional<RowPlan> rowPlan() {
+        return Optional.of(this);
+    }
+
+    List<SqlType> parameterTypes() {
+        return bound.parameterTypes();
+    }
+
+    boolean onlyReads() {
+        return body instanceof Reading && !bound.modifies() && !bound.locksRows();
+    }
+
+    boolean usesRelations() {
+        return !onlyReads() || !bound.relations().isEmpty();
+    }
+
+    @Override
+    public StatementResult run(@Nullable Object[] parameters) {
+        return run(start(parameters));
+    }
+
+    StatementResult run(Execution execution) {
+        return switch (body) {
+            case Reading(QueryPlan plan) -> query(plan, execution);
+            case Writing(DmlPlan plan) -> modify(plan, execution);
+        };
+    }
+
+    Execution start(@Nullable Object[] parameters) {
+        if (!onlyReads())
+            context.requireReadWrite(
+                    body instanceof Writing(DmlPlan plan)
+                            ? plan.command()
+                            : bound.locksRows() ? "SELECT FOR UPDATE" : "SELECT");
+        return bound.start(context, parameters);
+    }
+
+    List<String> explain(@Nullable Execution analyzed) {
+        return switch (body) {
+            case Reading(QueryPlan plan) -> plan.explain(analyzed);
+            case Writing(DmlPlan plan) -> plan.explain(analyzed);
+        };
+    }
+
+    private StatementResult query(QueryPlan plan, Execution execution) {
+        StatementResult result = StatementResult.counting("SELECT", plan.open(execution));
+        if (!onlyReads()) {
+            result.bufferAll(context.memoryLimitBytes());
+            context.writes().finish();
+        }
+        if (usesRelations() || context.functionUsedCatalog()) context.transaction().verifyCatalog();
+        context.state().cursors().setRunning(result);
+        return result;
+    }
+
+    private StatementResult modify(DmlPlan plan, Execution execution) {
+        AffectedRows affected = plan.execute(execution);
+        context.writes().finish();
+        context.transaction().verifyCatalogOnce();
+        String command = plan.command().equals("INSERT") ? "INSERT 0" : plan.command();
+        return StatementResult.of(command + " " + affected.count(), affected.returned());
+    }
+}

@@ -1,0 +1,115 @@
+package io.capstan.sql.session;
+
+import io.capstan.sql.api.ParsedStatement;
+import io.capstan.sql.api.PreparedStatement;
+import io.capstan.sql.api.SqlClient;
+import io.capstan.sql.api.SqlSession;
+import io.capstan.sql.api.TransactionStatus;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.parser.Parser;
+import io.capstan.sql.session.setting.ParsedSettings;
+import io.capstan.sql.syntax.Statement;
+import io.capstan.sql.type.SqlType;
+import io.capstan.sql.type.TypeContext;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/// The session as a protocol sees it.
+final class Session implements SqlSession {
+    private final SessionContext context;
+    private final SqlClient client;
+    private final StatementRunner runner;
+    private final Map<String, PreparedStatement> preparedStatements = new LinkedHashMap<>();
+
+    Session(SessionContext context, SqlClient client) {
+        this.context = context;
+        this.client = client;
+        this.runner = new StatementRunner(context);
+    }
+
+    SessionContext context() {
+        return context;
+    }
+
+    SqlClient client() {
+        return client;
+    }
+
+    StatementRunner runner() {
+        return runner;
+    }
+
+    @Override
+    public List<ParsedStatement> parse(String text) {
+        List<ParsedStatement> parsed = new ArrayList<>();
+        for (Statement statement : Parser.parse(text, context.settings()::notice))
+            parsed.add(new Parsed(this, statement));
+        return parsed;
+    }
+
+    @Override
+    public Map<String, PreparedStatement> preparedStatements() {
+        return preparedStatements;
+    }
+
+    @Override
+    public void sync() {
+        context.deadline().stop();
+        context.sequences().endStatement();
+        if (!context.state().isInBlock()) StoreErrors.run(runner::commit);
+    }
+
+    @Override
+    public void fail() {
+        context.deadline().stop();
+        context.beginAttempt();
+        context.state().fail();
+    }
+
+    @Override
+    public TransactionStatus transactionStatus() {
+        return context.state().status();
+    }
+
+    @Override
+    public TypeContext typeContext() {
+        return context.functions();
+    }
+
+    @Override
+    public long idleTimeoutMillis() {
+        ParsedSettings settings = context.settings().parsed();
+        return context.state().isInBlock()
+                ? settings.idleInTransactionTimeoutMillis()
+                : settings.idleTimeoutMillis();
+    }
+
+    @Override
+    public void close() {
+        context.state().abandonStore();
+    }
+
+    private record Parsed(Session session, Statement statement) implements ParsedStatement {
+        @Override
+        public PreparedStatement prepare(List<Integer> parameterOids) {
+            return Prepared.of(
+                    session, statement, parameterOids.stream().map(Parsed::type).toList());
+        }
+
+        @Override
+        public PreparedStatement prepareOnce() {
+            return Prepared.of(session, statement, null);
+        }
+
+        private static SqlType type(int oid) {
+            if (oid == 0) return SqlType.UNKNOWN;
+            return SqlType.byOid(oid)
+                    .orElseThrow(() ->
+                            SqlException.unsupported(
+                                    "the parameter type with OID "
+                                            + Integer.toUnsignedString(oid)));
+        }
+    }
+}

@@ -1,0 +1,177 @@
+package io.capstan.sql.session;
+
+import io.capstan.core.Bytes;
+import io.capstan.sql.api.SessionRequest;
+import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.function.FunctionCatalog;
+import io.capstan.sql.function.FunctionContext;
+import io.capstan.sql.relation.Namespace;
+import io.capstan.sql.relation.Relation;
+import io.capstan.sql.schema.Catalog;
+import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.session.setting.Settings;
+import io.capstan.sql.system.SystemCatalog;
+import io.capstan.sql.table.CatalogNamespace;
+import io.capstan.sql.table.transaction.Database;
+import io.capstan.sql.table.transaction.Sequences;
+import io.capstan.sql.table.transaction.SqlTransaction;
+import io.capstan.sql.table.write.DeferredChecks;
+import io.capstan.sql.table.write.RowIds;
+import io.capstan.sql.table.write.StatementWrites;
+import io.capstan.sql.table.write.WritableTable;
+import io.capstan.sql.table.write.WriteContext;
+import io.capstan.sql.type.TypeContext;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// The session as its statements see it.
+final class SessionContext implements WriteContext {
+    private final Database database;
+    private final Settings settings;
+    private final StatementDeadline deadline;
+    private final TransactionState state;
+    private final Sequences sequences;
+    private final RowIds rowIds;
+    private final SessionValues values;
+    private final Map<TableDefinition, WritableTable> writableTables = new LinkedHashMap<>();
+    private @Nullable CatalogNamespace names;
+    private @Nullable StatementWrites writes;
+    private @Nullable Catalog shownCatalog;
+    private boolean functionUsedCatalog;
+
+    SessionContext(
+            SessionRequest request,
+            Environment environment,
+            Database database,
+            Settings settings,
+            StatementDeadline deadline) {
+        this.database = database;
+        this.settings = settings;
+        this.deadline = deadline;
+        this.state = new TransactionState(database, settings, deadline);
+        this.sequences = new Sequences(database);
+        this.rowIds = new RowIds(environment.randomLong());
+        this.values = new SessionValues(this, request, environment);
+    }
+
+    Database database() {
+        return database;
+    }
+
+    Settings settings() {
+        return settings;
+    }
+
+    StatementDeadline deadline() {
+        return deadline;
+    }
+
+    TransactionState state() {
+        return state;
+    }
+
+    /// Forgets what an earlier statement or attempt has left.
+    void beginAttempt() {
+        writes = null;
+        shownCatalog = null;
+        functionUsedCatalog = false;
+    }
+
+    /// For a function such as `nextval`, whose use of the catalog no plan shows.
+    CatalogNamespace namesForFunction() {
+        functionUsedCatalog = true;
+        return names();
+    }
+
+    /// The catalog for system tables and their functions, which ask for it once per row.
+    Catalog shownCatalog() {
+        CatalogNamespace current = namesForFunction();
+        if (shownCatalog == null) shownCatalog = current.catalogWithKeyValueTables();
+        return shownCatalog;
+    }
+
+    boolean functionUsedCatalog() {
+        return functionUsedCatalog;
+    }
+
+    void requireReadWrite(String command) {
+        if (settings.isReadOnly())
+            throw SqlErrors.of(
+                    SqlState.READ_ONLY_SQL_TRANSACTION,
+                    "cannot execute %s in a read-only transaction",
+                    command);
+    }
+
+    @Override
+    public CatalogNamespace names() {
+        SqlTransaction transaction = state.started();
+        Catalog catalog = transaction == null ? database.cachedCatalog() : transaction.catalog();
+        List<String> searchPath = settings.parsed().searchPath();
+        if (names == null || !names.isFor(catalog, searchPath)) {
+            writableTables.clear();
+            shownCatalog = null;
+            names = new CatalogNamespace(catalog, searchPath, database, new BuiltInNames(values));
+        }
+        return names;
+    }
+
+    @Override
+    public WritableTable writable(TableDefinition table) {
+        CatalogNamespace current = names();
+        return writableTables.computeIfAbsent(table, _ -> new WritableTable(current, table));
+    }
+
+    @Override
+    public SqlTransaction transaction() {
+        return Objects.requireNonNull(state.started(), "no statement is running");
+    }
+
+    @Override
+    public StatementWrites writes() {
+        if (writes == null) writes = new StatementWrites(this);
+        return writes;
+    }
+
+    @Override
+    public DeferredChecks deferredChecks() {
+        return state.deferredChecks();
+    }
+
+    @Override
+    public Sequences sequences() {
+        return sequences;
+    }
+
+    @Override
+    public Bytes newRowId() {
+        return rowIds.next(deadline.startMicros());
+    }
+
+    @Override
+    public FunctionContext functions() {
+        return values;
+    }
+
+    @Override
+    public long memoryLimitBytes() {
+        return settings.parsed().statementMemoryBytes();
+    }
+
+    /// The functions and system tables that every database has.
+    private record BuiltInNames(TypeContext typeContext) implements Namespace {
+        @Override
+        public Optional<Relation> relation(@Nullable String schema, String name) {
+            return schema == null ? Optional.empty() : SystemCatalog.relation(schema, name);
+        }
+
+        @Override
+        public FunctionCatalog functions() {
+            return SessionFunctions.CATALOG;
+        }
+    }
+}

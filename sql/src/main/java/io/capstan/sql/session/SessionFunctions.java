@@ -1,0 +1,125 @@
+package io.capstan.sql.session;
+
+import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.function.Arguments;
+import io.capstan.sql.function.FunctionCatalog;
+import io.capstan.sql.function.FunctionRegistry;
+import io.capstan.sql.function.builtin.BuiltIns;
+import io.capstan.sql.schema.SequenceDefinition;
+import io.capstan.sql.session.setting.Setting;
+import io.capstan.sql.session.setting.Settings;
+import io.capstan.sql.system.SystemFunctions;
+import io.capstan.sql.table.transaction.SequenceCounter;
+import io.capstan.sql.type.ArrayValue;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The functions that read or change the state of a session.
+final class SessionFunctions {
+    /// Every function that SQL can call.
+    static final FunctionCatalog CATALOG =
+            BuiltIns.CATALOG.with(registry -> {
+                SystemFunctions.register(registry);
+                registerIdentity(registry.stable());
+                registerSettings(registry);
+                registerSequences(registry.volatileResult());
+                registry.volatileResult().scalar("pg_sleep(float8) void", SessionFunctions::sleep);
+            });
+
+    private SessionFunctions() {}
+
+    private static void registerIdentity(FunctionRegistry registry) {
+        registry.scalar(
+                "version() text",
+                _ -> "PostgreSQL " + Setting.SERVER_VERSION.initialValue() + " (Capstan)");
+        registry.scalar("current_user() name", call -> values(call).user());
+        registry.scalar("session_user() name", call -> values(call).user());
+        registry.scalar("current_database() name", call -> values(call).database());
+        registry.scalar(
+                "current_schema() name",
+                call -> searchPath(call).stream().findFirst().orElse(null));
+        registry.scalar(
+                "current_schemas(bool) name[]",
+                call ->
+                        ArrayValue.of(
+                                new ArrayList<>(
+                                        call.bool(0)
+                                                ? values(call).searchPath()
+                                                : searchPath(call))));
+        registry.scalar("pg_backend_pid() int4", call -> (long) values(call).processId());
+    }
+
+    private static void registerSettings(FunctionRegistry registry) {
+        registry.stable().scalar("current_setting(text) text", call -> currentSetting(call, false));
+        registry.stable()
+                .scalar(
+                        "current_setting(text, bool) text",
+                        call -> currentSetting(call, call.bool(1)));
+        registry.volatileResult()
+                .acceptingNulls()
+                .scalar("set_config(text, text, bool) text", SessionFunctions::setConfig);
+    }
+
+    private static void registerSequences(FunctionRegistry registry) {
+        registry.scalar("nextval(regclass) int8", SessionFunctions::nextValue);
+        registry.scalar(
+                "currval(regclass) int8",
+                call -> context(call).sequences().currentValue(sequence(call)));
+        registry.scalar("lastval() int8", call -> context(call).sequences().lastValue());
+        registry.scalar("setval(regclass, int8) int8", call -> setValue(call, true));
+        registry.scalar("setval(regclass, int8, bool) int8", call -> setValue(call, call.bool(2)));
+    }
+
+    private static @Nullable String currentSetting(Arguments call, boolean mayBeMissing) {
+        Settings settings = context(call).settings();
+        return mayBeMissing ? settings.find(call.text(0)).orElse(null) : settings.get(call.text(0));
+    }
+
+    private static String setConfig(Arguments call) {
+        if (call.isNull(0))
+            throw new SqlException(SqlState.NULL_VALUE_NOT_ALLOWED, "SET requires parameter name");
+        Settings settings = context(call).settings();
+        settings.set(call.text(0), (String) call.nullable(1), !call.isNull(2) && call.bool(2));
+        return settings.get(call.text(0));
+    }
+
+    private static long nextValue(Arguments call) {
+        context(call).requireReadWrite("nextval()");
+        return context(call).sequences().nextValue(sequence(call));
+    }
+
+    private static long setValue(Arguments call, boolean called) {
+        context(call).requireReadWrite("setval()");
+        context(call).sequences().set(sequence(call), new SequenceCounter(call.int8(1), called));
+        return call.int8(1);
+    }
+
+    private static SequenceDefinition sequence(Arguments call) {
+        // No retry undoes what these functions do, so the catalog is verified first.
+        context(call).transaction().verifyCatalog();
+        if (context(call).names().catalog().entry(call.int4(0)).orElse(null)
+                instanceof SequenceDefinition sequence) return sequence;
+        throw SqlErrors.of(
+                SqlState.WRONG_OBJECT_TYPE, "\"%s\" is not a sequence", call.formatted(0));
+    }
+
+    private static String sleep(Arguments call) {
+        context(call).deadline().sleep((long) Math.ceil(call.float8(0) * 1000));
+        return "";
+    }
+
+    private static List<String> searchPath(Arguments call) {
+        return context(call).namesForFunction().existingSearchPath();
+    }
+
+    private static SessionContext context(Arguments call) {
+        return values(call).context();
+    }
+
+    private static SessionValues values(Arguments call) {
+        return call.context().service(SessionValues.class);
+    }
+}

@@ -1,0 +1,122 @@
+package io.capstan.sql.session;
+
+import io.capstan.sql.api.SessionRequest;
+import io.capstan.sql.function.FunctionCatalog;
+import io.capstan.sql.function.FunctionContext;
+import io.capstan.sql.schema.Catalog;
+import io.capstan.sql.system.ObjectNames;
+import io.capstan.sql.system.SystemSession;
+import io.capstan.sql.table.CatalogNamespace;
+import io.capstan.sql.table.transaction.KeyspaceNames;
+import io.capstan.sql.type.TypeKind;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/// The session as functions, casts and system tables see it.
+final class SessionValues implements FunctionContext, SystemSession {
+    private final SessionContext context;
+    private final SessionRequest request;
+    private final Environment environment;
+
+    SessionValues(SessionContext context, SessionRequest request, Environment environment) {
+        this.context = context;
+        this.request = request;
+        this.environment = environment;
+    }
+
+    SessionContext context() {
+        return context;
+    }
+
+    int processId() {
+        return request.processId();
+    }
+
+    @Override
+    public ZoneId timeZone() {
+        return context.settings().parsed().timeZone();
+    }
+
+    @Override
+    public long transactionUnixMicros() {
+        return context.state().startMicros();
+    }
+
+    @Override
+    public long statementUnixMicros() {
+        return context.deadline().startMicros();
+    }
+
+    @Override
+    public long clockUnixMicros() {
+        return environment.unixMicros();
+    }
+
+    @Override
+    public long randomLong() {
+        return environment.randomLong();
+    }
+
+    @Override
+    public void checkInterrupt() {
+        context.deadline().check();
+    }
+
+    @Override
+    public String objectName(TypeKind kind, long oid) {
+        return ObjectNames.name(this, kind, oid);
+    }
+
+    @Override
+    public long objectId(TypeKind kind, String name) {
+        return ObjectNames.oid(this, kind, name);
+    }
+
+    @Override
+    public <T> T service(Class<T> type) {
+        return type.cast(this);
+    }
+
+    @Override
+    public Catalog catalog() {
+        return context.shownCatalog();
+    }
+
+    @Override
+    public List<String> searchPath() {
+        List<String> path = new ArrayList<>(context.namesForFunction().existingSearchPath());
+        if (!path.contains(CatalogNamespace.SYSTEM_SCHEMA))
+            path.addFirst(CatalogNamespace.SYSTEM_SCHEMA);
+        return path;
+    }
+
+    @Override
+    public String user() {
+        return request.user();
+    }
+
+    @Override
+    public String database() {
+        return request.database();
+    }
+
+    @Override
+    public List<String> databases() {
+        Set<String> names = new TreeSet<>(KeyspaceNames.BUILT_IN_DATABASES);
+        names.addAll(KeyspaceNames.databases(context.database().store()));
+        return List.copyOf(names);
+    }
+
+    @Override
+    public List<SystemSession.Setting> settings() {
+        return new SettingCommands(context).all();
+    }
+
+    @Override
+    public FunctionCatalog functionCatalog() {
+        return SessionFunctions.CATALOG;
+    }
+}

@@ -1,0 +1,69 @@
+package io.capstan.sql.session;
+
+import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.session.setting.Setting;
+import io.capstan.sql.session.setting.Settings;
+import io.capstan.sql.syntax.Command;
+import io.capstan.sql.system.SystemSession;
+import io.capstan.sql.type.Identifiers;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// SET, RESET and SHOW.
+record SettingCommands(SessionContext context) {
+    void set(Command.Set set) {
+        if (set.local()) TransactionCommands.warnOutsideBlock(context, "SET LOCAL");
+        context.settings().set(set.name(), set.values().isEmpty() ? null : value(set), set.local());
+    }
+
+    private static String value(Command.Set set) {
+        Setting setting = Setting.find(set.name()).orElse(null);
+        if (setting == Setting.SEARCH_PATH)
+            return set.values().stream().map(Identifiers::quote).collect(Collectors.joining(", "));
+        if (setting != Setting.DATE_STYLE && set.values().size() > 1)
+            throw SqlErrors.of(
+                    SqlState.INVALID_PARAMETER_VALUE, "SET %s takes only one argument", set.name());
+        return String.join(", ", set.values());
+    }
+
+    /// Resets one setting, or all if `name` is null.
+    void reset(@Nullable String name) {
+        if (name == null) context.settings().resetAll();
+        else context.settings().set(name, null, false);
+    }
+
+    /// Shows one setting, or all if `name` is null.
+    Plan show(@Nullable String name) {
+        var columns =
+                name == null
+                        ? Plan.textColumns("name", "setting", "description")
+                        : Plan.textColumns(Settings.canonicalName(name));
+        return new Plan.Described(
+                columns, Optional.empty(), _ -> StatementResult.of("SHOW", rows(name)));
+    }
+
+    List<SystemSession.Setting> all() {
+        return Arrays.stream(Setting.values())
+                .map(setting ->
+                        new SystemSession.Setting(
+                                setting.sqlName(),
+                                context.settings().get(setting),
+                                setting.description()))
+                .toList();
+    }
+
+    private List<@Nullable Object[]> rows(@Nullable String name) {
+        List<@Nullable Object[]> rows = new ArrayList<>();
+        if (name != null) rows.add(new Object[] {context.settings().get(name)});
+        else
+            all().forEach(setting ->
+                    rows.add(
+                            new Object[] {setting.name(), setting.value(), setting.description()}));
+        return rows;
+    }
+}

@@ -1,0 +1,69 @@
+package io.capstan.sql.session;
+
+import io.capstan.sql.api.SqlClient;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.session.setting.Settings;
+import io.capstan.sql.store.WaitLimit;
+
+/// Ends the running statement when the client cancels it or `statement_timeout` has passed.
+final class StatementDeadline implements WaitLimit {
+    private static final long NO_DEADLINE = Long.MAX_VALUE;
+    private static final long SLEEP_STEP_MILLIS = 10;
+
+    private final Environment environment;
+    private final Settings settings;
+    private final SqlClient client;
+    private boolean running;
+    private long startMicros;
+    private long endMicros = NO_DEADLINE;
+
+    StatementDeadline(Environment environment, Settings settings, SqlClient client) {
+        this.environment = environment;
+        this.settings = settings;
+        this.client = client;
+    }
+
+    void start() {
+        long timeoutMillis = settings.parsed().statementTimeoutMillis();
+        running = true;
+        startMicros = environment.unixMicros();
+        endMicros = timeoutMillis == 0 ? NO_DEADLINE : startMicros + timeoutMillis * 1000;
+    }
+
+    /// The time that a client takes between two fetches of a portal does not count.
+    void resume() {
+        if (!running) start();
+    }
+
+    void stop() {
+        running = false;
+        endMicros = NO_DEADLINE;
+    }
+
+    long startMicros() {
+        return running ? startMicros : environment.unixMicros();
+    }
+
+    void sleep(long millis) {
+        for (long left = millis; left > 0; left -= SLEEP_STEP_MILLIS) {
+            environment.sleep(Math.min(left, SLEEP_STEP_MILLIS));
+            check();
+        }
+    }
+
+    @Override
+    public void check() {
+        if (client.isCancelled())
+            throw new SqlException(
+                    SqlState.QUERY_CANCELED, "canceling statement due to user request");
+        if (endMicros != NO_DEADLINE && environment.unixMicros() >= endMicros)
+            throw new SqlException(
+                    SqlState.QUERY_CANCELED, "canceling statement due to statement timeout");
+    }
+
+    @Override
+    public long lockTimeoutMillis() {
+        return settings.parsed().lockTimeoutMillis();
+    }
+}

@@ -1,0 +1,148 @@
+package io.capstan.sql.session;
+
+import io.capstan.sql.binder.ModificationBinder;
+import io.capstan.sql.binder.StatementBinder;
+import io.capstan.sql.ddl.DdlStatements;
+import io.capstan.sql.dml.DmlPlan;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.syntax.Command;
+import io.capstan.sql.syntax.Ddl;
+import io.capstan.sql.syntax.Dml;
+import io.capstan.sql.syntax.Query;
+import io.capstan.sql.syntax.Statement;
+import io.capstan.sql.syntax.TransactionControl;
+import io.capstan.sql.type.SqlType;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// Makes the plan of any statement.
+///
+/// @param parameterTypes those that are known so far; null if the statement must have no parameters
+record StatementPlanner(Session session, @Nullable List<SqlType> parameterTypes) {
+    /// Whether the statement uses the catalog or rows. Others run without the store.
+    static boolean needsStore(Statement statement) {
+        return switch (statement) {
+            case Query _, Dml _, Ddl _, TransactionControl.SetConstraints _ -> true;
+            case Command.Execute _, Command.Explain _, Command.DeclareCursor _ -> true;
+            case Command.CopyFrom _, Command.CopyTo _, Command.Vacuum _, Command.Analyze _ -> true;
+            case TransactionControl _, Command _ -> false;
+        };
+    }
+
+    Plan plan(Statement statement) {
+        return switch (statement) {
+            case Query _, Dml _ -> rowPlan(statement);
+            case Ddl ddl -> _ -> changeSchema(ddl);
+            case TransactionControl control ->
+                    _ -> StatementResult.of(new TransactionCommands(session).run(control));
+            case Command command -> planCommand(command);
+        };
+    }
+
+    private Plan planCommand(Command command) {
+        SessionContext context = session.context();
+        Cursors cursors = context.state().cursors();
+        return switch (command) {
+            case Command.Set set -> action("SET", () -> new SettingCommands(context).set(set));
+            case Command.Reset reset ->
+                    action("RESET", () -> new SettingCommands(context).reset(reset.name()));
+            case Command.Show show -> new SettingCommands(context).show(show.name());
+            case Command.Discard discard ->
+                    action("DISCARD " + discard.target(), () -> discard(discard.target()));
+            case Command.Prepare prepare ->
+                    action("PREPARE", () -> new NamedStatements(session).prepare(prepare));
+            case Command.Execute execute ->
+                    new NamedStatements(session).plan(execute, plan -> plan);
+            case Command.Deallocate(String name) ->
+                    action(
+                            name == null ? "DEALLOCATE ALL" : "DEALLOCATE",
+                            () -> new NamedStatements(session).deallocate(name));
+            case Command.Explain explain -> explain(explain);
+            case Command.CopyFrom copy -> _ -> new CopyCommands(session).copyIn(copy);
+            case Command.CopyTo copy ->
+                    new CopyCommands(session).planCopyOut(rowPlan(copy.source()), copy.options());
+            case Command.Vacuum vacuum ->
+                    action("VACUUM", () -> new Maintenance(context).vacuum(vacuum));
+            case Command.Analyze analyze ->
+                    action("ANALYZE", () -> new Maintenance(context).analyze(analyze));
+            case Command.DeclareCursor declare -> declare(declare.name(), rowPlan(declare.query()));
+            case Command.Fetch fetch ->
+                    new Plan.Described(
+                            fetch.move()
+                                    ? Optional.empty()
+                                    : Optional.of(cursors.columns(fetch.cursor())),
+                            Optional.empty(),
+                            _ -> cursors.fetch(fetch));
+            case Command.CloseCursor(String name) ->
+                    action(
+                            name == null ? "CLOSE CURSOR ALL" : "CLOSE CURSOR",
+                            () -> cursors.close(name));
+            case Command.Unsupported(String feature, int position) ->
+                    throw SqlException.unsupported(feature).at(position);
+        };
+    }
+
+    private static Plan action(String tag, Runnable action) {
+        return _ -> {
+            action.run();
+            return StatementResult.of(tag);
+        };
+    }
+
+    private RowPlan rowPlan(Statement statement) {
+        SessionContext context = session.context();
+        ModificationBinder nested = DmlPlan.binder(context);
+        StatementBinder binder =
+                parameterTypes == null
+                        ? StatementBinder.withoutParameters(context.names(), nested)
+                        : new StatementBinder(context.names(), parameterTypes, nested);
+        return new RowPlan(statement, binder, context);
+    }
+
+    private StatementResult changeSchema(Ddl ddl) {
+        SessionContext context = session.context();
+        context.requireReadWrite(DdlStatements.command(ddl));
+        if (!DdlStatements.isTransactional(ddl))
+            context.state().requireNoBlock(DdlStatements.command(ddl));
+        return StatementResult.of(DdlStatements.run(ddl, context, context.settings()::notice));
+    }
+
+    private Plan explain(Command.Explain explain) {
+        var explanation = new Explanation(session.context(), explain.options());
+        Statement statement = explain.statement();
+        if (statement instanceof Command.Execute execute)
+            return new NamedStatements(session).plan(execute, explanation::of);
+        if (statement instanceof Query || statement instanceof Dml)
+            return explanation.of(rowPlan(statement));
+        throw SqlException.unsupported("EXPLAIN of this kind of statement");
+    }
+
+    private Plan declare(String name, RowPlan query) {
+        TransactionState state = session.context().state();
+        return new Plan.Described(
+                Optional.empty(),
+                Optional.of(query),
+                parameters -> {
+                    if (!state.isInBlock()) throw TransactionCommands.needsBlock("DECLARE CURSOR");
+                    state.cursors()
+                            .declare(name, query.columns().orElseThrow(), query.run(parameters));
+                    return StatementResult.of("DECLARE CURSOR");
+                });
+    }
+
+    private void discard(Command.DiscardTarget target) {
+        SessionContext context = session.context();
+        switch (target) {
+            case ALL -> {
+                context.state().requireNoBlock("DISCARD ALL");
+                context.settings().resetAll();
+                context.sequences().forget();
+                session.preparedStatements().clear();
+            }
+            case SEQUENCES -> context.sequences().forget();
+            // Planning again would give the same plans, and there are no temporary tables.
+            case PLANS, TEMP -> {}
+        }
+    }
+}

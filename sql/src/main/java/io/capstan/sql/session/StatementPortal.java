@@ -1,0 +1,64 @@
+package io.capstan.sql.session;
+
+import io.capstan.core.wire.MalformedDataException;
+import io.capstan.sql.api.Portal;
+import io.capstan.sql.store.KvException;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// One run of a prepared statement.
+final class StatementPortal implements Portal {
+    private final Prepared statement;
+    private final @Nullable Object[] parameters;
+    private final SessionContext context;
+    private @Nullable StatementResult result;
+    private boolean lastBeforeSync;
+
+    StatementPortal(Prepared statement, @Nullable Object[] parameters, SessionContext context) {
+        this.statement = statement;
+        this.parameters = parameters;
+        this.context = context;
+    }
+
+    @Override
+    public void markLastBeforeSync() {
+        lastBeforeSync = true;
+    }
+
+    @Override
+    public @Nullable Object @Nullable [] next() {
+        @Nullable Object[] row = null;
+        try {
+            row = startOrResume().next();
+            return row;
+        } catch (KvException | MalformedDataException failure) {
+            throw StoreErrors.translate(failure);
+        } finally {
+            if (row == null) {
+                context.deadline().stop();
+                context.sequences().endStatement();
+            }
+        }
+    }
+
+    private StatementResult startOrResume() {
+        if (result == null) {
+            context.deadline().start();
+            result = statement.run(parameters, lastBeforeSync);
+        } else {
+            context.state().requireNotFailed();
+            context.deadline().resume();
+        }
+        return result;
+    }
+
+    @Override
+    public String commandTag() {
+        return Objects.requireNonNull(result).tag();
+    }
+
+    @Override
+    public void close() {
+        if (result != null) result.close();
+    }
+}

@@ -1,0 +1,109 @@
+package io.capstan.sql.session;
+
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.relation.RowCursor;
+import io.capstan.sql.type.Values;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// The rows and the command tag of a statement. A query computes its rows while they are read.
+final class StatementResult {
+    private static final int ROW_OVERHEAD_BYTES = 32;
+
+    private final Deque<@Nullable Object[]> buffered = new ArrayDeque<>();
+    private final String tag;
+    private final boolean tagCountsRows;
+    private @Nullable RowCursor source;
+    private @Nullable RuntimeException failure;
+    private long bufferedBytes;
+    private long rowCount;
+
+    private StatementResult(String tag, boolean tagCountsRows, @Nullable RowCursor source) {
+        this.tag = tag;
+        this.tagCountsRows = tagCountsRows;
+        this.source = source;
+    }
+
+    static StatementResult of(String tag) {
+        return new StatementResult(tag, false, null);
+    }
+
+    static StatementResult of(String tag, List<@Nullable Object[]> rows) {
+        return new StatementResult(tag, false, RowCursor.of(rows));
+    }
+
+    /// Computes the first row at once, so that most failures occur while a retry is still possible.
+    static StatementResult counting(String command, RowCursor rows) {
+        var result = new StatementResult(command, true, rows);
+        result.bufferOne();
+        return result;
+    }
+
+    @Nullable Object @Nullable [] next() {
+        if (!buffered.isEmpty()) return buffered.removeFirst();
+        bufferedBytes = 0;
+        if (failure != null) throw failure;
+        return pull();
+    }
+
+    /// Reads and discards the remaining rows.
+    void skipAll() {
+        boolean more = true;
+        while (more) more = next() != null;
+    }
+
+    String tag() {
+        return tagCountsRows ? tag + " " + rowCount : tag;
+    }
+
+    long bufferedBytes() {
+        return bufferedBytes;
+    }
+
+    /// Computes all remaining rows now.
+    void bufferAll(long limitBytes) {
+        while (source != null) {
+            bufferOne();
+            if (bufferedBytes > limitBytes) {
+                throw new SqlException(SqlState.OUT_OF_MEMORY, "out of memory")
+                        .withDetail(
+                                "The unread rows of a result need more than"
+                                        + " capstan.statement_memory.")
+                        .withHint(
+                                "Read a large result to its end before the transaction's next"
+                                        + " statement.");
+            }
+        }
+    }
+
+    /// If rows are still to be computed, the reader gets this error in their place.
+    void failRest(Supplier<RuntimeException> error) {
+        if (source != null) failure = error.get();
+        source = null;
+    }
+
+    void close() {
+        source = null;
+        buffered.clear();
+        bufferedBytes = 0;
+    }
+
+    private void bufferOne() {
+        @Nullable Object[] row = pull();
+        if (row == null) return;
+        buffered.add(row);
+        bufferedBytes += ROW_OVERHEAD_BYTES;
+        for (Object value : row) bufferedBytes += Values.sizeBytes(value);
+    }
+
+    private @Nullable Object @Nullable [] pull() {
+        @Nullable Object[] row = source == null ? null : source.next();
+        if (row == null) source = null;
+        else rowCount++;
+        return row;
+    }
+}

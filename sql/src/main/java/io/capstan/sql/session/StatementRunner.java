@@ -1,0 +1,138 @@
+package io.capstan.sql.session;
+
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.store.KvException;
+import io.capstan.sql.table.transaction.SqlTransaction;
+import io.capstan.sql.table.write.DeferredChecks;
+import java.util.List;
+import java.util.function.Supplier;
+
+/// Runs a statement in the session's transaction, and repeats it while the client cannot notice.
+///
+/// | failure | what is repeated |
+/// | --- | --- |
+/// | outdated catalog, fenced table | the statement |
+/// | conflict in the first statement outside a block | the transaction |
+/// | any other | nothing |
+final class StatementRunner {
+    /// After this many attempts, the client gets the conflict.
+    private static final int MAX_ATTEMPTS = 30;
+
+    private static final int ATTEMPTS_WITHOUT_PAUSE = 3;
+
+    /// How old the catalog may be from which parameter types are inferred. Verifying it every time
+    /// would double the round trips of drivers that prepare each statement anew.
+    private static final long MAX_CATALOG_AGE_MICROS = 1_000_000;
+
+    /// What the statement means for a transaction that it starts.
+    enum Mode {
+        /// Only names are resolved. A transaction that is started for this ends at once.
+        PLANNING,
+        ONE_OF_SEVERAL,
+        SINGLE_READ,
+        SINGLE_WRITE,
+        SINGLE_SCHEMA_CHANGE
+    }
+
+    private final SessionContext context;
+    private final TransactionState state;
+    private boolean repeatable;
+    private long catalogTrustedUntilMicros;
+
+    StatementRunner(SessionContext context) {
+        this.context = context;
+        this.state = context.state();
+    }
+
+    /// The running statement is about to exchange data with the client.
+    void forbidRepetition() {
+        repeatable = false;
+    }
+
+    void verifyCatalogIfOld() {
+        long now = context.deadline().startMicros();
+        if (now < catalogTrustedUntilMicros) return;
+        context.transaction().verifyCatalog();
+        catalogTrustedUntilMicros = now + MAX_CATALOG_AGE_MICROS;
+    }
+
+    <T> T run(Mode mode, Supplier<T> statement) {
+        state.cursors().detachRunning(context.memoryLimitBytes());
+        boolean first = state.started() == null;
+        try {
+            return repeat(mode, first, statement);
+        } finally {
+            if (first && mode == Mode.PLANNING) state.abandonStore();
+        }
+    }
+
+    /// Runs the deferred checks and commits, or rolls back if that fails.
+    void commit() {
+        try {
+            if (!state.deferredChecks().isEmpty()) {
+                state.cursors().abandonRunning();
+                var _ = run(Mode.ONE_OF_SEVERAL, this::runDeferredChecks);
+            }
+            state.commit();
+        } catch (RuntimeException failure) {
+            state.rollback();
+            throw failure;
+        }
+    }
+
+    /// Commits as a part of the transaction's only statement, so that a conflict repeats it.
+    void commitWithinStatement() {
+        if (!state.deferredChecks().isEmpty()) runDeferredChecks();
+        state.commit();
+    }
+
+    private StatementResult runDeferredChecks() {
+        state.deferredChecks().setMode(List.of(), false, context);
+        return StatementResult.of("SET CONSTRAINTS");
+    }
+
+    private <T> T repeat(Mode mode, boolean first, Supplier<T> statement) {
+        DeferredChecks.Savepoint checks = state.deferredChecks().savepoint();
+        for (int attempt = 1; ; attempt++) {
+            SqlTransaction transaction = state.start(mode);
+            SqlTransaction.Savepoint before = transaction.beginStatement(state.isInBlock());
+            try {
+                return attempt(transaction, statement);
+            } catch (KvException failure) {
+                if (!failure.isConflict() || !repeatable || attempt == MAX_ATTEMPTS) throw failure;
+                state.cursors().abandonRunning();
+                state.deferredChecks().rollbackTo(checks);
+                if (failure.kind() == KvException.Kind.EXPECTATION_FAILED)
+                    recover(transaction, before, first);
+                else if (first && !state.isInBlock()) state.abandonStore();
+                else throw failure;
+            }
+            if (attempt >= ATTEMPTS_WITHOUT_PAUSE)
+                context.deadline()
+                        .sleep(1L + Math.floorMod(context.functions().randomLong(), attempt));
+        }
+    }
+
+    private <T> T attempt(SqlTransaction transaction, Supplier<T> statement) {
+        repeatable = true;
+        context.beginAttempt();
+        try {
+            return statement.get();
+        } catch (SqlException error) {
+            // "No such table" and many other errors may only mean that the cached catalog is old.
+            if (repeatable && error.state() != SqlState.QUERY_CANCELED) transaction.verifyCatalog();
+            throw error;
+        }
+    }
+
+    private void recover(
+            SqlTransaction transaction, SqlTransaction.Savepoint before, boolean first) {
+        try {
+            transaction.recover(before);
+        } catch (KvException failure) {
+            if (!first || !failure.isConflict()) throw failure;
+            state.abandonStore();
+        }
+    }
+}

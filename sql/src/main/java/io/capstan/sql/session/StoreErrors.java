@@ -1,0 +1,46 @@
+package io.capstan.sql.session;
+
+import io.capstan.core.wire.MalformedDataException;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.store.KvException;
+
+/// Turns failures of the store into SQL errors where they leave the engine.
+final class StoreErrors {
+    private StoreErrors() {}
+
+    static void run(Runnable work) {
+        try {
+            work.run();
+        } catch (KvException | MalformedDataException failure) {
+            throw translate(failure);
+        }
+    }
+
+    static RuntimeException translate(RuntimeException failure) {
+        if (failure instanceof MalformedDataException)
+            return new SqlException(
+                    SqlState.DATA_CORRUPTED,
+                    "cannot read stored data: " + failure.getMessage(),
+                    failure);
+        if (!(failure instanceof KvException store)) return failure;
+        var error = new SqlException(state(store.kind()), store.getMessage(), store);
+        if (store.kind() == KvException.Kind.UNKNOWN_COMMIT)
+            return error.withHint(
+                    "Check whether the transaction took effect before you run it again.");
+        return store.isConflict() ? error.withHint("Run the transaction again.") : error;
+    }
+
+    private static SqlState state(KvException.Kind kind) {
+        return switch (kind) {
+            case SERIALIZATION, EXPECTATION_FAILED -> SqlState.SERIALIZATION_FAILURE;
+            case DEADLOCK -> SqlState.DEADLOCK_DETECTED;
+            case LOCK_NOT_AVAILABLE -> SqlState.LOCK_NOT_AVAILABLE;
+            case UNKNOWN_COMMIT -> SqlState.TRANSACTION_RESOLUTION_UNKNOWN;
+            case TOO_LARGE -> SqlState.PROGRAM_LIMIT_EXCEEDED;
+            case CANCELLED, TIMEOUT -> SqlState.QUERY_CANCELED;
+            case UNAVAILABLE -> SqlState.CANNOT_CONNECT_NOW;
+            case UNSUPPORTED -> SqlState.FEATURE_NOT_SUPPORTED;
+        };
+    }
+}

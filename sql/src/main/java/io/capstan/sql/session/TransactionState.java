@@ -1,0 +1,191 @@
+package io.capstan.sql.session;
+
+import io.capstan.sql.api.TransactionStatus;
+import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.session.setting.Settings;
+import io.capstan.sql.store.Isolation;
+import io.capstan.sql.table.transaction.Database;
+import io.capstan.sql.table.transaction.SqlTransaction;
+import io.capstan.sql.table.write.DeferredChecks;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// The transaction of a session: implicit, in a block, or failed.
+///
+/// The store's transaction starts only with the first statement that needs it, so `BEGIN` and `SET
+/// TRANSACTION` cost no round trip.
+final class TransactionState {
+    /// With more savepoints that are not released, SAVEPOINT fails with 54000.
+    private static final int MAX_SAVEPOINTS = 100_000;
+
+    private record NamedSavepoint(
+            String name,
+            SqlTransaction.Savepoint data,
+            DeferredChecks.Savepoint checks,
+            Settings.Snapshot settings) {}
+
+    private final Database database;
+    private final Settings settings;
+    private final StatementDeadline deadline;
+    private final List<NamedSavepoint> savepoints = new ArrayList<>();
+    private final Cursors cursors = new Cursors();
+    private TransactionStatus status = TransactionStatus.IDLE;
+    private DeferredChecks deferredChecks = new DeferredChecks();
+    private @Nullable SqlTransaction started;
+    private @Nullable Long startMicros;
+
+    TransactionState(Database database, Settings settings, StatementDeadline deadline) {
+        this.database = database;
+        this.settings = settings;
+        this.deadline = deadline;
+    }
+
+    TransactionStatus status() {
+        return status;
+    }
+
+    boolean isInBlock() {
+        return status != TransactionStatus.IDLE;
+    }
+
+    @Nullable SqlTransaction started() {
+        return started;
+    }
+
+    DeferredChecks deferredChecks() {
+        return deferredChecks;
+    }
+
+    Cursors cursors() {
+        return cursors;
+    }
+
+    long startMicros() {
+        if (startMicros == null) startMicros = deadline.startMicros();
+        return startMicros;
+    }
+
+    void requireNotFailed() {
+        if (status == TransactionStatus.FAILED)
+            throw new SqlException(
+                    SqlState.IN_FAILED_SQL_TRANSACTION,
+                    "current transaction is aborted, commands ignored until end of transaction"
+                            + " block");
+    }
+
+    /// For a statement that no rollback can undo.
+    void requireNoBlock(String command) {
+        if (isInBlock())
+            throw new SqlException(
+                    SqlState.ACTIVE_SQL_TRANSACTION,
+                    command + " cannot run inside a transaction block");
+    }
+
+    void beginBlock() {
+        status = TransactionStatus.IN_BLOCK;
+        startMicros = startMicros();
+    }
+
+    /// Returns the store's transaction, and starts it if necessary for this kind of statement.
+    SqlTransaction start(StatementRunner.Mode mode) {
+        if (started != null) return started;
+        if (mode == StatementRunner.Mode.PLANNING) {
+            started = new SqlTransaction(database, Isolation.READ_COMMITTED, true, null);
+            return started;
+        }
+        settings.fixTransactionModes();
+        startMicros = startMicros();
+        // Only READ COMMITTED can build an index that is larger than a transaction.
+        Isolation isolation =
+                mode == StatementRunner.Mode.SINGLE_SCHEMA_CHANGE
+                        ? Isolation.READ_COMMITTED
+                        : settings.isolation();
+        started =
+                new SqlTransaction(
+                        database,
+                        isolation,
+                        settings.isReadOnly() || mode == StatementRunner.Mode.SINGLE_READ,
+                        settings.parsed().level());
+        return started;
+    }
+
+    /// Rolls back the store's transaction; the session's transaction goes on.
+    void abandonStore() {
+        SqlTransaction abandoned = started;
+        started = null;
+        if (abandoned != null) abandoned.rollback();
+    }
+
+    /// After a failure the transaction is still to be rolled back, or its statement repeated.
+    void commit() {
+        if (started != null) started.commit();
+        started = null;
+        end(true);
+    }
+
+    void rollback() {
+        abandonStore();
+        end(false);
+    }
+
+    /// Undoes what can never commit now, so that others need not wait for its locks.
+    void fail() {
+        if (!isInBlock()) {
+            rollback();
+            return;
+        }
+        status = TransactionStatus.FAILED;
+        cursors.abandonRunning();
+        if (savepoints.isEmpty()) abandonStore();
+    }
+
+    void savepoint(String name) {
+        if (savepoints.size() == MAX_SAVEPOINTS)
+            throw SqlErrors.of(
+                    SqlState.PROGRAM_LIMIT_EXCEEDED,
+                    "a transaction can have at most %s savepoints",
+                    MAX_SAVEPOINTS);
+        cursors.detachRunning(settings.parsed().statementMemoryBytes());
+        savepoints.add(
+                new NamedSavepoint(
+                        name,
+                        start(StatementRunner.Mode.ONE_OF_SEVERAL).savepoint(),
+                        deferredChecks.savepoint(),
+                        settings.snapshot()));
+    }
+
+    void release(String name) {
+        savepoints.subList(indexOf(name), savepoints.size()).clear();
+    }
+
+    void rollbackTo(String name) {
+        savepoints.subList(indexOf(name) + 1, savepoints.size()).clear();
+        NamedSavepoint savepoint = savepoints.getLast();
+        cursors.abandonRunning();
+        Objects.requireNonNull(started).rollbackTo(savepoint.data());
+        deferredChecks.rollbackTo(savepoint.checks());
+        settings.restore(savepoint.settings());
+        status = TransactionStatus.IN_BLOCK;
+    }
+
+    private int indexOf(String name) {
+        for (int i = savepoints.size() - 1; i >= 0; i--) {
+            if (savepoints.get(i).name().equals(name)) return i;
+        }
+        throw SqlErrors.of(
+                SqlState.INVALID_SAVEPOINT_SPECIFICATION, "savepoint \"%s\" does not exist", name);
+    }
+
+    private void end(boolean committed) {
+        status = TransactionStatus.IDLE;
+        startMicros = null;
+        deferredChecks = new DeferredChecks();
+        savepoints.clear();
+        cursors.endTransaction();
+        settings.endTransaction(committed);
+    }
+}

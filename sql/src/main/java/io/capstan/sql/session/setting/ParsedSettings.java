@@ -1,0 +1,54 @@
+package io.capstan.sql.session.setting;
+
+import io.capstan.core.consistency.Consistency;
+import io.capstan.sql.type.time.TimeZones;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// The settings that every statement needs, parsed once when they change. A timeout of 0 means no
+/// limit.
+public record ParsedSettings(
+        ZoneId timeZone,
+        List<String> searchPath,
+        @Nullable Consistency level,
+        long statementMemoryBytes,
+        long statementTimeoutMillis,
+        long lockTimeoutMillis,
+        long idleTimeoutMillis,
+        long idleInTransactionTimeoutMillis) {
+
+    private static final Pattern SCHEMA = Pattern.compile("\"((?:[^\"]++|\"\")*+)\"|([^,\\s]+)");
+
+    static ParsedSettings of(Function<Setting, String> values) {
+        Function<Setting, Long> millis =
+                setting -> Units.MILLISECONDS.parse(setting, values.apply(setting));
+        return new ParsedSettings(
+                TimeZones.parse(values.apply(Setting.TIME_ZONE)),
+                schemas(
+                        values.apply(Setting.SEARCH_PATH),
+                        values.apply(Setting.SESSION_AUTHORIZATION)),
+                SettingType.level(values.apply(Setting.CONSISTENCY)).orElse(null),
+                Units.KILOBYTES.parse(
+                                Setting.STATEMENT_MEMORY, values.apply(Setting.STATEMENT_MEMORY))
+                        << 10,
+                millis.apply(Setting.STATEMENT_TIMEOUT),
+                millis.apply(Setting.LOCK_TIMEOUT),
+                millis.apply(Setting.IDLE_TIMEOUT),
+                millis.apply(Setting.IDLE_IN_TRANSACTION_TIMEOUT));
+    }
+
+    private static List<String> schemas(String searchPath, String user) {
+        return SCHEMA.matcher(searchPath)
+                .results()
+                .map(match ->
+                        match.group(1) != null
+                                ? match.group(1).replace("\"\"", "\"")
+                                : match.group(2).toLowerCase(Locale.ROOT))
+                .map(name -> name.equals("$user") ? user : name)
+                .toList();
+    }
+}

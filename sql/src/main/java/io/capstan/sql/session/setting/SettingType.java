@@ -1,0 +1,98 @@
+package io.capstan.sql.session.setting;
+
+import io.capstan.core.consistency.Consistency;
+import io.capstan.core.consistency.LevelChoice;
+import io.capstan.core.consistency.ParseResult;
+import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.type.time.TimeZones;
+import java.util.Arrays;
+import java.util.Locale;
+import java.util.Optional;
+
+/// The values that a setting accepts.
+@FunctionalInterface
+interface SettingType {
+    SettingType ANY_TEXT = (_, value) -> value;
+    SettingType BOOLEAN = SettingType::onOrOff;
+    SettingType FIXED_BOOLEAN =
+            (setting, value) ->
+                    fixed(setting.initialValue()).normalize(setting, onOrOff(setting, value));
+    SettingType DURATION = Units.MILLISECONDS::normalize;
+    SettingType MEMORY = Units.KILOBYTES::normalize;
+    SettingType ISOLATION =
+            oneOf("serializable", "repeatable read", "read committed", "read uncommitted");
+    SettingType ENCODING =
+            (setting, value) ->
+                    value.equalsIgnoreCase("sql_ascii")
+                            ? "SQL_ASCII"
+                            : fixed("'?(utf[-_]?8|unicode)'?").normalize(setting, value);
+    SettingType CONSISTENCY = (_, value) -> level(value).map(Consistency::toString).orElse("");
+
+    SettingType READ_ONLY =
+            (setting, _) -> {
+                throw SqlErrors.of(
+                        SqlState.CANT_CHANGE_RUNTIME_PARAM,
+                        "parameter \"%s\" cannot be changed",
+                        setting.sqlName());
+            };
+
+    SettingType FLOAT_DIGITS =
+            (setting, value) -> {
+                if (value.matches("[123]")) return value;
+                throw value.matches("0|-\\d+")
+                        ? setting.unsupported(value)
+                        : setting.invalid(value);
+            };
+
+    SettingType TIME_ZONE =
+            (_, value) -> {
+                String id = TimeZones.parse(value).getId();
+                return id.equalsIgnoreCase(value) ? id : value;
+            };
+
+    /// Returns the value as SHOW prints it, or throws if it is not accepted.
+    String normalize(Setting setting, String value);
+
+    /// Accepts only the initial value, in any spelling that the pattern matches.
+    static SettingType fixed(String spellings) {
+        return (setting, value) -> {
+            if (value.toLowerCase(Locale.ROOT).matches(spellings)) return setting.initialValue();
+            throw setting.unsupported(value);
+        };
+    }
+
+    static SettingType oneOf(String... choices) {
+        return (setting, value) ->
+                Arrays.stream(choices)
+                        .filter(value::equalsIgnoreCase)
+                        .findFirst()
+                        .orElseThrow(() ->
+                                setting.invalid(value)
+                                        .withHint(
+                                                "Available values: "
+                                                        + String.join(", ", choices)
+                                                        + "."));
+    }
+
+    static Optional<Consistency> level(String value) {
+        if (value.isEmpty()) return Optional.empty();
+        return switch (LevelChoice.parseLevel(value)) {
+            case ParseResult.Value<Consistency>(Consistency level) -> Optional.of(level);
+            case ParseResult.Invalid<Consistency>(String message) ->
+                    throw Setting.CONSISTENCY.invalid(value).withDetail(message);
+        };
+    }
+
+    private static String onOrOff(Setting setting, String value) {
+        return switch (value.toLowerCase(Locale.ROOT)) {
+            case "on", "true", "t", "yes", "y", "1" -> "on";
+            case "off", "false", "f", "no", "n", "0" -> "off";
+            default ->
+                    throw SqlErrors.of(
+                            SqlState.INVALID_PARAMETER_VALUE,
+                            "parameter \"%s\" requires a Boolean value",
+                            setting.sqlName());
+        };
+    }
+}

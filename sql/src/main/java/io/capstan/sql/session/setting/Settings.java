@@ -1,0 +1,209 @@
+package io.capstan.sql.session.setting;
+
+import io.capstan.sql.api.SessionRequest;
+import io.capstan.sql.api.SqlClient;
+import io.capstan.sql.error.Notice;
+import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.store.Isolation;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// The values of one session's settings. A rollback undoes SET, and SET LOCAL ends with its
+/// transaction. An application may add settings of its own, with a dot in their names.
+public final class Settings {
+    /// With more settings, or longer ones, SET fails with 53400.
+    private static final int MAX_SETTINGS = 256;
+
+    private static final int MAX_SETTING_CHARACTERS = 16_384;
+
+    /// The values that differ from the initial ones. The maps never change.
+    ///
+    /// @param session those that remain after a commit
+    /// @param effective those with SET LOCAL applied
+    public record Snapshot(
+            Map<String, String> session, Map<String, String> effective, ParsedSettings parsed) {}
+
+    private final SqlClient client;
+    private final Snapshot atConnection;
+    private Snapshot atTransactionStart;
+    private Snapshot current;
+    private boolean modesFixed;
+
+    public Settings(SessionRequest request, SqlClient client) {
+        this.client = client;
+        Map<String, String> values = new TreeMap<>();
+        request.settings()
+                .forEach((name, value) -> values.put(canonicalName(name), normalize(name, value)));
+        values.put(Setting.SESSION_AUTHORIZATION.sqlName(), request.user());
+        atConnection = snapshotOf(values, values);
+        atTransactionStart = atConnection;
+        current = atConnection;
+        for (Setting setting : Setting.REPORTED)
+            client.parameterChanged(setting.sqlName(), valueIn(values, setting));
+    }
+
+    /// The name as SHOW spells it. Throws if there can be no such setting.
+    public static String canonicalName(String name) {
+        String lower = name.toLowerCase(Locale.ROOT);
+        if (lower.contains(".") && !lower.startsWith("capstan.")) return lower;
+        return Setting.find(name).orElseThrow(() -> unknown(name)).sqlName();
+    }
+
+    public ParsedSettings parsed() {
+        return current.parsed();
+    }
+
+    public String get(Setting setting) {
+        String value = current.effective().get(setting.sqlName());
+        if (value != null) return value;
+        if (setting == Setting.TRANSACTION_ISOLATION)
+            return valueIn(atTransactionStart.session(), Setting.DEFAULT_ISOLATION);
+        if (setting == Setting.TRANSACTION_READ_ONLY)
+            return valueIn(atTransactionStart.session(), Setting.DEFAULT_READ_ONLY);
+        return setting.initialValue();
+    }
+
+    public String get(String name) {
+        return find(name).orElseThrow(() -> unknown(name));
+    }
+
+    public Optional<String> find(String name) {
+        return Setting.find(name)
+                .map(this::get)
+                .or(() ->
+                        Optional.ofNullable(
+                                current.effective().get(name.toLowerCase(Locale.ROOT))));
+    }
+
+    public boolean isReadOnly() {
+        return get(Setting.TRANSACTION_READ_ONLY).equals("on");
+    }
+
+    public Isolation isolation() {
+        return switch (get(Setting.TRANSACTION_ISOLATION)) {
+            case "serializable" -> Isolation.SERIALIZABLE;
+            case "repeatable read" -> Isolation.SNAPSHOT;
+            default -> Isolation.READ_COMMITTED;
+        };
+    }
+
+    /// Sends the notice unless `client_min_messages` hides it.
+    public void notice(Notice notice) {
+        String least = get(Setting.CLIENT_MIN_MESSAGES);
+        if (least.equals("error")
+                || (least.equals("warning") && notice.severity() == Notice.Severity.NOTICE)) return;
+        client.notice(notice);
+    }
+
+    /// Sets a value; null resets it to the one that the connection started with.
+    public void set(String name, @Nullable String value, boolean local) {
+        String key = canonicalName(name);
+        Setting setting = Setting.find(name).orElse(null);
+        String normalized =
+                value != null
+                        ? normalize(name, value)
+                        : atConnection
+                                .session()
+                                .getOrDefault(key, setting == null ? "" : setting.initialValue());
+        if (setting != null && modesFixed && !normalized.equals(get(setting)))
+            refuseChangeOfMode(setting);
+        boolean endsWithTransaction =
+                local
+                        || setting == Setting.TRANSACTION_ISOLATION
+                        || setting == Setting.TRANSACTION_READ_ONLY;
+        restore(
+                snapshotOf(
+                        endsWithTransaction
+                                ? current.session()
+                                : with(current.session(), key, normalized),
+                        with(current.effective(), key, normalized)));
+    }
+
+    /// Resets everything but the modes of the running transaction.
+    public void resetAll() {
+        Map<String, String> effective = new TreeMap<>(atConnection.session());
+        for (Setting mode : List.of(Setting.TRANSACTION_ISOLATION, Setting.TRANSACTION_READ_ONLY))
+            effective.put(mode.sqlName(), get(mode));
+        if (modesFixed) effective.put(Setting.CONSISTENCY.sqlName(), get(Setting.CONSISTENCY));
+        restore(snapshotOf(atConnection.session(), effective));
+    }
+
+    /// The store's transaction has begun, so its modes cannot change any more.
+    public void fixTransactionModes() {
+        modesFixed = true;
+    }
+
+    public void endTransaction(boolean committed) {
+        modesFixed = false;
+        if (current.equals(atTransactionStart)) return;
+        restore(committed ? snapshotOf(current.session(), current.session()) : atTransactionStart);
+        atTransactionStart = current;
+    }
+
+    public Snapshot snapshot() {
+        return current;
+    }
+
+    public void restore(Snapshot snapshot) {
+        Map<String, String> old = current.effective();
+        current = snapshot;
+        for (Setting setting : Setting.REPORTED) {
+            if (!get(setting).equals(valueIn(old, setting)))
+                client.parameterChanged(setting.sqlName(), get(setting));
+        }
+    }
+
+    private void refuseChangeOfMode(Setting setting) {
+        SqlState state = SqlState.ACTIVE_SQL_TRANSACTION;
+        if (setting == Setting.TRANSACTION_ISOLATION)
+            throw new SqlException(
+                    state, "SET TRANSACTION ISOLATION LEVEL must be called before any query");
+        if (setting == Setting.TRANSACTION_READ_ONLY && isReadOnly())
+            throw new SqlException(
+                    state, "transaction read-write mode must be set before any query");
+        if (setting == Setting.CONSISTENCY)
+            throw new SqlException(
+                    state,
+                    "capstan.consistency must be set before the first query of a transaction");
+    }
+
+    private static Snapshot snapshotOf(Map<String, String> session, Map<String, String> effective) {
+        if (effective.size() > MAX_SETTINGS)
+            throw SqlErrors.of(
+                    SqlState.CONFIGURATION_LIMIT_EXCEEDED,
+                    "a session can change at most %s settings",
+                    MAX_SETTINGS);
+        return new Snapshot(
+                session, effective, ParsedSettings.of(setting -> valueIn(effective, setting)));
+    }
+
+    private static String normalize(String name, String value) {
+        if (name.length() + value.length() > MAX_SETTING_CHARACTERS)
+            throw SqlErrors.of(
+                    SqlState.CONFIGURATION_LIMIT_EXCEEDED,
+                    "a setting can have at most %s characters",
+                    MAX_SETTING_CHARACTERS);
+        return Setting.find(name).map(setting -> setting.normalize(value)).orElse(value);
+    }
+
+    private static String valueIn(Map<String, String> values, Setting setting) {
+        return values.getOrDefault(setting.sqlName(), setting.initialValue());
+    }
+
+    private static Map<String, String> with(Map<String, String> values, String name, String value) {
+        Map<String, String> changed = new TreeMap<>(values);
+        changed.put(name, value);
+        return changed;
+    }
+
+    private static SqlException unknown(String name) {
+        return SqlErrors.of(
+                SqlState.UNDEFINED_OBJECT, "unrecognized configuration parameter \"%s\"", name);
+    }
+}

@@ -1,0 +1,42 @@
+package io.capstan.sql.store;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.consistency.Consistency;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// The store as one session sees it. Every method can throw [KvException].
+///
+/// A session can have several transactions open. A snapshot includes every commit that was
+/// acknowledged through this object before the snapshot was taken. Where `level` is null, the
+/// keyspace's default applies.
+public interface KvDatabase {
+    /// Starts a transaction, without a round trip.
+    KvTransaction begin(
+            Isolation isolation, boolean readOnly, @Nullable Consistency level, WaitLimit limit);
+
+    /// Creates the keyspace unless it exists, waits until it is usable, and returns the text of its
+    /// guarantee card. The options are those of a table policy. Not transactional.
+    String createKeyspace(String name, Map<String, String> options);
+
+    /// Removes the keyspace with its rows, if it exists. Not transactional.
+    void dropKeyspace(String name);
+
+    /// All keyspaces that users may access.
+    List<Keyspace> keyspaces();
+
+    /// Reads a row outside transactions; null if it is absent.
+    @Nullable Bytes get(String keyspace, Bytes key, @Nullable Consistency level);
+
+    KvPage scan(KvScan scan, @Nullable Consistency level);
+
+    void put(String keyspace, Bytes key, Bytes value, @Nullable Consistency level);
+
+    void delete(String keyspace, Bytes key, @Nullable Consistency level);
+
+    /// Writes `value` if the row has the value `expected`, and returns whether it did. Null stands
+    /// for an absent row, so this is also put-if-absent and a conditional delete.
+    boolean compareAndSet(
+            String keyspace, Bytes key, @Nullable Bytes expected, @Nullable Bytes value);
+}

@@ -1,0 +1,43 @@
+package io.capstan.sql.store;
+
+import java.util.Objects;
+
+/// A failure of the store. The message is written for the user.
+public final class KvException extends RuntimeException {
+    /// What went wrong. Only after [#UNKNOWN_COMMIT] can the failed write have taken effect.
+    public enum Kind {
+        SERIALIZATION,
+        DEADLOCK,
+        LOCK_NOT_AVAILABLE,
+        UNKNOWN_COMMIT,
+        TOO_LARGE,
+        CANCELLED,
+        TIMEOUT,
+        UNAVAILABLE,
+        EXPECTATION_FAILED,
+        UNSUPPORTED
+    }
+
+    private final Kind kind;
+
+    public KvException(Kind kind, String message) {
+        super(message, null, false, false);
+        this.kind = kind;
+    }
+
+    public Kind kind() {
+        return kind;
+    }
+
+    /// Whether another transaction was in the way, so that running this one again may succeed.
+    public boolean isConflict() {
+        return kind == Kind.SERIALIZATION
+                || kind == Kind.DEADLOCK
+                || kind == Kind.EXPECTATION_FAILED;
+    }
+
+    @Override
+    public String getMessage() {
+        return Objects.requireNonNull(super.getMessage());
+    }
+}

@@ -1,0 +1,79 @@
+package io.capstan.sql.store;
+
+import io.capstan.core.Bytes;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// A transaction over any number of transactional keyspaces. Reads and locks see its own writes;
+/// null stands for an absent row. Every method but [#rollback] can throw [KvException].
+///
+/// At every isolation level the commit verifies the rows that were locked, and those that were read
+/// and then written. After `SERIALIZATION`, `DEADLOCK` or `TOO_LARGE` the store may end the
+/// transaction; later reads and the commit then fail too. After other failures it can go on.
+public interface KvTransaction {
+    /// The most rows that a transaction writes or locks; beyond it, `TOO_LARGE`.
+    int MAX_ROWS = 250_000;
+
+    /// The most bytes that a transaction writes; beyond it, `TOO_LARGE`.
+    long MAX_BYTES = 128L << 20;
+
+    /// Shared locks are compatible with each other, exclusive locks with none.
+    enum LockMode {
+        SHARED,
+        EXCLUSIVE
+    }
+
+    /// Under READ COMMITTED, later reads use a new snapshot. No round trip.
+    void beginStatement();
+
+    @Nullable Bytes get(String keyspace, Bytes key);
+
+    /// The values of the keys, in the same order.
+    List<@Nullable Bytes> getAll(String keyspace, List<Bytes> keys);
+
+    /// One page, in key order if the keyspace is ordered.
+    KvPage scan(KvScan scan);
+
+    /// Like [#scan], and the commit verifies the page at every isolation level, as it does under
+    /// SERIALIZABLE. Foreign keys need this to prove that no row refers to a deleted key.
+    KvPage scanVerified(KvScan scan);
+
+    /// Locks the keys, present or absent, and returns their newest values in the same order. Waits
+    /// for conflicting locks.
+    ///
+    /// Above READ COMMITTED, a value newer than the snapshot moves the snapshot forward if nothing
+    /// read so far has changed, and is a `SERIALIZATION` failure otherwise.
+    List<@Nullable Bytes> lockAll(String keyspace, List<Bytes> keys, LockMode mode);
+
+    /// [#lockAll] for one key.
+    default @Nullable Bytes lock(String keyspace, Bytes key, LockMode mode) {
+        return lockAll(keyspace, List.of(key), mode).getFirst();
+    }
+
+    /// Like [#lock], but fails with `LOCK_NOT_AVAILABLE` instead of waiting. That failure has no
+    /// effect on the transaction, so SKIP LOCKED goes on with the next row.
+    @Nullable Bytes lockNoWait(String keyspace, Bytes key, LockMode mode);
+
+    /// Buffers a write. The value can be empty.
+    void put(String keyspace, Bytes key, Bytes value);
+
+    void delete(String keyspace, Bytes key);
+
+    /// Adds a condition to the next read, lock or commit, without a round trip of its own. That
+    /// call fails with `EXPECTATION_FAILED` unless the row has this value: in the snapshot for a
+    /// read or lock, and atomically with the writes for a commit. Either way the condition is then
+    /// forgotten. A commit without writes and locks need not check it.
+    void expect(String keyspace, Bytes key, @Nullable Bytes value);
+
+    /// Marks the writes so far. Called for every statement, so it must be cheap.
+    int savepoint();
+
+    /// Undoes the writes since the savepoint, which stays valid. May release later locks.
+    void rollbackTo(int savepoint);
+
+    /// Ends the transaction, also if it throws.
+    void commit();
+
+    /// Discards the writes and releases the locks. Does nothing if the transaction has ended.
+    void rollback();
+}

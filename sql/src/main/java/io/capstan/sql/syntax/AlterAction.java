@@ -1,0 +1,46 @@
+package io.capstan.sql.syntax;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// One change of ALTER TABLE.
+public sealed interface AlterAction {
+    /// ADD COLUMN.
+    record AddColumn(ColumnDefinition column, boolean ifNotExists) implements AlterAction {}
+
+    /// DROP COLUMN.
+    record DropColumn(String column, boolean ifExists, boolean cascade) implements AlterAction {}
+
+    /// RENAME COLUMN.
+    record RenameColumn(String column, String newName) implements AlterAction {}
+
+    /// SET DEFAULT; null for DROP DEFAULT.
+    record SetDefault(String column, @Nullable SourceExpr value) implements AlterAction {}
+
+    /// SET NOT NULL or DROP NOT NULL.
+    record SetNotNull(String column, boolean notNull) implements AlterAction {}
+
+    /// `SET DATA TYPE type [USING expression]`.
+    record SetType(String column, TypeName type, @Nullable Expr using) implements AlterAction {}
+
+    /// ADD GENERATED ... AS IDENTITY.
+    record AddIdentity(String column, ColumnDefinition.Identity identity) implements AlterAction {}
+
+    /// DROP IDENTITY.
+    record DropIdentity(String column, boolean ifExists) implements AlterAction {}
+
+    /// ADD CONSTRAINT.
+    record AddConstraint(TableConstraint constraint, boolean notValid) implements AlterAction {}
+
+    /// VALIDATE CONSTRAINT.
+    record ValidateConstraint(String name) implements AlterAction {}
+
+    /// DROP CONSTRAINT.
+    record DropConstraint(String name, boolean ifExists, boolean cascade) implements AlterAction {}
+
+    /// RENAME CONSTRAINT.
+    record RenameConstraint(String name, String newName) implements AlterAction {}
+
+    /// `SET (options)`.
+    record SetOptions(List<Option> options) implements AlterAction {}
+}

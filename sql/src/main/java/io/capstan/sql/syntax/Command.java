@@ -1,0 +1,69 @@
+package io.capstan.sql.syntax;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// A utility statement: settings, prepared statements, cursors, COPY, EXPLAIN and maintenance.
+///
+/// Special spellings become the setting's name (`TIME ZONE` is `timezone`), and the older forms of
+/// COPY, EXPLAIN and VACUUM become options (`CSV HEADER` is `format csv, header`).
+public sealed interface Command extends Statement {
+    /// SET, with the values unquoted. `TO DEFAULT` has no values.
+    record Set(String name, List<String> values, boolean local) implements Command {}
+
+    /// RESET; null for ALL.
+    record Reset(@Nullable String name) implements Command {}
+
+    /// SHOW; null for ALL.
+    record Show(@Nullable String name) implements Command {}
+
+    /// DISCARD.
+    record Discard(DiscardTarget target) implements Command {}
+
+    /// PREPARE of a [Query] or [Dml].
+    record Prepare(String name, List<TypeName> parameterTypes, Statement statement)
+            implements Command {}
+
+    /// EXECUTE.
+    record Execute(String name, List<Expr> arguments) implements Command {}
+
+    /// DEALLOCATE; null for ALL.
+    record Deallocate(@Nullable String name) implements Command {}
+
+    /// EXPLAIN.
+    record Explain(Statement statement, List<Option> options) implements Command {}
+
+    /// COPY ... FROM STDIN.
+    record CopyFrom(QualifiedName table, List<String> columns, List<Option> options)
+            implements Command {}
+
+    /// COPY ... TO STDOUT of a [Query] or [Dml]. `COPY t (a, b)` is `SELECT a, b FROM t`.
+    record CopyTo(Statement source, List<Option> options) implements Command {}
+
+    /// VACUUM.
+    record Vacuum(List<QualifiedName> tables, List<Option> options) implements Command {}
+
+    /// ANALYZE.
+    record Analyze(List<QualifiedName> tables, List<Option> options) implements Command {}
+
+    /// DECLARE of a cursor that moves forwards and ends with its transaction.
+    record DeclareCursor(String name, Query query) implements Command {}
+
+    /// FETCH or MOVE forwards. The count is positive; ALL is `Long.MAX_VALUE`.
+    record Fetch(String cursor, long count, boolean move) implements Command {}
+
+    /// CLOSE; null for ALL.
+    record CloseCursor(@Nullable String name) implements Command {}
+
+    /// A statement that uses a feature of PostgreSQL which Capstan lacks. It fails with 0A000 when
+    /// its turn comes, so the statements before it in the same text still run.
+    record Unsupported(String feature, int position) implements Command {}
+
+    /// What DISCARD removes.
+    enum DiscardTarget {
+        ALL,
+        PLANS,
+        SEQUENCES,
+        TEMP
+    }
+}

@@ -1,0 +1,106 @@
+package io.capstan.sql.syntax;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// A statement that changes the schema.
+public sealed interface Ddl extends Statement {
+    /// CREATE TABLE. Constraints written after a column are in that column.
+    record CreateTable(
+            QualifiedName name,
+            boolean ifNotExists,
+            Persistence persistence,
+            List<ColumnDefinition> columns,
+            List<TableConstraint> constraints,
+            List<Option> options)
+            implements Ddl {}
+
+    /// `CREATE TABLE name (columns) AS query [WITH NO DATA]`.
+    record CreateTableAs(
+            QualifiedName name,
+            boolean ifNotExists,
+            Persistence persistence,
+            List<String> columns,
+            List<Option> options,
+            Query query,
+            boolean withData)
+            implements Ddl {}
+
+    /// CREATE INDEX. Without USING the method is `btree`.
+    record CreateIndex(
+            @Nullable String name,
+            QualifiedName table,
+            boolean unique,
+            boolean ifNotExists,
+            boolean concurrently,
+            String method,
+            List<IndexElement> elements,
+            List<String> include,
+            boolean nullsNotDistinct,
+            List<Option> options,
+            @Nullable SourceExpr where)
+            implements Ddl {}
+
+    /// CREATE VIEW.
+    record CreateView(
+            QualifiedName name,
+            boolean orReplace,
+            List<String> columns,
+            Query query,
+            String queryText)
+            implements Ddl {}
+
+    /// CREATE SEQUENCE.
+    record CreateSequence(QualifiedName name, boolean ifNotExists, List<SequenceOption> options)
+            implements Ddl {}
+
+    /// CREATE SCHEMA.
+    record CreateSchema(String name, boolean ifNotExists) implements Ddl {}
+
+    /// CREATE DATABASE.
+    record CreateDatabase(String name, List<Option> options) implements Ddl {}
+
+    /// ALTER TABLE, except RENAME TO.
+    record AlterTable(QualifiedName name, boolean ifExists, List<AlterAction> actions)
+            implements Ddl {}
+
+    /// ALTER SEQUENCE, except RENAME TO.
+    record AlterSequence(QualifiedName name, boolean ifExists, List<SequenceOption> options)
+            implements Ddl {}
+
+    /// `ALTER kind name RENAME TO newName`.
+    record Rename(ObjectKind kind, QualifiedName name, boolean ifExists, String newName)
+            implements Ddl {}
+
+    /// DROP.
+    record Drop(ObjectKind kind, List<QualifiedName> names, boolean ifExists, boolean cascade)
+            implements Ddl {}
+
+    /// TRUNCATE.
+    record Truncate(List<QualifiedName> tables, boolean restartIdentity, boolean cascade)
+            implements Ddl {}
+
+    /// COMMENT ON; a null text removes the comment.
+    record Comment(ObjectKind kind, QualifiedName name, @Nullable String text) implements Ddl {}
+
+    /// COMMENT ON COLUMN.
+    record CommentOnColumn(QualifiedName table, String column, @Nullable String text)
+            implements Ddl {}
+
+    /// The kinds of objects that have a name of their own.
+    enum ObjectKind {
+        TABLE,
+        INDEX,
+        VIEW,
+        SEQUENCE,
+        SCHEMA,
+        DATABASE
+    }
+
+    /// The word between CREATE and TABLE.
+    enum Persistence {
+        PERMANENT,
+        TEMPORARY,
+        UNLOGGED
+    }
+}

@@ -1,0 +1,41 @@
+package io.capstan.sql.syntax;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// A source of rows in FROM or USING.
+public sealed interface FromItem {
+    @Nullable Alias alias();
+
+    /// A table, a view or a name from WITH.
+    record Table(QualifiedName name, @Nullable Alias alias) implements FromItem {}
+
+    /// `[LATERAL] (query) alias`.
+    record Subquery(Query query, boolean lateral, Alias alias) implements FromItem {}
+
+    /// A function, which is always lateral. The call is an [Expr.FunctionCall] or looks like one,
+    /// such as COALESCE.
+    record Function(Expr call, boolean withOrdinality, @Nullable Alias alias) implements FromItem {}
+
+    /// A join with at most one of `natural`, `on` and `using`. CROSS JOIN is INNER with none.
+    record Join(
+            JoinKind kind,
+            FromItem left,
+            FromItem right,
+            boolean natural,
+            @Nullable Expr on,
+            List<String> using,
+            @Nullable Alias alias)
+            implements FromItem {}
+
+    /// `AS name (columns)`.
+    record Alias(String name, List<String> columns) {}
+
+    /// Which side keeps its rows without a match.
+    enum JoinKind {
+        INNER,
+        LEFT,
+        RIGHT,
+        FULL
+    }
+}

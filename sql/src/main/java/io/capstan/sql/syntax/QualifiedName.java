@@ -1,0 +1,30 @@
+package io.capstan.sql.syntax;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The name of a table, function, type or other object: `[[database.]schema.]name`.
+public record QualifiedName(
+        @Nullable String database, @Nullable String schema, String name, int position) {
+    public static QualifiedName of(String name, int position) {
+        return new QualifiedName(null, null, name, position);
+    }
+
+    /// A name in `pg_catalog`, which the search path cannot hide.
+    public static QualifiedName builtIn(String name, int position) {
+        return new QualifiedName(null, "pg_catalog", name, position);
+    }
+
+    public List<String> parts() {
+        if (schema == null) {
+            return List.of(name);
+        }
+        return database == null ? List.of(schema, name) : List.of(database, schema, name);
+    }
+
+    /// The name as error messages show it: with dots and without quotes.
+    @Override
+    public String toString() {
+        return String.join(".", parts());
+    }
+}

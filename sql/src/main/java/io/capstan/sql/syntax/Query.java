@@ -1,0 +1,68 @@
+package io.capstan.sql.syntax;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// A statement that returns rows. `TABLE t` is `SELECT * FROM t`, FETCH FIRST is a limit, and
+/// `LIMIT ALL` is `LIMIT NULL`.
+public record Query(
+        @Nullable With with,
+        Body body,
+        List<SortKey> orderBy,
+        @Nullable Expr limit,
+        @Nullable Expr offset,
+        boolean withTies,
+        List<Locking> locking)
+        implements Statement {
+    public static Query of(Body body) {
+        return new Query(null, body, List.of(), null, null, false, List.of());
+    }
+
+    /// What produces the rows, before they are sorted and limited.
+    public sealed interface Body {}
+
+    /// A SELECT. With DISTINCT ON, `distinct` is true as well.
+    public record Select(
+            boolean distinct,
+            List<Expr> distinctOn,
+            List<SelectItem> items,
+            List<FromItem> from,
+            @Nullable Expr where,
+            List<Expr> groupBy,
+            @Nullable Expr having,
+            List<Window.Definition> windows)
+            implements Body {}
+
+    /// A VALUES list. The rows may still differ in length.
+    public record Values(List<List<Expr>> rows) implements Body {}
+
+    /// Two queries combined.
+    public record SetOperation(SetOperator operator, boolean all, Query left, Query right)
+            implements Body {}
+
+    /// `FOR UPDATE [OF tables] [NOWAIT | SKIP LOCKED]` and its weaker forms.
+    public record Locking(
+            LockStrength strength, List<QualifiedName> tables, WaitPolicy waitPolicy) {}
+
+    /// How two queries are combined.
+    public enum SetOperator {
+        UNION,
+        INTERSECT,
+        EXCEPT
+    }
+
+    /// The row locks, from weakest to strongest.
+    public enum LockStrength {
+        KEY_SHARE,
+        SHARE,
+        NO_KEY_UPDATE,
+        UPDATE
+    }
+
+    /// What happens when another transaction has locked a row.
+    public enum WaitPolicy {
+        WAIT,
+        SKIP_LOCKED,
+        NOWAIT
+    }
+}

@@ -1,0 +1,17 @@
+package io.capstan.sql.syntax;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// A WITH clause.
+public record With(boolean recursive, List<CommonTable> tables, int position) {
+    /// `name (columns) AS (statement)`, where the statement is a [Query] or a [Dml].
+    ///
+    /// @param materialized null unless the statement says `[NOT] MATERIALIZED`
+    public record CommonTable(
+            String name,
+            List<String> columns,
+            @Nullable Boolean materialized,
+            Statement statement,
+            int position) {}
+}

@@ -1,0 +1,110 @@
+package io.capstan.sql.system;
+
+import io.capstan.sql.parser.Identifiers;
+import io.capstan.sql.parser.Parser;
+import io.capstan.sql.parser.StoredExpressions;
+import io.capstan.sql.schema.ForeignKey;
+import io.capstan.sql.schema.IndexDefinition;
+import io.capstan.sql.syntax.Expr;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/// Writes indexes and constraints as the SQL that creates them.
+///
+/// @param pretty whether to leave out the schemas and parentheses that are not needed
+record DefinitionPrinter(CatalogObjects objects, boolean pretty) {
+    String expression(String stored) {
+        return pretty ? StoredExpressions.withoutRedundantParentheses(stored) : stored;
+    }
+
+    String index(RelationInfo.Index index) {
+        IndexDefinition definition = index.definition();
+        String table = pretty ? objects.shortName(index.table()) : index.table().qualifiedName();
+        String keys =
+                definition.parts().stream()
+                        .map(part -> key(index, part) + order(part))
+                        .collect(Collectors.joining(", "));
+        return (definition.isUnique() ? "CREATE UNIQUE INDEX " : "CREATE INDEX ")
+                + Identifiers.quote(index.name())
+                + (" ON " + table + " USING btree (" + keys + ")")
+                + nulls(definition)
+                + (definition.predicate() == null
+                        ? ""
+                        : " WHERE " + expression(definition.predicate().sql()));
+    }
+
+    /// One part of the key, counted from 1; empty if there is no such part.
+    String indexKey(RelationInfo.Index index, int number) {
+        List<IndexDefinition.Part> parts = index.definition().parts();
+        return number < 1 || number > parts.size() ? "" : key(index, parts.get(number - 1));
+    }
+
+    String constraint(ConstraintInfo constraint) {
+        String body =
+                switch (constraint.rule()) {
+                    case ConstraintInfo.Key(IndexDefinition index) ->
+                            nulls(index) + " " + columns(constraint.table(), index.columns());
+                    case ConstraintInfo.Check(String condition) ->
+                            " (" + expression(condition) + ")";
+                    case ConstraintInfo.Reference(ForeignKey key) ->
+                            " " + columns(constraint.table(), key.columns()) + references(key);
+                };
+        return constraint.keyword()
+                + body
+                + (constraint.deferrable() ? " DEFERRABLE" : "")
+                + (constraint.initiallyDeferred() ? " INITIALLY DEFERRED" : "")
+                + (constraint.validated() ? "" : " NOT VALID");
+    }
+
+    /// The query as its author wrote it, where PostgreSQL would print its own version.
+    static String view(RelationInfo.View view) {
+        return " " + view.definition().sql() + ";";
+    }
+
+    static String action(ForeignKey.Action action) {
+        return action.name().replace('_', ' ');
+    }
+
+    private String key(RelationInfo.Index index, IndexDefinition.Part part) {
+        if (part.expression() == null) {
+            return Identifiers.quote(index.table().columnName(part.column()));
+        }
+        String sql = expression(part.expression().sql());
+        Expr parsed = Parser.parseExpression(sql);
+        return parsed instanceof Expr.FunctionCall || parsed instanceof Expr.Conditional
+                ? sql
+                : "(" + sql + ")";
+    }
+
+    private String references(ForeignKey key) {
+        RelationInfo.Table parent = objects.table(key.parentOid());
+        return " REFERENCES "
+                + objects.shortName(parent)
+                + columns(parent, key.parentColumns())
+                + (key.matchFull() ? " MATCH FULL" : "")
+                + on("UPDATE", key.onUpdate())
+                + on("DELETE", key.onDelete());
+    }
+
+    private static String on(String event, ForeignKey.Action action) {
+        return action == ForeignKey.Action.NO_ACTION ? "" : " ON " + event + " " + action(action);
+    }
+
+    private static String order(IndexDefinition.Part part) {
+        if (part.descending()) {
+            return part.nullsFirst() ? " DESC" : " DESC NULLS LAST";
+        }
+        return part.nullsFirst() ? " NULLS FIRST" : "";
+    }
+
+    private static String nulls(IndexDefinition index) {
+        return index.nullsDistinct() ? "" : " NULLS NOT DISTINCT";
+    }
+
+    private static String columns(RelationInfo.Table table, List<Integer> numbers) {
+        return numbers.stream()
+                .map(table::columnName)
+                .map(Identifiers::quote)
+                .collect(Collectors.joining(", ", "(", ")"));
+    }
+}

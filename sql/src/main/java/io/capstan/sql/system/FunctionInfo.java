@@ -1,0 +1,141 @@
+package io.capstan.sql.system;
+
+import io.capstan.sql.function.DeclaredType;
+import io.capstan.sql.function.FunctionDefinition;
+import io.capstan.sql.function.FunctionKind;
+import io.capstan.sql.function.Signature;
+import io.capstan.sql.function.Volatility;
+import io.capstan.sql.parser.Identifiers;
+import io.capstan.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/// Anything with a row in `pg_proc`. Its oid is its place in the list of functions, so it can
+/// change from one release to the next.
+///
+/// The list begins with the codec functions that `pg_type` refers to, which SQL cannot call.
+record FunctionInfo(
+        int oid, Signature signature, FunctionKind kind, Volatility volatility, boolean strict) {
+    private static final int FIRST_OID = 5000;
+    private static final List<String> CODECS =
+            Stream.of("in", "out", "recv", "send")
+                    .flatMap(direction ->
+                            SqlType.all().stream()
+                                    .map(type -> TypeProperties.codecName(type, direction)))
+                    .distinct()
+                    .toList();
+
+    static Stream<FunctionInfo> all(CatalogObjects objects) {
+        int count = CODECS.size() + objects.session().functionCatalog().definitions().size();
+        return IntStream.range(FIRST_OID, FIRST_OID + count)
+                .mapToObj(oid -> find(objects, oid))
+                .flatMap(Optional::stream);
+    }
+
+    static Optional<FunctionInfo> find(CatalogObjects objects, long oid) {
+        List<FunctionDefinition> definitions = objects.session().functionCatalog().definitions();
+        if (oid < FIRST_OID || oid - FIRST_OID >= CODECS.size() + definitions.size()) {
+            return Optional.empty();
+        }
+        int index = (int) oid - FIRST_OID;
+        if (index < CODECS.size()) {
+            return Optional.of(codec(index));
+        }
+        FunctionDefinition found = definitions.get(index - CODECS.size());
+        return found.isOperator()
+                ? Optional.empty()
+                : Optional.of(
+                        new FunctionInfo(
+                                (int) oid,
+                                found.signature(),
+                                found.kind(),
+                                found.volatility(),
+                                found.isStrict()));
+    }
+
+    static int codecOid(SqlType type, String direction) {
+        return FIRST_OID + CODECS.indexOf(TypeProperties.codecName(type, direction));
+    }
+
+    String name() {
+        return signature.name();
+    }
+
+    char kindCode() {
+        return switch (kind) {
+            case SCALAR, SET_RETURNING -> 'f';
+            case AGGREGATE -> 'a';
+            case WINDOW -> 'w';
+        };
+    }
+
+    char volatilityCode() {
+        return Character.toLowerCase(volatility.name().charAt(0));
+    }
+
+    List<Integer> parameterOids() {
+        return signature.parameters().stream().map(part -> typeOid(part.type())).toList();
+    }
+
+    int resultOid() {
+        return typeOid(resultType());
+    }
+
+    String parametersSql() {
+        List<String> parts = new ArrayList<>();
+        for (Signature.Part part : signature.parameters()) {
+            parts.add((part.name() + " " + typeName(part.type())).strip());
+        }
+        if (signature.isVariadic()) {
+            parts.add("VARIADIC " + parts.removeLast());
+        }
+        return String.join(", ", parts);
+    }
+
+    String resultSql() {
+        return (kind == FunctionKind.SET_RETURNING ? "SETOF " : "") + typeName(resultType());
+    }
+
+    private DeclaredType resultType() {
+        return signature.results().size() == 1
+                ? signature.results().getFirst().type()
+                : new DeclaredType.Concrete(SqlType.RECORD);
+    }
+
+    private static FunctionInfo codec(int index) {
+        List<Signature.Part> any = List.of(new Signature.Part("", DeclaredType.Polymorphic.ANY));
+        return new FunctionInfo(
+                FIRST_OID + index,
+                new Signature(CODECS.get(index), any, 1, false, any),
+                FunctionKind.SCALAR,
+                Volatility.STABLE,
+                true);
+    }
+
+    private static String typeName(DeclaredType declared) {
+        return switch (declared) {
+            case DeclaredType.Concrete(SqlType type) -> type.displayName();
+            case DeclaredType.Polymorphic pseudo ->
+                    Identifiers.quote(pseudo.name().toLowerCase(Locale.ROOT));
+        };
+    }
+
+    private static int typeOid(DeclaredType declared) {
+        return switch (declared) {
+            case DeclaredType.Concrete(SqlType type) -> type.oid();
+            case DeclaredType.Polymorphic pseudo ->
+                    switch (pseudo) {
+                        case ANY -> 2276;
+                        case ANYARRAY -> 2277;
+                        case ANYELEMENT -> 2283;
+                        case ANYNONARRAY -> 2776;
+                        case ANYCOMPATIBLE -> 5077;
+                        case ANYCOMPATIBLEARRAY -> 5078;
+                    };
+        };
+    }
+}

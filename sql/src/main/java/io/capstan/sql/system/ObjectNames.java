@@ -1,0 +1,102 @@
+package io.capstan.sql.system;
+
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.parser.Identifiers;
+import io.capstan.sql.parser.Parser;
+import io.capstan.sql.schema.SchemaDefinition;
+import io.capstan.sql.syntax.QualifiedName;
+import io.capstan.sql.type.TypeKind;
+import java.util.List;
+import java.util.Optional;
+
+/// Converts between oids and names for `regclass`, `regnamespace`, `regproc` and `regrole`.
+public final class ObjectNames {
+    private ObjectNames() {}
+
+    /// The name as SQL would write it, or the number if no object has this oid.
+    public static String name(SystemSession session, TypeKind kind, long oid) {
+        return findName(CatalogObjects.of(session), kind, oid)
+                .orElse(oid == 0 ? "-" : Long.toString(oid));
+    }
+
+    /// The oid of the object with this name, which must exist.
+    public static long oid(SystemSession session, TypeKind kind, String text) {
+        CatalogObjects objects = CatalogObjects.of(session);
+        QualifiedName name = Parser.parseQualifiedName(text);
+        return findOid(objects, kind, name).orElseThrow(() -> undefined(objects, kind, name));
+    }
+
+    static Optional<String> findName(CatalogObjects objects, TypeKind kind, long oid) {
+        return switch (kind) {
+            case REGCLASS -> objects.relation(oid).map(objects::shortName);
+            case REGNAMESPACE ->
+                    objects.schema(oid).map(SchemaDefinition::name).map(Identifiers::quote);
+            case REGPROC ->
+                    FunctionInfo.find(objects, oid).map(FunctionInfo::name).map(Identifiers::quote);
+            case REGROLE ->
+                    oid == Oids.OWNER
+                            ? Optional.of(Identifiers.quote(objects.session().user()))
+                            : Optional.empty();
+            default -> throw new IllegalArgumentException(kind + " does not name catalog objects");
+        };
+    }
+
+    static Optional<Integer> findOid(CatalogObjects objects, TypeKind kind, QualifiedName name) {
+        if (name.database() != null && !name.database().equals(objects.session().database())) {
+            throw SqlException.unsupported("a reference to another database");
+        }
+        return switch (kind) {
+            case REGCLASS -> objects.relation(name).map(RelationInfo::oid);
+            case REGNAMESPACE -> objects.schema(unqualified(name)).map(SchemaDefinition::oid);
+            case REGPROC ->
+                    Optional.of(overloads(objects, name))
+                            .filter(oids -> oids.size() == 1)
+                            .map(List::getFirst);
+            case REGROLE ->
+                    unqualified(name).equals(objects.session().user())
+                            ? Optional.of(Oids.OWNER)
+                            : Optional.empty();
+            default -> throw new IllegalArgumentException(kind + " does not name catalog objects");
+        };
+    }
+
+    static SqlException missing(SqlState state, String kind, Object name) {
+        return new SqlException(state, kind + " \"" + name + "\" does not exist");
+    }
+
+    private static List<Integer> overloads(CatalogObjects objects, QualifiedName name) {
+        if (name.schema() != null && !name.schema().equals(CatalogObjects.PG_CATALOG.name())) {
+            return List.of();
+        }
+        return FunctionInfo.all(objects)
+                .filter(function -> function.name().equals(name.name()))
+                .map(FunctionInfo::oid)
+                .toList();
+    }
+
+    private static String unqualified(QualifiedName name) {
+        if (name.schema() != null) {
+            throw new SqlException(SqlState.INVALID_NAME, "invalid name syntax");
+        }
+        return name.name();
+    }
+
+    private static SqlException undefined(
+            CatalogObjects objects, TypeKind kind, QualifiedName name) {
+        if (name.schema() != null && objects.schema(name.schema()).isEmpty()) {
+            return missing(SqlState.INVALID_SCHEMA_NAME, "schema", name.schema());
+        }
+        return switch (kind) {
+            case REGCLASS -> missing(SqlState.UNDEFINED_TABLE, "relation", name);
+            case REGNAMESPACE -> missing(SqlState.INVALID_SCHEMA_NAME, "schema", name);
+            case REGROLE -> missing(SqlState.UNDEFINED_OBJECT, "role", name);
+            default ->
+                    overloads(objects, name).isEmpty()
+                            ? missing(SqlState.UNDEFINED_FUNCTION, "function", name)
+                            : new SqlException(
+                                    SqlState.AMBIGUOUS_FUNCTION,
+                                    "more than one function named \"" + name + '"');
+        };
+    }
+}

@@ -1,0 +1,226 @@
+package io.capstan.sql.system;
+
+import static io.capstan.sql.system.SystemTable.inPgCatalog;
+import static io.capstan.sql.type.SqlType.ACLITEM;
+import static io.capstan.sql.type.SqlType.BOOL;
+import static io.capstan.sql.type.SqlType.CHAR;
+import static io.capstan.sql.type.SqlType.FLOAT4;
+import static io.capstan.sql.type.SqlType.INT2;
+import static io.capstan.sql.type.SqlType.INT4;
+import static io.capstan.sql.type.SqlType.INT8;
+import static io.capstan.sql.type.SqlType.NAME;
+import static io.capstan.sql.type.SqlType.OID;
+import static io.capstan.sql.type.SqlType.PG_NODE_TREE;
+import static io.capstan.sql.type.SqlType.TEXT;
+import static io.capstan.sql.type.SqlType.XID;
+
+import io.capstan.sql.schema.ObjectComment;
+import io.capstan.sql.schema.SchemaDefinition;
+import io.capstan.sql.schema.SequenceDefinition;
+import io.capstan.sql.system.RelationInfo.Sequence;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The tables of `pg_catalog` about schemas, relations and columns.
+final class RelationTables {
+    /// Enough for the number of any column.
+    private static final int COLUMN_NUMBER_BITS = 11;
+
+    private record OwnedSequence(Sequence sequence, SequenceDefinition.Owner owner) {}
+
+    private RelationTables() {}
+
+    static List<SystemTable<?>> all() {
+        return List.of(
+                pgNamespace(),
+                pgClass(),
+                pgAttribute(),
+                pgAttrdef(),
+                pgSequence(),
+                pgDepend(),
+                pgDescription());
+    }
+
+    private static SystemTable<?> pgNamespace() {
+        return inPgCatalog("pg_namespace", Oids.PG_NAMESPACE, CatalogObjects::schemas)
+                .column("oid", OID, SchemaDefinition::oid)
+                .column("nspname", NAME, SchemaDefinition::name)
+                .constant("nspowner", OID, Oids.OWNER)
+                .nulls(ACLITEM.array(), "nspacl")
+                .build();
+    }
+
+    private static SystemTable<?> pgClass() {
+        return inPgCatalog("pg_class", Oids.PG_CLASS, CatalogObjects::relations)
+                .column("oid", OID, RelationInfo::oid)
+                .column("relname", NAME, RelationInfo::name)
+                .column("relnamespace", OID, row -> row.schema().oid())
+                .constant("reltype", OID, 0)
+                .constant("reloftype", OID, 0)
+                .constant("relowner", OID, Oids.OWNER)
+                .column("relam", OID, RelationTables::accessMethod)
+                .constant("relfilenode", OID, 0)
+                .constant("reltablespace", OID, 0)
+                .constant("relpages", INT4, 0)
+                .constant("reltuples", FLOAT4, -1f)
+                .constant("relallvisible", INT4, 0)
+                .constant("reltoastrelid", OID, 0)
+                .column("relhasindex", BOOL, RelationTables::hasIndex)
+                .flags(false, "relisshared")
+                .constant("relpersistence", CHAR, 'p')
+                .column("relkind", CHAR, row -> row.kind().code)
+                .lookup("relnatts", INT2, (objects, row) -> ColumnInfo.of(objects, row).count())
+                .column("relchecks", INT2, RelationTables::checkCount)
+                .flags(false, "relhasrules")
+                .lookup("relhastriggers", BOOL, RelationTables::hasTriggers)
+                .flags(false, "relhassubclass", "relrowsecurity", "relforcerowsecurity")
+                .flags(true, "relispopulated")
+                .column("relreplident", CHAR, row -> row instanceof RelationInfo.Table ? 'd' : 'n')
+                .flags(false, "relispartition")
+                .constant("relrewrite", OID, 0)
+                .constant("relfrozenxid", XID, 0)
+                .constant("relminmxid", XID, 0)
+                .nulls(ACLITEM.array(), "relacl")
+                .column("reloptions", TEXT.array(), RelationTables::options)
+                .nulls(PG_NODE_TREE, "relpartbound")
+                .build();
+    }
+
+    private static SystemTable<?> pgAttribute() {
+        return inPgCatalog("pg_attribute", 1249, ColumnInfo::all)
+                .column("attrelid", OID, row -> row.relation().oid())
+                .column("attname", NAME, ColumnInfo::name)
+                .column("atttypid", OID, row -> row.type().oid())
+                .constant("attstattarget", INT4, -1)
+                .column("attlen", INT2, row -> row.type().length())
+                .column("attnum", INT2, ColumnInfo::number)
+                .column("attndims", INT4, row -> row.type().isArray() ? 1 : 0)
+                .constant("attcacheoff", INT4, -1)
+                .column("atttypmod", INT4, row -> row.type().typmod())
+                .column("attbyval", BOOL, row -> TypeProperties.passedByValue(row.type()))
+                .column("attalign", CHAR, row -> TypeProperties.alignment(row.type()))
+                .column("attstorage", CHAR, row -> TypeProperties.storage(row.type()))
+                .constant("attcompression", CHAR, "")
+                .column("attnotnull", BOOL, row -> row.definition().notNull())
+                .column("atthasdef", BOOL, row -> row.expression() != null)
+                .column("atthasmissing", BOOL, row -> row.definition().missingValue() != null)
+                .column("attidentity", CHAR, RelationTables::identityCode)
+                .column("attgenerated", CHAR, row -> row.isGenerated() ? "s" : "")
+                .flags(false, "attisdropped")
+                .flags(true, "attislocal")
+                .constant("attinhcount", INT4, 0)
+                .column("attcollation", OID, row -> TypeProperties.collation(row.type()))
+                .nulls(ACLITEM.array(), "attacl")
+                .nulls(TEXT.array(), "attoptions", "attfdwoptions")
+                .build();
+    }
+
+    private static SystemTable<?> pgAttrdef() {
+        return inPgCatalog("pg_attrdef", 2604, RelationTables::columnsWithDefault)
+                .column("oid", OID, RelationTables::defaultOid)
+                .column("adrelid", OID, row -> row.relation().oid())
+                .column("adnum", INT2, ColumnInfo::number)
+                .column("adbin", PG_NODE_TREE, ColumnInfo::expression)
+                .build();
+    }
+
+    private static SystemTable<?> pgSequence() {
+        return inPgCatalog("pg_sequence", 2224, CatalogObjects::sequences)
+                .column("seqrelid", OID, Sequence::oid)
+                .column("seqtypid", OID, row -> row.options().type().oid())
+                .column("seqstart", INT8, row -> row.options().start())
+                .column("seqincrement", INT8, row -> row.options().increment())
+                .column("seqmax", INT8, row -> row.options().max())
+                .column("seqmin", INT8, row -> row.options().min())
+                .column("seqcache", INT8, row -> row.options().cache())
+                .column("seqcycle", BOOL, row -> row.options().cycle())
+                .build();
+    }
+
+    /// Lists only which column owns which sequence.
+    private static SystemTable<?> pgDepend() {
+        return inPgCatalog("pg_depend", 2608, RelationTables::ownedSequences)
+                .constant("classid", OID, Oids.PG_CLASS)
+                .column("objid", OID, row -> row.sequence().oid())
+                .constant("objsubid", INT4, 0)
+                .constant("refclassid", OID, Oids.PG_CLASS)
+                .column("refobjid", OID, row -> row.owner().tableOid())
+                .column("refobjsubid", INT4, row -> row.owner().column())
+                .lookup(
+                        "deptype",
+                        CHAR,
+                        (objects, row) -> objects.servesIdentityColumn(row.sequence()) ? 'i' : 'a')
+                .build();
+    }
+
+    private static SystemTable<?> pgDescription() {
+        return inPgCatalog("pg_description", 2609, objects -> objects.catalog().comments().stream())
+                .column("objoid", OID, ObjectComment::objectOid)
+                .lookup("classoid", OID, CatalogObjects::systemTableOf)
+                .column("objsubid", INT4, ObjectComment::column)
+                .column("description", TEXT, ObjectComment::text)
+                .build();
+    }
+
+    static boolean hasIndex(RelationInfo relation) {
+        return relation instanceof RelationInfo.Table table
+                && !table.definition().indexes().isEmpty();
+    }
+
+    /// PostgreSQL enforces foreign keys with triggers, and psql shows the keys only if this is
+    /// true.
+    static boolean hasTriggers(CatalogObjects objects, RelationInfo relation) {
+        return relation instanceof RelationInfo.Table table
+                && (!table.definition().foreignKeys().isEmpty()
+                        || !objects.catalog().referencesTo(table.oid()).isEmpty());
+    }
+
+    private static int accessMethod(RelationInfo relation) {
+        return switch (relation.kind()) {
+            case TABLE -> Oids.HEAP;
+            case INDEX -> Oids.BTREE;
+            case VIEW, SEQUENCE -> 0;
+        };
+    }
+
+    private static int checkCount(RelationInfo relation) {
+        return relation instanceof RelationInfo.Table table
+                ? table.definition().checks().size()
+                : 0;
+    }
+
+    private static @Nullable List<String> options(RelationInfo relation) {
+        List<String> options =
+                relation instanceof RelationInfo.Table table
+                        ? table.definition().storage().options()
+                        : List.of();
+        return options.isEmpty() ? null : options;
+    }
+
+    private static String identityCode(ColumnInfo column) {
+        return column.identity().map(identity -> identity.always() ? "a" : "d").orElse("");
+    }
+
+    private static Stream<ColumnInfo> columnsWithDefault(CatalogObjects objects) {
+        return objects.tables()
+                .flatMap(table -> ColumnInfo.of(objects, table))
+                .filter(column -> column.expression() != null);
+    }
+
+    /// The catalog gives a default no oid, so this derives one from its column.
+    private static long defaultOid(ColumnInfo column) {
+        return Integer.toUnsignedLong(
+                (column.relation().oid() << COLUMN_NUMBER_BITS) + column.number());
+    }
+
+    private static Stream<OwnedSequence> ownedSequences(CatalogObjects objects) {
+        return objects.sequences()
+                .mapMulti((sequence, rows) -> {
+                    SequenceDefinition.Owner owner = sequence.definition().owner();
+                    if (owner != null) {
+                        rows.accept(new OwnedSequence(sequence, owner));
+                    }
+                });
+    }
+}

@@ -1,0 +1,79 @@
+package io.capstan.sql.system;
+
+import io.capstan.sql.function.Arguments;
+import io.capstan.sql.function.FunctionRegistry;
+import io.capstan.sql.parser.Keyword;
+import io.capstan.sql.parser.Keywords;
+import java.util.List;
+
+/// The catalog functions about the server rather than the schema: keywords, encoding, sizes.
+final class ServerFunctions {
+    private static final List<String> SIZE_UNITS = List.of("kB", "MB", "GB", "TB", "PB");
+
+    /// A size moves to the next unit when it would be shown as this number.
+    private static final long SIZE_UNIT_LIMIT = 10 * 1024;
+
+    private ServerFunctions() {}
+
+    static void register(FunctionRegistry registry) {
+        registry.setReturning(
+                "pg_get_keywords() (word text, catcode char, barelabel bool, catdesc text, baredesc"
+                        + " text)",
+                a -> Keywords.all().stream().map(keyword -> keywordRow(a, keyword)).iterator());
+        registry.scalar("pg_get_userbyid(oid) name", ServerFunctions::userName);
+        registry.scalar(
+                "pg_encoding_to_char(int4) name",
+                a -> a.int4(0) == ServerTables.UTF8 ? "UTF8" : "");
+        registry.scalar(
+                "pg_char_to_encoding(name) int4",
+                a -> a.text(0).matches("(?i)utf-?8") ? ServerTables.UTF8 : -1L);
+        registry.scalar("getdatabaseencoding() name", _ -> "UTF8");
+        registry.scalar("pg_tablespace_location(oid) text", _ -> "");
+        registry.scalar("pg_my_temp_schema() oid", _ -> 0L);
+        registry.scalar("pg_is_other_temp_schema(oid) bool", _ -> false);
+        registry.scalar("pg_size_pretty(int8) text", a -> prettySize(a.int8(0)));
+        // Tables share shards, so their sizes are unknown. An error would break psql's \dt+ and
+        // \l+.
+        for (String call :
+                List.of(
+                        "pg_table_size(regclass)",
+                        "pg_indexes_size(regclass)",
+                        "pg_relation_size(regclass)",
+                        "pg_total_relation_size(regclass)",
+                        "pg_database_size(name)")) {
+            registry.scalar(call + " int8", _ -> null);
+        }
+    }
+
+    private static String userName(Arguments a) {
+        return a.int8(0) == Oids.OWNER
+                ? a.context().service(SystemSession.class).user()
+                : "unknown (OID=" + a.int8(0) + ")";
+    }
+
+    private static Object keywordRow(Arguments a, Keyword keyword) {
+        String category =
+                switch (keyword.category()) {
+                    case UNRESERVED -> "unreserved";
+                    case COLUMN_NAME -> "unreserved (cannot be function or type name)";
+                    case TYPE_OR_FUNCTION_NAME -> "reserved (can be function or type name)";
+                    case RESERVED -> "reserved";
+                };
+        return a.record(
+                keyword.word(),
+                keyword.category().name().substring(0, 1),
+                keyword.bareLabel(),
+                category,
+                keyword.bareLabel() ? "can be bare label" : "requires AS");
+    }
+
+    private static String prettySize(long bytes) {
+        double size = Math.abs((double) bytes);
+        String unit = "bytes";
+        for (int i = 0; i < SIZE_UNITS.size() && Math.round(size) >= SIZE_UNIT_LIMIT; i++) {
+            size /= 1024;
+            unit = SIZE_UNITS.get(i);
+        }
+        return Long.signum(bytes) * Math.round(size) + " " + unit;
+    }
+}

@@ -1,0 +1,111 @@
+package io.capstan.sql.system;
+
+import static io.capstan.sql.system.SystemTable.inPgCatalog;
+import static io.capstan.sql.type.SqlType.ACLITEM;
+import static io.capstan.sql.type.SqlType.CHAR;
+import static io.capstan.sql.type.SqlType.INT4;
+import static io.capstan.sql.type.SqlType.NAME;
+import static io.capstan.sql.type.SqlType.OID;
+import static io.capstan.sql.type.SqlType.REGPROC;
+import static io.capstan.sql.type.SqlType.TEXT;
+import static io.capstan.sql.type.SqlType.TIMESTAMPTZ;
+import static io.capstan.sql.type.SqlType.XID;
+
+import io.capstan.sql.system.SystemSession.Setting;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// The tables of `pg_catalog` about databases, roles, settings and storage.
+final class ServerTables {
+    /// PostgreSQL's number for the only encoding.
+    static final int UTF8 = 6;
+
+    private ServerTables() {}
+
+    static List<SystemTable<?>> all() {
+        return List.of(pgDatabase(), pgRoles(), pgUser(), pgSettings(), pgTablespace(), pgAm());
+    }
+
+    /// Databases are known by name only, so the oid is derived from the name.
+    private static SystemTable<?> pgDatabase() {
+        return inPgCatalog("pg_database", 1262, objects -> objects.session().databases().stream())
+                .column("oid", OID, name -> name.hashCode() & Integer.MAX_VALUE)
+                .column("datname", NAME, name -> name)
+                .constant("datdba", OID, Oids.OWNER)
+                .constant("encoding", INT4, UTF8)
+                .constant("datlocprovider", CHAR, 'c')
+                .flags(false, "datistemplate")
+                .flags(true, "datallowconn")
+                .constant("datconnlimit", INT4, -1)
+                .constant("datfrozenxid", XID, 0)
+                .constant("datminmxid", XID, 0)
+                .constant("dattablespace", OID, Oids.DEFAULT_TABLESPACE)
+                .constant("datcollate", TEXT, "C")
+                .constant("datctype", TEXT, "C.UTF-8")
+                .nulls(TEXT, "daticulocale", "datcollversion")
+                .nulls(ACLITEM.array(), "datacl")
+                .build();
+    }
+
+    private static SystemTable<?> pgRoles() {
+        return inPgCatalog("pg_roles", 12_000, _ -> Stream.of(Oids.OWNER))
+                .ownerName("rolname")
+                .flags(true, "rolsuper", "rolinherit")
+                .flags(false, "rolcreaterole")
+                .flags(true, "rolcreatedb", "rolcanlogin")
+                .flags(false, "rolreplication")
+                .constant("rolconnlimit", INT4, -1)
+                .constant("rolpassword", TEXT, "********")
+                .nulls(TIMESTAMPTZ, "rolvaliduntil")
+                .flags(false, "rolbypassrls")
+                .nulls(TEXT.array(), "rolconfig")
+                .column("oid", OID, oid -> oid)
+                .build();
+    }
+
+    private static SystemTable<?> pgUser() {
+        return inPgCatalog("pg_user", 12_014, _ -> Stream.of(Oids.OWNER))
+                .ownerName("usename")
+                .column("usesysid", OID, oid -> oid)
+                .flags(true, "usecreatedb", "usesuper")
+                .flags(false, "userepl", "usebypassrls")
+                .constant("passwd", TEXT, "********")
+                .nulls(TIMESTAMPTZ, "valuntil")
+                .nulls(TEXT.array(), "useconfig")
+                .build();
+    }
+
+    private static SystemTable<?> pgSettings() {
+        return inPgCatalog("pg_settings", 12_104, objects -> objects.session().settings().stream())
+                .column("name", TEXT, Setting::name)
+                .column("setting", TEXT, Setting::value)
+                .nulls(TEXT, "unit", "category")
+                .column("short_desc", TEXT, Setting::description)
+                .nulls(TEXT, "extra_desc", "context", "vartype", "source", "min_val", "max_val")
+                .nulls(TEXT.array(), "enumvals")
+                .nulls(TEXT, "boot_val", "reset_val", "sourcefile")
+                .nulls(INT4, "sourceline")
+                .flags(false, "pending_restart")
+                .build();
+    }
+
+    private static SystemTable<?> pgTablespace() {
+        return inPgCatalog("pg_tablespace", 1213, _ -> Stream.of("pg_default"))
+                .constant("oid", OID, Oids.DEFAULT_TABLESPACE)
+                .column("spcname", NAME, name -> name)
+                .constant("spcowner", OID, Oids.OWNER)
+                .nulls(ACLITEM.array(), "spcacl")
+                .nulls(TEXT.array(), "spcoptions")
+                .build();
+    }
+
+    /// Clients take these two names to mean an ordinary table and an ordered index.
+    private static SystemTable<?> pgAm() {
+        return inPgCatalog("pg_am", 2601, _ -> Stream.of(Oids.HEAP, Oids.BTREE))
+                .column("oid", OID, oid -> oid)
+                .column("amname", NAME, oid -> oid == Oids.HEAP ? "heap" : "btree")
+                .constant("amhandler", REGPROC, 0)
+                .column("amtype", CHAR, oid -> oid == Oids.HEAP ? 't' : 'i')
+                .build();
+    }
+}

@@ -1,0 +1,171 @@
+package io.capstan.sql.system;
+
+import static io.capstan.sql.system.SystemTable.inInformationSchema;
+import static io.capstan.sql.type.SqlType.INT4;
+import static io.capstan.sql.type.SqlType.NAME;
+import static io.capstan.sql.type.SqlType.VARCHAR;
+
+import io.capstan.sql.schema.SchemaDefinition;
+import io.capstan.sql.schema.SequenceDefinition;
+import io.capstan.sql.schema.SequenceDefinition.Options;
+import io.capstan.sql.type.SqlType;
+import java.util.List;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The views of `information_schema` about schemas, relations and columns.
+final class StandardRelationViews {
+    private StandardRelationViews() {}
+
+    static List<SystemTable<?>> all() {
+        return List.of(schemata(), tables(), views(), columns(), sequences());
+    }
+
+    private static SystemTable<?> schemata() {
+        return inInformationSchema("schemata", 13_001, CatalogObjects::schemas)
+                .databaseName("catalog_name")
+                .column("schema_name", NAME, SchemaDefinition::name)
+                .ownerName("schema_owner")
+                .nulls(NAME, "default_character_set_catalog", "default_character_set_schema")
+                .nulls(NAME, "default_character_set_name")
+                .nulls(VARCHAR, "sql_path")
+                .build();
+    }
+
+    private static SystemTable<?> tables() {
+        return inInformationSchema("tables", 13_002, StandardRelationViews::tablesAndViews)
+                .fullName("table", row -> row)
+                .column(
+                        "table_type",
+                        VARCHAR,
+                        row -> row.kind() == RelationInfo.Kind.VIEW ? "VIEW" : "BASE TABLE")
+                .nulls(NAME, "self_referencing_column_name")
+                .nulls(VARCHAR, "reference_generation")
+                .nulls(NAME, "user_defined_type_catalog", "user_defined_type_schema")
+                .nulls(NAME, "user_defined_type_name")
+                .column("is_insertable_into", VARCHAR, row -> row instanceof RelationInfo.Table)
+                .constant("is_typed", VARCHAR, false)
+                .nulls(VARCHAR, "commit_action")
+                .build();
+    }
+
+    private static SystemTable<?> views() {
+        return inInformationSchema("views", 13_003, CatalogObjects::views)
+                .fullName("table", row -> row)
+                .column("view_definition", VARCHAR, DefinitionPrinter::view)
+                .constant("check_option", VARCHAR, "NONE")
+                .constant("is_updatable", VARCHAR, false)
+                .constant("is_insertable_into", VARCHAR, false)
+                .constant("is_trigger_updatable", VARCHAR, false)
+                .constant("is_trigger_deletable", VARCHAR, false)
+                .constant("is_trigger_insertable_into", VARCHAR, false)
+                .build();
+    }
+
+    private static SystemTable<?> columns() {
+        return inInformationSchema("columns", 13_004, StandardRelationViews::allColumns)
+                .fullName("table", ColumnInfo::relation)
+                .column("column_name", NAME, ColumnInfo::name)
+                .column("ordinal_position", INT4, ColumnInfo::number)
+                .column(
+                        "column_default",
+                        VARCHAR,
+                        row -> row.isGenerated() ? null : row.expression())
+                .column("is_nullable", VARCHAR, row -> !row.definition().notNull())
+                .column(
+                        "data_type",
+                        VARCHAR,
+                        ofType(type -> type.hasElements() ? "ARRAY" : type.displayName()))
+                .column("character_maximum_length", INT4, ofType(TypeProperties::maxCharacters))
+                .column("character_octet_length", INT4, ofType(TypeProperties::maxBytes))
+                .column("numeric_precision", INT4, ofType(TypeProperties::precision))
+                .column("numeric_precision_radix", INT4, ofType(TypeProperties::radix))
+                .column("numeric_scale", INT4, ofType(TypeProperties::scale))
+                .column("datetime_precision", INT4, ofType(TypeProperties::fractionDigits))
+                .column("interval_type", VARCHAR, ofType(TypeProperties::intervalFields))
+                .nulls(INT4, "interval_precision")
+                .nulls(NAME, "character_set_catalog", "character_set_schema", "character_set_name")
+                .nulls(NAME, "collation_catalog", "collation_schema", "collation_name")
+                .nulls(NAME, "domain_catalog", "domain_schema", "domain_name")
+                .databaseName("udt_catalog")
+                .constant("udt_schema", NAME, CatalogObjects.PG_CATALOG.name())
+                .column("udt_name", NAME, ofType(SqlType::name))
+                .nulls(NAME, "scope_catalog", "scope_schema", "scope_name")
+                .nulls(INT4, "maximum_cardinality")
+                .column("dtd_identifier", NAME, ColumnInfo::number)
+                .constant("is_self_referencing", VARCHAR, false)
+                .column("is_identity", VARCHAR, row -> row.identity().isPresent())
+                .column("identity_generation", VARCHAR, StandardRelationViews::identityGeneration)
+                .lookup("identity_start", VARCHAR, ofIdentity(Options::start, null))
+                .lookup("identity_increment", VARCHAR, ofIdentity(Options::increment, null))
+                .lookup("identity_maximum", VARCHAR, ofIdentity(Options::max, null))
+                .lookup("identity_minimum", VARCHAR, ofIdentity(Options::min, null))
+                .lookup("identity_cycle", VARCHAR, ofIdentity(Options::cycle, false))
+                .column("is_generated", VARCHAR, row -> row.isGenerated() ? "ALWAYS" : "NEVER")
+                .column(
+                        "generation_expression",
+                        VARCHAR,
+                        row -> row.isGenerated() ? row.expression() : null)
+                .column(
+                        "is_updatable",
+                        VARCHAR,
+                        row -> row.relation() instanceof RelationInfo.Table)
+                .build();
+    }
+
+    private static SystemTable<?> sequences() {
+        return inInformationSchema("sequences", 13_005, StandardRelationViews::plainSequences)
+                .fullName("sequence", row -> row)
+                .column("data_type", VARCHAR, row -> row.options().type().displayName())
+                .column(
+                        "numeric_precision",
+                        INT4,
+                        row -> TypeProperties.precision(row.options().type()))
+                .constant("numeric_precision_radix", INT4, 2)
+                .constant("numeric_scale", INT4, 0)
+                .column("start_value", VARCHAR, row -> row.options().start())
+                .column("minimum_value", VARCHAR, row -> row.options().min())
+                .column("maximum_value", VARCHAR, row -> row.options().max())
+                .column("increment", VARCHAR, row -> row.options().increment())
+                .column("cycle_option", VARCHAR, row -> row.options().cycle())
+                .build();
+    }
+
+    private static Stream<RelationInfo> tablesAndViews(CatalogObjects objects) {
+        return objects.relations()
+                .filter(row ->
+                        row.kind() == RelationInfo.Kind.TABLE
+                                || row.kind() == RelationInfo.Kind.VIEW);
+    }
+
+    private static Stream<ColumnInfo> allColumns(CatalogObjects objects) {
+        return tablesAndViews(objects).flatMap(relation -> ColumnInfo.of(objects, relation));
+    }
+
+    private static Stream<RelationInfo.Sequence> plainSequences(CatalogObjects objects) {
+        return objects.sequences().filter(sequence -> !objects.servesIdentityColumn(sequence));
+    }
+
+    private static @Nullable String identityGeneration(ColumnInfo column) {
+        return column.identity()
+                .map(identity -> identity.always() ? "ALWAYS" : "BY DEFAULT")
+                .orElse(null);
+    }
+
+    private static Function<ColumnInfo, @Nullable Object> ofType(
+            Function<SqlType, @Nullable Object> property) {
+        return column -> property.apply(column.type());
+    }
+
+    private static BiFunction<CatalogObjects, ColumnInfo, @Nullable Object> ofIdentity(
+            Function<Options, Object> option, @Nullable Object otherwise) {
+        return (objects, column) ->
+                column.identity()
+                        .map(identity -> objects.catalog().sequence(identity.sequenceOid()))
+                        .map(SequenceDefinition::options)
+                        .map(option)
+                        .orElse(otherwise);
+    }
+}

@@ -1,0 +1,198 @@
+package io.capstan.sql.system;
+
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.function.Arguments;
+import io.capstan.sql.function.FunctionRegistry;
+import io.capstan.sql.parser.Parser;
+import io.capstan.sql.schema.ObjectComment;
+import io.capstan.sql.schema.SequenceDefinition;
+import io.capstan.sql.syntax.TypeName;
+import io.capstan.sql.type.SqlType;
+import io.capstan.sql.type.TypeKind;
+import io.capstan.sql.type.TypeNames;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+
+/// The functions that read the catalog. Given an oid that no object has, they return NULL.
+public final class SystemFunctions {
+    /// A function whose result is NULL if it finds nothing.
+    private interface Lookup {
+        Optional<?> find(CatalogObjects objects, Arguments arguments);
+    }
+
+    private final FunctionRegistry registry;
+
+    private SystemFunctions(FunctionRegistry registry) {
+        this.registry = registry;
+    }
+
+    /// Adds the functions. They ask their context for a [SystemSession].
+    public static void register(FunctionRegistry registry) {
+        var functions = new SystemFunctions(registry.stable());
+        functions.addDefinitions();
+        functions.addNames();
+        functions.addVisibility();
+        functions.addComments();
+        functions.addAbsentFeatures();
+        ServerFunctions.register(registry.stable());
+        PrivilegeFunctions.register(registry.stable());
+    }
+
+    private void addDefinitions() {
+        add(
+                "pg_get_expr(pg_node_tree, oid, bool?) text",
+                (objects, a) -> Optional.of(printer(objects, a, 2).expression(a.text(0))));
+        add("pg_get_indexdef(oid) text", SystemFunctions::indexDefinition);
+        add("pg_get_indexdef(oid, int4, bool) text", SystemFunctions::indexDefinition);
+        add(
+                "pg_get_constraintdef(oid, bool?) text",
+                (objects, a) ->
+                        objects.constraint(a.int8(0)).map(printer(objects, a, 1)::constraint));
+        add("pg_get_viewdef(oid, bool?) text", (objects, a) -> viewDefinition(objects, a.int8(0)));
+        add(
+                "pg_get_viewdef(text, bool?) text",
+                (objects, a) -> viewDefinition(objects, relationOid(objects, a.text(0))));
+        add(
+                "pg_get_function_result(oid) text",
+                (objects, a) -> FunctionInfo.find(objects, a.int8(0)).map(FunctionInfo::resultSql));
+        add(
+                "pg_get_function_arguments(oid) text",
+                (objects, a) ->
+                        FunctionInfo.find(objects, a.int8(0)).map(FunctionInfo::parametersSql));
+        registry.alias("pg_get_function_identity_arguments", "pg_get_function_arguments");
+    }
+
+    private void addNames() {
+        for (SqlType type :
+                List.of(SqlType.REGCLASS, SqlType.REGNAMESPACE, SqlType.REGPROC, SqlType.REGROLE)) {
+            add(
+                    "to_" + type.name() + "(text) " + type.name(),
+                    (objects, a) ->
+                            ObjectNames.findOid(
+                                            objects,
+                                            type.kind(),
+                                            Parser.parseQualifiedName(a.text(0)))
+                                    .map(Integer::longValue));
+        }
+        add("to_regtype(text) regtype", (_, a) -> typeOid(Parser.parseTypeName(a.text(0))));
+        add("pg_get_serial_sequence(text, text) text", SystemFunctions::serialSequence);
+    }
+
+    private void addVisibility() {
+        add(
+                "pg_table_is_visible(oid) bool",
+                (objects, a) -> objects.relation(a.int8(0)).map(objects::isVisible));
+        // All of these are in pg_catalog, which every search path includes.
+        add("pg_type_is_visible(oid) bool", (_, a) -> SqlType.byOid(a.int8(0)).map(_ -> true));
+        add(
+                "pg_function_is_visible(oid) bool",
+                (objects, a) -> FunctionInfo.find(objects, a.int8(0)).map(_ -> true));
+        add(
+                "pg_collation_is_visible(oid) bool",
+                (_, a) -> TypeTables.collation(a.int8(0)).map(_ -> true));
+    }
+
+    private void addComments() {
+        add(
+                "col_description(oid, int4) text",
+                (objects, a) -> comment(objects, a.int8(0), a.int4(1)).map(ObjectComment::text));
+        add(
+                "obj_description(oid, name?) text",
+                (objects, a) ->
+                        comment(objects, a.int8(0), 0)
+                                .filter(comment ->
+                                        !a.has(1) || isListedIn(objects, comment, a.text(1)))
+                                .map(ObjectComment::text));
+    }
+
+    /// psql's queries name these. No oid belongs to an object of the kinds they describe.
+    private void addAbsentFeatures() {
+        for (String call :
+                List.of(
+                        "pg_get_triggerdef(oid, bool?)",
+                        "pg_get_ruledef(oid, bool?)",
+                        "pg_get_partkeydef(oid)",
+                        "pg_get_statisticsobjdef_columns(oid)",
+                        "pg_get_function_sqlbody(oid)",
+                        "shobj_description(oid, name)")) {
+            add(call + " text", (_, _) -> Optional.empty());
+        }
+        for (String kind : List.of("statistics_obj", "ts_config", "conversion")) {
+            add("pg_" + kind + "_is_visible(oid) bool", (_, _) -> Optional.empty());
+        }
+        add(
+                "pg_relation_is_publishable(regclass) bool",
+                (objects, a) -> objects.relation(a.int8(0)).map(_ -> false));
+        registry.setReturning(
+                "pg_partition_ancestors(regclass) (relid regclass)",
+                _ -> Collections.emptyIterator());
+    }
+
+    private void add(String signature, Lookup lookup) {
+        registry.scalar(
+                signature, a -> lookup.find(CatalogObjects.of(a.context()), a).orElse(null));
+    }
+
+    private static DefinitionPrinter printer(CatalogObjects objects, Arguments a, int prettyIndex) {
+        return new DefinitionPrinter(objects, a.has(prettyIndex) && a.bool(prettyIndex));
+    }
+
+    private static Optional<String> indexDefinition(CatalogObjects objects, Arguments a) {
+        if (!(objects.relation(a.int8(0)).orElse(null) instanceof RelationInfo.Index index)) {
+            return Optional.empty();
+        }
+        DefinitionPrinter printer = printer(objects, a, 2);
+        int part = a.int4Or(1, 0);
+        return Optional.of(part == 0 ? printer.index(index) : printer.indexKey(index, part));
+    }
+
+    private static Optional<String> viewDefinition(CatalogObjects objects, long oid) {
+        return objects.relation(oid).orElse(null) instanceof RelationInfo.View view
+                ? Optional.of(DefinitionPrinter.view(view))
+                : Optional.empty();
+    }
+
+    private static Optional<String> serialSequence(CatalogObjects objects, Arguments a) {
+        RelationInfo table = objects.relation(relationOid(objects, a.text(0))).orElseThrow();
+        String name = a.text(1);
+        Optional<ColumnInfo> column =
+                ColumnInfo.of(objects, table).filter(each -> each.name().equals(name)).findFirst();
+        if (column.isEmpty()) {
+            throw ObjectNames.missing(
+                    SqlState.UNDEFINED_COLUMN, "column \"" + name + "\" of relation", table.name());
+        }
+        var owner = new SequenceDefinition.Owner(table.oid(), column.get().number());
+        return objects.sequences()
+                .filter(sequence -> owner.equals(sequence.definition().owner()))
+                .findFirst()
+                .map(SchemaObject::qualifiedName);
+    }
+
+    private static Optional<Long> typeOid(TypeName name) {
+        String schema = name.name().schema();
+        if (schema != null && !schema.equals(CatalogObjects.PG_CATALOG.name())) {
+            return Optional.empty();
+        }
+        return TypeNames.find(name.name().name())
+                .map(type -> (long) (name.array() ? type.array() : type).oid());
+    }
+
+    private static Optional<ObjectComment> comment(CatalogObjects objects, long oid, int column) {
+        return objects.catalog().comments().stream()
+                .filter(comment -> comment.objectOid() == oid && comment.column() == column)
+                .findFirst();
+    }
+
+    private static boolean isListedIn(
+            CatalogObjects objects, ObjectComment comment, String systemTable) {
+        return objects.relation(objects.systemTableOf(comment))
+                .orElseThrow()
+                .name()
+                .equals(systemTable);
+    }
+
+    private static long relationOid(CatalogObjects objects, String name) {
+        return ObjectNames.oid(objects.session(), TypeKind.REGCLASS, name);
+    }
+}

@@ -1,0 +1,28 @@
+package io.capstan.sql.system;
+
+import io.capstan.sql.function.FunctionCatalog;
+import io.capstan.sql.schema.Catalog;
+import java.util.List;
+
+/// What the system tables and functions need to know of the session that uses them.
+public interface SystemSession {
+    /// A row of `pg_settings`.
+    record Setting(String name, String value, String description) {}
+
+    /// The catalog as the running statement sees it.
+    Catalog catalog();
+
+    /// The schemas of `search_path` that exist, in order. `pg_catalog` is always searched first.
+    List<String> searchPath();
+
+    String user();
+
+    String database();
+
+    /// The names of all databases.
+    List<String> databases();
+
+    List<Setting> settings();
+
+    FunctionCatalog functionCatalog();
+}

@@ -1,0 +1,134 @@
+package io.capstan.sql.system;
+
+import io.capstan.sql.type.SqlType;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/// What the system tables say about a type beyond its name and oid.
+final class TypeProperties {
+    /// Added to the length or precision in a typmod.
+    private static final int TYPMOD_OFFSET = 4;
+
+    private static final int MAX_TEXT_BYTES = 1 << 30;
+    private static final int MAX_BYTES_PER_CHARACTER = 4;
+    private static final int MAX_FRACTION_DIGITS = 6;
+    private static final int FIRST_OPERATOR_CLASS_OID = 10_000;
+
+    private TypeProperties() {}
+
+    static boolean passedByValue(SqlType type) {
+        return type.length() > 0 && type.length() <= Long.BYTES;
+    }
+
+    static char alignment(SqlType type) {
+        return switch (type.kind()) {
+            case INT8, FLOAT8, TIME, TIMESTAMP, TIMESTAMPTZ, INTERVAL, RECORD -> 'd';
+            case BOOL, CHAR, NAME, UUID, UNKNOWN -> type.isArray() ? 'i' : 'c';
+            case INT2 -> type.isArray() ? 'i' : 's';
+            default -> 'i';
+        };
+    }
+
+    static char storage(SqlType type) {
+        if (type.is(SqlType.NUMERIC)) {
+            return 'm';
+        }
+        return type.isArray() || (type.length() == -1 && !type.hasElements()) ? 'x' : 'p';
+    }
+
+    static int collation(SqlType type) {
+        return switch (type.kind()) {
+            case TEXT, VARCHAR, BPCHAR, PG_NODE_TREE -> Oids.DEFAULT_COLLATION;
+            case NAME -> Oids.C_COLLATION;
+            default -> 0;
+        };
+    }
+
+    static int operatorClass(SqlType type) {
+        return FIRST_OPERATOR_CLASS_OID + type.oid();
+    }
+
+    /// The name of the type's `in`, `out`, `recv` or `send` function. Drivers recognise arrays by
+    /// it.
+    static String codecName(SqlType type, String direction) {
+        if (type.isArray()) {
+            return "array_" + direction;
+        }
+        return switch (type.kind()) {
+            case NUMERIC,
+                    DATE,
+                    TIME,
+                    TIMESTAMP,
+                    TIMESTAMPTZ,
+                    INTERVAL,
+                    UUID,
+                    JSON,
+                    JSONB,
+                    PG_NODE_TREE,
+                    RECORD,
+                    VOID ->
+                    type.name() + "_" + direction;
+            default -> type.name() + direction;
+        };
+    }
+
+    static @Nullable Integer maxCharacters(SqlType type) {
+        return type.isText() && type.typmod() >= 0 ? type.typmod() - TYPMOD_OFFSET : null;
+    }
+
+    static @Nullable Integer maxBytes(SqlType type) {
+        if (!type.isText() || type.is(SqlType.NAME)) {
+            return null;
+        }
+        Integer characters = maxCharacters(type);
+        return characters == null ? MAX_TEXT_BYTES : characters * MAX_BYTES_PER_CHARACTER;
+    }
+
+    static @Nullable Integer precision(SqlType type) {
+        if (type.isArray()) {
+            return null;
+        }
+        return switch (type.kind()) {
+            case INT2, INT4, INT8 -> type.length() * Byte.SIZE;
+            case FLOAT4 -> Float.PRECISION;
+            case FLOAT8 -> Double.PRECISION;
+            case NUMERIC -> type.typmod() < 0 ? null : (type.typmod() - TYPMOD_OFFSET) >> 16;
+            default -> null;
+        };
+    }
+
+    static @Nullable Integer radix(SqlType type) {
+        if (type.is(SqlType.NUMERIC)) {
+            return 10;
+        }
+        return precision(type) == null ? null : 2;
+    }
+
+    static @Nullable Integer scale(SqlType type) {
+        if (type.isInteger()) {
+            return 0;
+        }
+        return type.is(SqlType.NUMERIC) && type.typmod() >= 0
+                ? (type.typmod() - TYPMOD_OFFSET) & 0xffff
+                : null;
+    }
+
+    static @Nullable Integer fractionDigits(SqlType type) {
+        if (type.isArray()) {
+            return null;
+        }
+        return switch (type.kind()) {
+            case DATE -> 0;
+            case TIME, TIMESTAMP, TIMESTAMPTZ, INTERVAL ->
+                    Math.min(type.typmod() & 0xffff, MAX_FRACTION_DIGITS);
+            default -> null;
+        };
+    }
+
+    static @Nullable String intervalFields(SqlType type) {
+        String prefix = "interval ";
+        return type.is(SqlType.INTERVAL) && type.format().startsWith(prefix)
+                ? type.format().substring(prefix.length()).toUpperCase(Locale.ROOT)
+                : null;
+    }
+}

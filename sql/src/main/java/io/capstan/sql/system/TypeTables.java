@@ -1,0 +1,171 @@
+package io.capstan.sql.system;
+
+import static io.capstan.sql.system.SystemTable.inPgCatalog;
+import static io.capstan.sql.type.SqlType.ACLITEM;
+import static io.capstan.sql.type.SqlType.BOOL;
+import static io.capstan.sql.type.SqlType.CHAR;
+import static io.capstan.sql.type.SqlType.FLOAT4;
+import static io.capstan.sql.type.SqlType.INT2;
+import static io.capstan.sql.type.SqlType.INT4;
+import static io.capstan.sql.type.SqlType.NAME;
+import static io.capstan.sql.type.SqlType.OID;
+import static io.capstan.sql.type.SqlType.OIDVECTOR;
+import static io.capstan.sql.type.SqlType.PG_NODE_TREE;
+import static io.capstan.sql.type.SqlType.REGPROC;
+import static io.capstan.sql.type.SqlType.TEXT;
+
+import io.capstan.sql.function.FunctionKind;
+import io.capstan.sql.type.KeyEncoding;
+import io.capstan.sql.type.SqlType;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The tables of `pg_catalog` about the built-in types, collations and functions.
+final class TypeTables {
+    /// A collation. All of them compare code points.
+    record Collation(int oid, String name, @Nullable String locale) {}
+
+    private static final List<Collation> COLLATIONS =
+            List.of(
+                    new Collation(Oids.DEFAULT_COLLATION, "default", null),
+                    new Collation(Oids.C_COLLATION, "C", "C"),
+                    new Collation(Oids.POSIX_COLLATION, "POSIX", "POSIX"));
+
+    private TypeTables() {}
+
+    static List<SystemTable<?>> all() {
+        return List.of(pgType(), pgCollation(), pgOpclass(), pgProc(), pgLanguage());
+    }
+
+    static Optional<Collation> collation(long oid) {
+        return COLLATIONS.stream().filter(collation -> collation.oid() == oid).findFirst();
+    }
+
+    private static SystemTable<?> pgType() {
+        return inPgCatalog("pg_type", 1247, _ -> SqlType.all().stream())
+                .column("oid", OID, SqlType::oid)
+                .column("typname", NAME, SqlType::name)
+                .constant("typnamespace", OID, Oids.PG_CATALOG)
+                .constant("typowner", OID, Oids.OWNER)
+                .column("typlen", INT2, SqlType::length)
+                .column("typbyval", BOOL, TypeProperties::passedByValue)
+                .column("typtype", CHAR, type -> type.isStorable() ? 'b' : 'p')
+                .column("typcategory", CHAR, SqlType::category)
+                .column("typispreferred", BOOL, SqlType::isPreferred)
+                .flags(true, "typisdefined")
+                .constant("typdelim", CHAR, ',')
+                .constant("typrelid", OID, 0)
+                .constant("typsubscript", REGPROC, 0)
+                .column("typelem", OID, type -> type.hasElements() ? type.element().oid() : 0)
+                .column("typarray", OID, TypeTables::arrayOid)
+                .column("typinput", REGPROC, type -> FunctionInfo.codecOid(type, "in"))
+                .column("typoutput", REGPROC, type -> FunctionInfo.codecOid(type, "out"))
+                .column("typreceive", REGPROC, type -> FunctionInfo.codecOid(type, "recv"))
+                .column("typsend", REGPROC, type -> FunctionInfo.codecOid(type, "send"))
+                .constant("typmodin", REGPROC, 0)
+                .constant("typmodout", REGPROC, 0)
+                .constant("typanalyze", REGPROC, 0)
+                .column("typalign", CHAR, TypeProperties::alignment)
+                .column("typstorage", CHAR, TypeProperties::storage)
+                .flags(false, "typnotnull")
+                .constant("typbasetype", OID, 0)
+                .constant("typtypmod", INT4, -1)
+                .constant("typndims", INT4, 0)
+                .column("typcollation", OID, TypeProperties::collation)
+                .nulls(PG_NODE_TREE, "typdefaultbin")
+                .nulls(TEXT, "typdefault")
+                .nulls(ACLITEM.array(), "typacl")
+                .build();
+    }
+
+    private static SystemTable<?> pgCollation() {
+        return inPgCatalog("pg_collation", 3456, _ -> COLLATIONS.stream())
+                .column("oid", OID, Collation::oid)
+                .column("collname", NAME, Collation::name)
+                .constant("collnamespace", OID, Oids.PG_CATALOG)
+                .constant("collowner", OID, Oids.OWNER)
+                .column("collprovider", CHAR, row -> row.locale() == null ? 'd' : 'c')
+                .flags(true, "collisdeterministic")
+                .constant("collencoding", INT4, -1)
+                .column("collcollate", TEXT, Collation::locale)
+                .column("collctype", TEXT, Collation::locale)
+                .nulls(TEXT, "colliculocale", "collversion")
+                .build();
+    }
+
+    private static SystemTable<?> pgOpclass() {
+        return inPgCatalog(
+                        "pg_opclass",
+                        2616,
+                        _ -> SqlType.all().stream().filter(KeyEncoding::supports))
+                .column("oid", OID, TypeProperties::operatorClass)
+                .constant("opcmethod", OID, Oids.BTREE)
+                .column("opcname", NAME, type -> type.name() + "_ops")
+                .constant("opcnamespace", OID, Oids.PG_CATALOG)
+                .constant("opcowner", OID, Oids.OWNER)
+                .constant("opcfamily", OID, 0)
+                .column("opcintype", OID, SqlType::oid)
+                .flags(true, "opcdefault")
+                .constant("opckeytype", OID, 0)
+                .build();
+    }
+
+    private static SystemTable<?> pgProc() {
+        return inPgCatalog("pg_proc", 1255, FunctionInfo::all)
+                .column("oid", OID, FunctionInfo::oid)
+                .column("proname", NAME, FunctionInfo::name)
+                .constant("pronamespace", OID, Oids.PG_CATALOG)
+                .constant("proowner", OID, Oids.OWNER)
+                .constant("prolang", OID, Oids.INTERNAL_LANGUAGE)
+                .constant("procost", FLOAT4, 1f)
+                .constant("prorows", FLOAT4, 0f)
+                .column(
+                        "provariadic",
+                        OID,
+                        row -> row.signature().isVariadic() ? row.parameterOids().getLast() : 0)
+                .constant("prosupport", REGPROC, 0)
+                .column("prokind", CHAR, FunctionInfo::kindCode)
+                .flags(false, "prosecdef", "proleakproof")
+                .column("proisstrict", BOOL, FunctionInfo::strict)
+                .column("proretset", BOOL, row -> row.kind() == FunctionKind.SET_RETURNING)
+                .column("provolatile", CHAR, FunctionInfo::volatilityCode)
+                .constant("proparallel", CHAR, 'u')
+                .column("pronargs", INT2, row -> row.parameterOids().size())
+                .column(
+                        "pronargdefaults",
+                        INT2,
+                        row -> row.parameterOids().size() - row.signature().requiredCount())
+                .column("prorettype", OID, FunctionInfo::resultOid)
+                .column("proargtypes", OIDVECTOR, FunctionInfo::parameterOids)
+                .nulls(OID.array(), "proallargtypes")
+                .nulls(CHAR.array(), "proargmodes")
+                .nulls(TEXT.array(), "proargnames")
+                .nulls(PG_NODE_TREE, "proargdefaults")
+                .nulls(OID.array(), "protrftypes")
+                .column("prosrc", TEXT, FunctionInfo::name)
+                .nulls(TEXT, "probin")
+                .nulls(PG_NODE_TREE, "prosqlbody")
+                .nulls(TEXT.array(), "proconfig")
+                .nulls(ACLITEM.array(), "proacl")
+                .build();
+    }
+
+    private static SystemTable<?> pgLanguage() {
+        return inPgCatalog("pg_language", 2612, _ -> Stream.of("internal"))
+                .constant("oid", OID, Oids.INTERNAL_LANGUAGE)
+                .column("lanname", NAME, name -> name)
+                .constant("lanowner", OID, Oids.OWNER)
+                .flags(false, "lanispl", "lanpltrusted")
+                .constant("lanplcallfoid", OID, 0)
+                .constant("laninline", OID, 0)
+                .constant("lanvalidator", OID, 0)
+                .nulls(ACLITEM.array(), "lanacl")
+                .build();
+    }
+
+    private static int arrayOid(SqlType type) {
+        return !type.isArray() && type.kind().hasArrayType() ? type.array().oid() : 0;
+    }
+}

@@ -1,0 +1,196 @@
+package io.capstan.sql.table;
+
+import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.function.FunctionCatalog;
+import io.capstan.sql.parser.Parser;
+import io.capstan.sql.relation.Column;
+import io.capstan.sql.relation.Namespace;
+import io.capstan.sql.relation.Relation;
+import io.capstan.sql.relation.View;
+import io.capstan.sql.schema.Catalog;
+import io.capstan.sql.schema.CatalogEntry;
+import io.capstan.sql.schema.RelationDefinition;
+import io.capstan.sql.schema.SchemaDefinition;
+import io.capstan.sql.schema.SequenceDefinition;
+import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.schema.ViewDefinition;
+import io.capstan.sql.store.Keyspace;
+import io.capstan.sql.syntax.QualifiedName;
+import io.capstan.sql.table.transaction.Database;
+import io.capstan.sql.table.transaction.KeyspaceNames;
+import io.capstan.sql.type.TypeContext;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// Resolves names in one catalog with one search path. A plan is valid for as long as its session
+/// uses the same instance.
+///
+/// `pg_catalog` comes before the search path. Key-value tables appear in the schema `public`,
+/// unless a SQL relation has their name.
+public final class CatalogNamespace implements Namespace {
+    public static final String SYSTEM_SCHEMA = "pg_catalog";
+
+    private final Catalog catalog;
+    private final List<String> searchPath;
+    private final Database database;
+    private final Namespace builtIns;
+    private final Map<Integer, Relation> relations = new LinkedHashMap<>();
+
+    /// `builtIns` has the functions and the relations of the system schemas.
+    public CatalogNamespace(
+            Catalog catalog, List<String> searchPath, Database database, Namespace builtIns) {
+        this.catalog = catalog;
+        this.searchPath = searchPath;
+        this.database = database;
+        this.builtIns = builtIns;
+    }
+
+    public static boolean isSystemSchema(@Nullable String name) {
+        return SYSTEM_SCHEMA.equals(name) || "information_schema".equals(name);
+    }
+
+    public boolean isFor(Catalog otherCatalog, List<String> otherPath) {
+        return catalog.equals(otherCatalog) && searchPath.equals(otherPath);
+    }
+
+    public CatalogNamespace with(Catalog otherCatalog) {
+        return new CatalogNamespace(otherCatalog, searchPath, database, builtIns);
+    }
+
+    public Catalog catalog() {
+        return catalog;
+    }
+
+    /// The catalog as the system tables show it.
+    public Catalog catalogWithKeyValueTables() {
+        List<CatalogEntry> entries = new ArrayList<>(keyValueTables());
+        if (entries.isEmpty()) return catalog;
+        entries.addAll(catalog.entries());
+        return new Catalog(catalog.version(), entries);
+    }
+
+    /// The schemas of the search path that exist.
+    public List<String> existingSearchPath() {
+        return searchPath.stream()
+                .filter(name -> isSystemSchema(name) || catalog.schema(name).isPresent())
+                .distinct()
+                .toList();
+    }
+
+    @Override
+    public boolean isCurrentDatabase(String name) {
+        return name.equals(database.name());
+    }
+
+    @Override
+    public FunctionCatalog functions() {
+        return builtIns.functions();
+    }
+
+    @Override
+    public TypeContext typeContext() {
+        return builtIns.typeContext();
+    }
+
+    @Override
+    public Optional<Relation> relation(@Nullable String schema, String name) {
+        if (isSystemSchema(schema)) return builtIns.relation(schema, name);
+        if (schema != null) return definition(schema, name).map(this::relation);
+        Optional<Relation> found = builtIns.relation(SYSTEM_SCHEMA, name);
+        for (int i = 0; found.isEmpty() && i < searchPath.size(); i++)
+            found = relation(searchPath.get(i), name);
+        return found;
+    }
+
+    @Override
+    public Namespace forView(View view) {
+        return catalog.entry(view.oid()).orElse(null) instanceof ViewDefinition definition
+                ? new ViewNamespace(this, definition)
+                : this;
+    }
+
+    /// The table, view or sequence that a statement wants to change. System relations are refused.
+    public Optional<RelationDefinition> find(QualifiedName name) {
+        requireThisDatabase(name);
+        Relation found = relation(name.schema(), name.name()).orElse(null);
+        if (found == null) return Optional.empty();
+        if (isSystemSchema(found.schema()))
+            throw SqlErrors.of(
+                    SqlState.INSUFFICIENT_PRIVILEGE,
+                    "permission denied: \"%s\" is a system catalog",
+                    name.name());
+        return definition(found.schema(), found.name());
+    }
+
+    public Optional<Catalog.TableIndex> findIndex(QualifiedName name) {
+        List<String> schemas = name.schema() == null ? searchPath : List.of(name.schema());
+        return schemas.stream()
+                .flatMap(schema -> catalog.schema(schema).stream())
+                .flatMap(schema -> catalog.index(schema.oid(), name.name()).stream())
+                .findFirst();
+    }
+
+    public void requireThisDatabase(QualifiedName name) {
+        if (name.database() == null || isCurrentDatabase(name.database())) return;
+        throw SqlErrors.of(
+                        SqlState.FEATURE_NOT_SUPPORTED,
+                        "cross-database references are not implemented: \"%s\"",
+                        name)
+                .at(name.position());
+    }
+
+    public static SqlException undefinedRelation(QualifiedName name) {
+        return SqlErrors.of(SqlState.UNDEFINED_TABLE, "relation \"%s\" does not exist", name);
+    }
+
+    /// The relation for a definition of this catalog.
+    public Relation relation(RelationDefinition definition) {
+        if (catalog.entry(definition.oid()).isEmpty())
+            return relation(definition, Integer.MAX_VALUE);
+        return relations.computeIfAbsent(
+                definition.oid(), _ -> relation(definition, Integer.MAX_VALUE));
+    }
+
+    Relation relation(RelationDefinition definition, int lastVisibleColumn) {
+        String schema = catalog.schema(definition.schemaOid()).name();
+        return switch (definition) {
+            case TableDefinition table -> new StoredTable(schema, table, lastVisibleColumn);
+            case SequenceDefinition sequence -> new SequenceTable(schema, sequence);
+            case ViewDefinition view -> {
+                List<Column> columns =
+                        view.columns().stream()
+                                .limit(lastVisibleColumn)
+                                .map(column ->
+                                        new Column(column.name(), column.type(), column.number()))
+                                .toList();
+                yield new View(
+                        schema, view.name(), view.oid(), columns, Parser.parseQuery(view.sql()));
+            }
+        };
+    }
+
+    private Optional<RelationDefinition> definition(String schema, String name) {
+        Optional<RelationDefinition> found =
+                catalog.schema(schema).flatMap(in -> catalog.relation(in.oid(), name));
+        if (found.isPresent() || !schema.equals(SchemaDefinition.PUBLIC.name())) return found;
+        return keyValueTables().stream().filter(table -> table.name().equals(name)).findFirst();
+    }
+
+    private List<RelationDefinition> keyValueTables() {
+        SchemaDefinition schema = catalog.schema(SchemaDefinition.PUBLIC.name()).orElse(null);
+        if (schema == null) return List.of();
+        List<RelationDefinition> tables = new ArrayList<>();
+        for (Keyspace keyspace : database.store().keyspaces()) {
+            if (KeyspaceNames.belongsToSql(keyspace.name())
+                    || catalog.relation(schema.oid(), keyspace.name()).isPresent()) continue;
+            tables.add(KeyValueRowFormat.definition(keyspace, schema.oid()));
+        }
+        return tables;
+    }
+}

@@ -1,0 +1,20 @@
+package io.capstan.sql.table;
+
+import io.capstan.core.Bytes;
+import io.capstan.sql.relation.KeyRange;
+import java.util.BitSet;
+import org.jspecify.annotations.Nullable;
+
+/// Converts the rows of one table to and from keys and values.
+public sealed interface RowFormat permits ColumnRowFormat, KeyValueRowFormat {
+    /// The key of the row with this primary key or row id.
+    Bytes key(@Nullable Object[] primaryKey);
+
+    Bytes value(@Nullable Object[] row);
+
+    /// A row with at least the values at the positions `columns`.
+    @Nullable Object[] decode(Bytes key, Bytes value, BitSet columns);
+
+    /// The keys of a range of the primary key.
+    KeyFormat.Span span(KeyRange range);
+}

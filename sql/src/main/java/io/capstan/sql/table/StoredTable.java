@@ -1,0 +1,172 @@
+package io.capstan.sql.table;
+
+import io.capstan.core.Bytes;
+import io.capstan.sql.relation.Column;
+import io.capstan.sql.relation.Index;
+import io.capstan.sql.relation.RowCursor;
+import io.capstan.sql.relation.StatementContext;
+import io.capstan.sql.relation.Table;
+import io.capstan.sql.relation.TableReader;
+import io.capstan.sql.schema.IndexDefinition;
+import io.capstan.sql.schema.TableColumn;
+import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.table.transaction.StorageKeys;
+import io.capstan.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// A table's definition in the form that queries use. A table without primary key has a hidden last
+/// column, its row id.
+///
+/// The value of an index entry is the key of its row, without the storage id.
+public final class StoredTable implements Table {
+    private static final Column ROW_ID = new Column("row id", SqlType.BYTEA, 0, true, true);
+
+    private final String schema;
+    private final TableDefinition definition;
+    private final RowFormat format;
+    private final List<Column> columns = new ArrayList<>();
+    private final List<Index> indexes = new ArrayList<>();
+    private final Map<String, KeyFormat> keyFormats = new LinkedHashMap<>();
+    private final BitSet allColumns = new BitSet();
+    private final int[] keyPositions;
+
+    public StoredTable(String schema, TableDefinition definition) {
+        this(schema, definition, definition.lastColumnNumber());
+    }
+
+    /// Hides the columns after `lastVisibleNumber`.
+    StoredTable(String schema, TableDefinition definition, int lastVisibleNumber) {
+        this.schema = schema;
+        this.definition = definition;
+        this.format =
+                definition.storage().isKeyValueTable()
+                        ? new KeyValueRowFormat()
+                        : new ColumnRowFormat(definition);
+        for (TableColumn column : definition.columns()) {
+            columns.add(
+                    new Column(
+                            column.name(),
+                            column.type(),
+                            column.number(),
+                            column.notNull(),
+                            column.number() > lastVisibleNumber));
+        }
+        definition.primaryKey().ifPresentOrElse(this::addIndex, this::addRowId);
+        for (IndexDefinition index : definition.indexes()) {
+            if (!index.isPrimary() && index.isSimple()) addIndex(index);
+        }
+        allColumns.set(0, columns.size());
+        keyPositions = indexes.getFirst().parts().stream().mapToInt(Index.Part::column).toArray();
+    }
+
+    private void addRowId() {
+        indexes.add(
+                new Index(
+                        ROW_ID.name(),
+                        List.of(new Index.Part(columns.size(), false, false)),
+                        true,
+                        true,
+                        false));
+        columns.add(ROW_ID);
+    }
+
+    private void addIndex(IndexDefinition index) {
+        List<Index.Part> parts =
+                index.parts().stream()
+                        .map(part ->
+                                new Index.Part(
+                                        definition.position(part.column()),
+                                        part.descending(),
+                                        part.nullsFirst()))
+                        .toList();
+        indexes.add(
+                new Index(
+                        index.name(),
+                        parts,
+                        index.isPrimary(),
+                        index.isUnique(),
+                        definition.storage().keyspace().ordered()));
+        keyFormats.put(index.name(), KeyFormat.of(definition, index));
+    }
+
+    @Override
+    public String schema() {
+        return schema;
+    }
+
+    @Override
+    public String name() {
+        return definition.name();
+    }
+
+    @Override
+    public int oid() {
+        return definition.oid();
+    }
+
+    @Override
+    public List<Column> columns() {
+        return Collections.unmodifiableList(columns);
+    }
+
+    @Override
+    public List<Index> indexes() {
+        return Collections.unmodifiableList(indexes);
+    }
+
+    @Override
+    public TableReader reader(StatementContext context) {
+        return new StoredTableReader(this, ((TableContext) context).transaction().rows(definition));
+    }
+
+    public TableDefinition definition() {
+        return definition;
+    }
+
+    public RowFormat format() {
+        return format;
+    }
+
+    /// The number of values in a row.
+    public int width() {
+        return columns.size();
+    }
+
+    public boolean hasRowId() {
+        return columns.size() > definition.columns().size();
+    }
+
+    public RowCursor scanAll(TableContext context) {
+        return reader(context).scan(allColumns, Integer.MAX_VALUE);
+    }
+
+    public Bytes keyOf(@Nullable Object[] row) {
+        @Nullable Object[] values = new Object[keyPositions.length];
+        for (int i = 0; i < values.length; i++) values[i] = row[keyPositions[i]];
+        return format.key(values);
+    }
+
+    /// The key of the row that an index entry with this value points to.
+    public Bytes rowKey(Bytes entryValue) {
+        return StorageKeys.prefix(definition.storage().id()).concat(entryValue);
+    }
+
+    public @Nullable Object[] decode(Bytes key, Bytes value) {
+        return format.decode(key, value, allColumns);
+    }
+
+    BitSet allColumns() {
+        return allColumns;
+    }
+
+    KeyFormat keyFormat(Index index) {
+        return Objects.requireNonNull(keyFormats.get(index.name()));
+    }
+}

@@ -1,0 +1,129 @@
+package io.capstan.sql.table;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.request.RequestLimits;
+import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.relation.Index;
+import io.capstan.sql.relation.KeyRange;
+import io.capstan.sql.relation.RowCursor;
+import io.capstan.sql.relation.RowLock;
+import io.capstan.sql.relation.TableReader;
+import io.capstan.sql.store.KvCursor;
+import io.capstan.sql.store.KvException;
+import io.capstan.sql.store.KvPage;
+import io.capstan.sql.table.transaction.RowStore;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Reads the rows of a stored table. A secondary index costs one more round trip per page, which
+/// fetches the rows that the entries point to.
+record StoredTableReader(StoredTable table, RowStore store) implements TableReader {
+    private static final KeyRange EVERYTHING = new KeyRange(new ArrayList<>(), null, null);
+
+    @Override
+    public RowCursor scan(BitSet columns, int expectedRows) {
+        return scan(table.indexes().getFirst(), EVERYTHING, columns, expectedRows);
+    }
+
+    @Override
+    public RowCursor scan(Index index, KeyRange range, BitSet columns, int expectedRows) {
+        KeyFormat.Span span =
+                index.primary() ? table.format().span(range) : table.keyFormat(index).span(range);
+        var pages = new KvCursor(store::scan, span.scan(table.definition(), expectedRows));
+        Deque<KvPage.Entry> fetched = new ArrayDeque<>();
+        return () -> {
+            while (fetched.isEmpty()) {
+                List<KvPage.Entry> page = pages.nextPage();
+                if (page.isEmpty()) return null;
+                fetched.addAll(index.primary() ? page : rowsOf(page));
+            }
+            KvPage.Entry row = fetched.removeFirst();
+            return table.format().decode(row.key(), row.value(), columns);
+        };
+    }
+
+    /// A row can be gone if waiting for a lock has moved the snapshot since the entry was read.
+    private List<KvPage.Entry> rowsOf(List<KvPage.Entry> entries) {
+        List<Bytes> keys = entries.stream().map(entry -> table.rowKey(entry.value())).toList();
+        List<@Nullable Bytes> values = store.getAll(keys);
+        List<KvPage.Entry> rows = new ArrayList<>();
+        for (int i = 0; i < keys.size(); i++) {
+            Bytes value = values.get(i);
+            if (value != null) rows.add(new KvPage.Entry(keys.get(i), value));
+        }
+        return rows;
+    }
+
+    @Override
+    public List<@Nullable Object @Nullable []> lookup(
+            Index index, List<Object[]> keys, BitSet columns) {
+        List<Bytes> rowKeys =
+                index.primary() ? encode(keys) : findRowKeys(table.keyFormat(index), keys);
+        return decode(rowKeys, readPossible(rowKeys, store::getAll), columns);
+    }
+
+    @Override
+    public List<@Nullable Object @Nullable []> lock(List<Object[]> primaryKeys, RowLock lock) {
+        List<Bytes> keys = encode(primaryKeys);
+        try {
+            return decode(
+                    keys,
+                    readPossible(keys, possible -> store.lock(possible, lock)),
+                    table.allColumns());
+        } catch (KvException failure) {
+            if (failure.kind() != KvException.Kind.LOCK_NOT_AVAILABLE
+                    || lock.waitPolicy() != RowLock.WaitPolicy.NOWAIT) throw failure;
+            throw SqlErrors.of(
+                    SqlState.LOCK_NOT_AVAILABLE,
+                    "could not obtain lock on row in relation \"%s\"",
+                    table.name());
+        }
+    }
+
+    private List<Bytes> encode(List<Object[]> primaryKeys) {
+        List<Bytes> keys = new ArrayList<>(primaryKeys.size());
+        for (Object[] key : primaryKeys) keys.add(table.format().key(key));
+        return keys;
+    }
+
+    /// The empty key stands for a missing entry.
+    private List<Bytes> findRowKeys(KeyFormat index, List<Object[]> keys) {
+        List<Bytes> rowKeys = new ArrayList<>();
+        for (Bytes entry : readPossible(keys.stream().map(index::key).toList(), store::getAll)) {
+            rowKeys.add(entry == null ? Bytes.EMPTY : table.rowKey(entry));
+        }
+        return rowKeys;
+    }
+
+    /// Answers null for keys that no row can have, which the store would refuse.
+    private static List<@Nullable Bytes> readPossible(
+            List<Bytes> keys, Function<List<Bytes>, List<@Nullable Bytes>> read) {
+        List<Bytes> possible = new ArrayList<>(keys);
+        if (!possible.removeIf(StoredTableReader::isImpossible)) return read.apply(keys);
+        Iterator<@Nullable Bytes> found = read.apply(possible).iterator();
+        List<@Nullable Bytes> values = new ArrayList<>();
+        for (Bytes key : keys) values.add(isImpossible(key) ? null : found.next());
+        return values;
+    }
+
+    private static boolean isImpossible(Bytes key) {
+        return key.isEmpty() || key.length() > RequestLimits.MAX_KEY_BYTES;
+    }
+
+    private List<@Nullable Object @Nullable []> decode(
+            List<Bytes> keys, List<@Nullable Bytes> values, BitSet columns) {
+        List<@Nullable Object @Nullable []> rows = new ArrayList<>(keys.size());
+        for (int i = 0; i < keys.size(); i++) {
+            Bytes value = values.get(i);
+            rows.add(value == null ? null : table.format().decode(keys.get(i), value, columns));
+        }
+        return rows;
+    }
+}

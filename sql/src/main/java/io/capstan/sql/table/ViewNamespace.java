@@ -1,0 +1,50 @@
+package io.capstan.sql.table;
+
+import io.capstan.sql.function.FunctionCatalog;
+import io.capstan.sql.relation.Namespace;
+import io.capstan.sql.relation.Relation;
+import io.capstan.sql.relation.View;
+import io.capstan.sql.schema.Catalog;
+import io.capstan.sql.schema.RelationDefinition;
+import io.capstan.sql.schema.ViewDefinition;
+import io.capstan.sql.type.TypeContext;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// Resolves the names in a view's query to the relations and columns that they meant when the view
+/// was created, whatever the reader's search path is.
+record ViewNamespace(CatalogNamespace names, ViewDefinition view) implements Namespace {
+    @Override
+    public Optional<Relation> relation(@Nullable String schema, String name) {
+        Catalog catalog = names.catalog();
+        for (ViewDefinition.Dependency dependency : view.dependencies()) {
+            if (catalog.entry(dependency.oid()).orElse(null) instanceof RelationDefinition found
+                    && found.name().equals(name)
+                    && (schema == null
+                            || catalog.schema(found.schemaOid()).name().equals(schema))) {
+                return Optional.of(names.relation(found, dependency.lastColumnNumber()));
+            }
+        }
+        return names.relation(schema, name);
+    }
+
+    @Override
+    public Namespace forView(View inner) {
+        return names.forView(inner);
+    }
+
+    @Override
+    public boolean isCurrentDatabase(String name) {
+        return names.isCurrentDatabase(name);
+    }
+
+    @Override
+    public FunctionCatalog functions() {
+        return names.functions();
+    }
+
+    @Override
+    public TypeContext typeContext() {
+        return names.typeContext();
+    }
+}

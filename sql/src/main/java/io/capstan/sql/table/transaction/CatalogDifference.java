@@ -1,0 +1,78 @@
+package io.capstan.sql.table.transaction;
+
+import io.capstan.core.Bytes;
+import io.capstan.sql.schema.Catalog;
+import io.capstan.sql.schema.CatalogCodec;
+import io.capstan.sql.schema.CatalogEntry;
+import io.capstan.sql.schema.ForeignKey;
+import io.capstan.sql.schema.SequenceDefinition;
+import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.store.KvTransaction;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Writes the rows that turn one stored catalog into another.
+final class CatalogDifference {
+    private final Catalog before;
+    private final Catalog after;
+    private final String keyspace;
+    private final KvTransaction transaction;
+
+    private CatalogDifference(
+            Catalog before, Catalog after, String keyspace, KvTransaction transaction) {
+        this.before = before;
+        this.after = after;
+        this.keyspace = keyspace;
+        this.transaction = transaction;
+    }
+
+    /// Returns `edited` with the new versions, as it is stored once the transaction commits.
+    static Catalog write(
+            Database database, KvTransaction transaction, Catalog before, Catalog edited) {
+        Catalog after = withVersions(before, edited, database.versionAfter(before));
+        var difference = new CatalogDifference(before, after, database.keyspace(), transaction);
+        before.entries().forEach(difference::removeUnused);
+        after.entries().forEach(difference::writeIfChanged);
+        transaction.put(
+                database.keyspace(), StorageKeys.CATALOG_VERSION, Bytes.ofLong(after.version()));
+        return after;
+    }
+
+    private static Catalog withVersions(Catalog before, Catalog edited, long version) {
+        List<CatalogEntry> entries = new ArrayList<>(edited.entries());
+        for (TableDefinition table : edited.tables()) {
+            CatalogEntry old = before.entry(table.oid()).orElse(null);
+            if (table.equals(old)) continue;
+            entries.add(table.withVersion(version));
+            for (ForeignKey key : table.foreignKeys()) {
+                // Writers of the parent must learn of a new foreign key before they delete a row.
+                boolean known =
+                        old instanceof TableDefinition child && child.foreignKeys().contains(key);
+                if (!known) entries.add(edited.table(key.parentOid()).withVersion(version));
+            }
+        }
+        return new Catalog(version, entries);
+    }
+
+    private void writeIfChanged(CatalogEntry entry) {
+        boolean stored =
+                before.version() != 0 && entry.equals(before.entry(entry.oid()).orElse(null));
+        if (stored) return;
+        transaction.put(
+                keyspace, StorageKeys.catalogEntry(entry.oid()), CatalogCodec.encode(entry));
+        if (entry instanceof TableDefinition table && VersionRow.existsFor(table))
+            VersionRow.of(table).write(transaction);
+    }
+
+    private void removeUnused(CatalogEntry old) {
+        CatalogEntry now = after.entry(old.oid()).orElse(null);
+        if (now == null) transaction.delete(keyspace, StorageKeys.catalogEntry(old.oid()));
+        if (now == null && old instanceof TableDefinition table && VersionRow.existsFor(table))
+            VersionRow.of(table).delete(transaction);
+        if (old instanceof SequenceDefinition sequence
+                && !(now instanceof SequenceDefinition kept
+                        && kept.counterId() == sequence.counterId())) {
+            transaction.delete(keyspace, StorageKeys.sequenceCounter(sequence.counterId()));
+        }
+    }
+}

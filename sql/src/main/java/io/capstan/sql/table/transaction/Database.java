@@ -1,0 +1,180 @@
+package io.capstan.sql.table.transaction;
+
+import io.capstan.core.Bytes;
+import io.capstan.sql.schema.Catalog;
+import io.capstan.sql.schema.CatalogCodec;
+import io.capstan.sql.schema.CatalogEntry;
+import io.capstan.sql.store.Isolation;
+import io.capstan.sql.store.KvCursor;
+import io.capstan.sql.store.KvDatabase;
+import io.capstan.sql.store.KvException;
+import io.capstan.sql.store.KvScan;
+import io.capstan.sql.store.KvTransaction;
+import io.capstan.sql.store.WaitLimit;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// One database as a session reaches it: its stored catalog, its ids, and short transactions that
+/// commit independently of the session's own.
+public final class Database {
+    /// As in PostgreSQL, smaller oids belong to built-in objects.
+    private static final int FIRST_ID = 16_384;
+
+    private static final int IDS_PER_RESERVATION = 64;
+
+    /// After this many conflicts, a separate transaction fails the statement with 40001.
+    private static final int MAX_ATTEMPTS = 20;
+
+    private final KvDatabase store;
+    private final String name;
+    private final String keyspace;
+    private final CatalogCache cache;
+    private final WaitLimit waitLimit;
+    private final LongSupplier unixMicros;
+    private int nextId;
+    private int reservedUntil;
+
+    public Database(
+            KvDatabase store,
+            String name,
+            CatalogCache cache,
+            WaitLimit waitLimit,
+            LongSupplier unixMicros) {
+        this.store = store;
+        this.name = name;
+        this.keyspace = KeyspaceNames.ofDatabase(name);
+        this.cache = cache;
+        this.waitLimit = waitLimit;
+        this.unixMicros = unixMicros;
+    }
+
+    /// Creates an empty database unless it exists.
+    public static void create(KvDatabase store, String name) {
+        store.createKeyspace(
+                KeyspaceNames.ofDatabase(name), Collections.singletonMap("partitioning", "range"));
+    }
+
+    public KvDatabase store() {
+        return store;
+    }
+
+    public String name() {
+        return name;
+    }
+
+    public String keyspace() {
+        return keyspace;
+    }
+
+    /// The newest catalog known without a read. It may be out of date.
+    public Catalog cachedCatalog() {
+        return cache.get(name);
+    }
+
+    /// A number for an oid, storage id or counter. It is never given out again, even after a
+    /// rollback, because rows may already have been written under it.
+    public int newId() {
+        if (nextId == reservedUntil) {
+            nextId = computeSeparately(this::reserveIds);
+            reservedUntil = nextId + IDS_PER_RESERVATION;
+        }
+        return nextId++;
+    }
+
+    private int reserveIds(KvTransaction transaction) {
+        Bytes stored =
+                transaction.lock(keyspace, StorageKeys.NEXT_ID, KvTransaction.LockMode.EXCLUSIVE);
+        long first = stored == null ? FIRST_ID : stored.longAt(0);
+        transaction.put(keyspace, StorageKeys.NEXT_ID, Bytes.ofLong(first + IDS_PER_RESERVATION));
+        return Math.toIntExact(first);
+    }
+
+    WaitLimit waitLimit() {
+        return waitLimit;
+    }
+
+    /// The catalog whose version row has this value in the transaction's snapshot.
+    Catalog readCatalog(KvTransaction transaction, @Nullable Bytes versionRow) {
+        if (versionRow == null) return Catalog.INITIAL;
+        Catalog cached = cachedCatalog();
+        if (cached.version() == version(versionRow)) return cached;
+        KvScan scan =
+                KvScan.ofPrefix(keyspace, StorageKeys.CATALOG_ENTRIES, KvCursor.MAX_PAGE_ROWS);
+        List<CatalogEntry> entries =
+                new KvCursor(transaction::scan, scan)
+                        .readAll().stream().map(row -> CatalogCodec.decode(row.value())).toList();
+        var catalog = new Catalog(version(versionRow), entries);
+        remember(catalog);
+        return catalog;
+    }
+
+    void remember(Catalog committed) {
+        cache.offer(name, committed);
+    }
+
+    static long version(@Nullable Bytes versionRow) {
+        return versionRow == null ? 0 : versionRow.longAt(0);
+    }
+
+    /// Versions follow the clock, so a database that is dropped and created again does not repeat a
+    /// version that some node has cached.
+    long versionAfter(Catalog catalog) {
+        return Math.max(catalog.version() + 1, unixMicros.getAsLong());
+    }
+
+    /// Runs `work` in a transaction of its own. It runs again after a conflict or an unknown
+    /// commit, so a repetition must be harmless.
+    <T> T computeSeparately(Function<KvTransaction, T> work) {
+        for (int attempt = 1; ; attempt++) {
+            KvTransaction transaction =
+                    store.begin(Isolation.READ_COMMITTED, false, null, waitLimit);
+            try {
+                T result = work.apply(transaction);
+                transaction.commit();
+                return result;
+            } catch (KvException failure) {
+                if (!failure.isConflict() && failure.kind() != KvException.Kind.UNKNOWN_COMMIT)
+                    throw failure;
+                // The user's transaction has not committed, so its outcome is not unknown.
+                if (attempt == MAX_ATTEMPTS)
+                    throw new KvException(KvException.Kind.SERIALIZATION, failure.getMessage());
+            } finally {
+                transaction.rollback();
+            }
+        }
+    }
+
+    /// [#computeSeparately] without a result.
+    void runSeparately(Consumer<KvTransaction> work) {
+        var _ =
+                computeSeparately(transaction -> {
+                    work.accept(transaction);
+                    return true;
+                });
+    }
+
+    /// Runs optional `work` once, in a transaction of its own. Returns whether it surely committed.
+    boolean trySeparately(long lockTimeoutMillis, Consumer<KvTransaction> work) {
+        var limit = new LockTimeout(lockTimeoutMillis);
+        KvTransaction transaction = store.begin(Isolation.READ_COMMITTED, false, null, limit);
+        try {
+            work.accept(transaction);
+            transaction.commit();
+            return true;
+        } catch (KvException _) {
+            return false;
+        } finally {
+            transaction.rollback();
+        }
+    }
+
+    /// Ignores cancellation, so that a cancelled statement can still clean up.
+    private record LockTimeout(long lockTimeoutMillis) implements WaitLimit {
+        @Override
+        public void check() {}
+    }
+}

@@ -1,0 +1,51 @@
+package io.capstan.sql.table.transaction;
+
+import io.capstan.sql.store.Keyspace;
+import io.capstan.sql.store.KvDatabase;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/// The names of the keyspaces that SQL creates. A database exists if its keyspace `sql.NAME` does.
+/// That keyspace holds the catalog and the tables without a policy.
+public final class KeyspaceNames {
+    /// The databases that are created when somebody first connects to them.
+    public static final List<String> BUILT_IN_DATABASES = List.of("capstan", "postgres");
+
+    private static final String PREFIX = "sql.";
+    private static final String TABLE = ".table_";
+    private static final Pattern DATABASE_NAME = Pattern.compile("[A-Za-z0-9_-]{1,40}");
+
+    private KeyspaceNames() {}
+
+    public static boolean isValidDatabaseName(String name) {
+        return DATABASE_NAME.matcher(name).matches();
+    }
+
+    public static String ofDatabase(String database) {
+        return PREFIX + database;
+    }
+
+    /// For all range tables with the policy of the table that first had it.
+    public static String ofPolicy(String database, int firstTableOid) {
+        return PREFIX + database + ".range_" + firstTableOid;
+    }
+
+    /// For one hash or quorum table.
+    public static String ofTable(String database, int tableOid) {
+        return PREFIX + database + TABLE + tableOid;
+    }
+
+    public static boolean belongsToSql(String keyspace) {
+        return keyspace.startsWith(PREFIX);
+    }
+
+    /// The names of the databases that have a keyspace.
+    public static List<String> databases(KvDatabase store) {
+        return store.keyspaces().stream()
+                .map(Keyspace::name)
+                .filter(KeyspaceNames::belongsToSql)
+                .map(name -> name.substring(PREFIX.length()))
+                .filter(KeyspaceNames::isValidDatabaseName)
+                .toList();
+    }
+}

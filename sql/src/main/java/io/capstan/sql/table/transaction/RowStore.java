@@ -1,0 +1,26 @@
+package io.capstan.sql.table.transaction;
+
+import io.capstan.core.Bytes;
+import io.capstan.sql.relation.RowLock;
+import io.capstan.sql.store.KvPage;
+import io.capstan.sql.store.KvScan;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// One keyspace as a statement uses it, inside or outside a transaction.
+public interface RowStore extends WriteTarget {
+    List<@Nullable Bytes> getAll(List<Bytes> keys);
+
+    KvPage scan(KvScan scan);
+
+    /// A scan whose result must still be the same at the commit.
+    KvPage scanVerified(KvScan scan);
+
+    /// The newest values; null also for a row that was skipped because it is locked.
+    List<@Nullable Bytes> lock(List<Bytes> keys, RowLock lock);
+
+    @Override
+    default List<@Nullable Bytes> lockForWrite(List<Bytes> keys) {
+        return lock(keys, RowLock.FOR_WRITE);
+    }
+}

@@ -1,0 +1,138 @@
+package io.capstan.sql.table.transaction;
+
+import io.capstan.core.Bytes;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.schema.Catalog;
+import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.store.Isolation;
+import io.capstan.sql.store.Keyspace;
+import io.capstan.sql.store.KvException;
+import io.capstan.sql.store.KvTransaction;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+
+/// What a transaction holds once it changes the schema: the catalog's lock, fences, and storage
+/// that nobody else can see yet. A rollback to a savepoint keeps all of these.
+///
+/// The catalog's rows are written only at the commit; until then the changes are in memory.
+public final class SchemaChange {
+    private static final long CLEANUP_LOCK_TIMEOUT_MILLIS = 100;
+
+    private final Database database;
+    private final KvTransaction transaction;
+    private final Catalog base;
+    private final boolean seesLaterCommits;
+    private final Map<VersionRow, Integer> fences = new LinkedHashMap<>();
+    private final Map<Integer, String> newStorage = new LinkedHashMap<>();
+    private final Set<Integer> recordedAsGarbage = new TreeSet<>();
+
+    /// Storage that is newer than every savepoint, and has no writes in the transaction's buffer.
+    private final Set<Integer> loadable = new TreeSet<>();
+
+    SchemaChange(Database database, KvTransaction transaction, Catalog base, Isolation isolation) {
+        this.database = database;
+        this.transaction = transaction;
+        this.base = base;
+        this.seesLaterCommits = isolation == Isolation.READ_COMMITTED;
+    }
+
+    public int newStorageId(Keyspace keyspace) {
+        int id = database.newId();
+        newStorage.put(id, keyspace.name());
+        if (seesLaterCommits && keyspace.transactional()) loadable.add(id);
+        return id;
+    }
+
+    /// Makes sure that the storage, and its keyspace if nothing else uses it, are removed if this
+    /// transaction never commits.
+    public void recordAsGarbage(List<Integer> storageIds) {
+        if (recordedAsGarbage.containsAll(storageIds)) return;
+        database.runSeparately(separate ->
+                storageIds.forEach(id ->
+                        putGarbage(separate, id, Objects.requireNonNull(newStorage.get(id)))));
+        recordedAsGarbage.addAll(storageIds);
+    }
+
+    /// Keeps other transactions from committing writes to the table, and moves the snapshot past
+    /// all writes that they have committed.
+    public void excludeWriters(TableDefinition table) {
+        if (!table.storage().keyspace().transactional()) {
+            throw SqlException.unsupported(
+                            "checking or rewriting the rows of quorum table \""
+                                    + table.name()
+                                    + "\"")
+                    .withDetail("Its writers cannot be paused, because it has no transactions.");
+        }
+        VersionRow row = VersionRow.of(table);
+        if (base.entry(table.oid()).isEmpty() || fences.containsKey(row)) return;
+        int fenceId = database.newId();
+        database.runSeparately(separate -> row.setFence(separate, fenceId));
+        fences.put(row, fenceId);
+        if (!row.hasFence(transaction, fenceId)) throw conflict();
+        transaction.beginStatement();
+    }
+
+    boolean canLoad(List<Integer> storageIds) {
+        return !storageIds.isEmpty() && loadable.containsAll(storageIds);
+    }
+
+    void forbidLoading(List<Integer> storageIds) {
+        storageIds.forEach(loadable::remove);
+    }
+
+    void forbidAllLoading() {
+        loadable.clear();
+    }
+
+    /// Buffers the writes that publish `edited`, and returns the catalog that they store.
+    Catalog publish(Catalog edited) {
+        fences.forEach((row, fenceId) -> {
+            if (!row.hasFence(transaction, fenceId)) throw conflict();
+            row.write(transaction);
+        });
+        Map<Integer, String> unused = new LinkedHashMap<>(newStorage);
+        unused.putAll(storageOf(base));
+        for (int id : storageOf(edited).keySet()) {
+            unused.remove(id);
+            if (recordedAsGarbage.contains(id))
+                transaction.delete(database.keyspace(), StorageKeys.garbage(id));
+        }
+        unused.forEach((id, keyspace) -> {
+            if (!recordedAsGarbage.contains(id)) putGarbage(transaction, id, keyspace);
+        });
+        return CatalogDifference.write(database, transaction, base, edited);
+    }
+
+    /// Called after a rollback. If this fails too, the table's next writer removes the fence.
+    void removeFences() {
+        fences.forEach((row, fenceId) ->
+                database.trySeparately(
+                        CLEANUP_LOCK_TIMEOUT_MILLIS,
+                        separate -> {
+                            if (row.hasFence(separate, fenceId)) row.write(separate);
+                        }));
+    }
+
+    /// The keyspace of every storage id in use.
+    static Map<Integer, String> storageOf(Catalog catalog) {
+        Map<Integer, String> storage = new LinkedHashMap<>();
+        for (TableDefinition table : catalog.tables()) {
+            table.storageIds().forEach(id -> storage.put(id, table.storage().keyspace().name()));
+        }
+        return storage;
+    }
+
+    static KvException conflict() {
+        return new KvException(
+                KvException.Kind.SERIALIZATION,
+                "could not serialize access due to a concurrent schema change");
+    }
+
+    private void putGarbage(KvTransaction writer, int storageId, String keyspace) {
+        writer.put(database.keyspace(), StorageKeys.garbage(storageId), Bytes.utf8(keyspace));
+    }
+}

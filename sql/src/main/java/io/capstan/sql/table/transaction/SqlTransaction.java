@@ -1,0 +1,279 @@
+package io.capstan.sql.table.transaction;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.Invariant;
+import io.capstan.core.consistency.Consistency;
+import io.capstan.sql.schema.Catalog;
+import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.store.Isolation;
+import io.capstan.sql.store.Keyspace;
+import io.capstan.sql.store.KvException;
+import io.capstan.sql.store.KvTransaction;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// A transaction of the store with the catalog that it sees.
+///
+/// It starts with the cached catalog. If that is out of date, or a table is fenced, a read fails
+/// with `EXPECTATION_FAILED`; the session then calls [#recover] and runs the statement again.
+public final class SqlTransaction {
+    /// How long a transaction that holds row locks waits for a schema change before it fails with
+    /// 40001. The change may be waiting for those locks, and the store cannot see that cycle.
+    private static final long MAX_WAIT_WITH_LOCKS_MILLIS = 2000;
+
+    /// A state to which the transaction can return.
+    public static final class Savepoint {
+        private final int writes;
+        private final int dependencies;
+        private final @Nullable Catalog edited;
+
+        private Savepoint(SqlTransaction transaction) {
+            writes = transaction.store.savepoint();
+            dependencies = transaction.dependencies.size();
+            edited = transaction.edited;
+        }
+    }
+
+    private final Database database;
+    private final KvTransaction store;
+    private final Isolation isolation;
+    private final @Nullable Consistency level;
+    private final List<VersionRow> dependencies = new ArrayList<>();
+    private final Map<Keyspace, QuorumRows> quorumRows = new LinkedHashMap<>();
+    private Catalog committed;
+    private @Nullable Catalog edited;
+    private @Nullable SchemaChange schemaChange;
+    private int verifiedDependencies;
+    private boolean verifiedInStatement;
+    private boolean everVerified;
+    private boolean holdsLocks;
+    private boolean inBlock;
+
+    public SqlTransaction(
+            Database database, Isolation isolation, boolean readOnly, @Nullable Consistency level) {
+        this.database = database;
+        this.isolation = isolation;
+        this.level = level;
+        this.committed = database.cachedCatalog();
+        this.store = database.store().begin(isolation, readOnly, level, database.waitLimit());
+    }
+
+    public Database database() {
+        return database;
+    }
+
+    /// The catalog, with the transaction's own changes.
+    public Catalog catalog() {
+        return edited == null ? committed : edited;
+    }
+
+    /// Starts a statement, and returns the state before it.
+    public Savepoint beginStatement(boolean insideBlock) {
+        inBlock = insideBlock;
+        verifiedInStatement = false;
+        quorumRows.clear();
+        store.beginStatement();
+        return new Savepoint(this);
+    }
+
+    /// Under READ COMMITTED, lets the rest of the statement see what has been committed by now.
+    public void advanceSnapshot() {
+        store.beginStatement();
+    }
+
+    public RowStore rows(TableDefinition table) {
+        Keyspace keyspace = table.storage().keyspace();
+        if (keyspace.transactional()) return new TransactionalRows(this, keyspace.name());
+        if (inBlock) throw QuorumRows.refusalInBlock(table);
+        verifyCatalogAtAnyReplica();
+        return quorumRows.computeIfAbsent(
+                keyspace, _ -> new QuorumRows(database.store(), keyspace, level));
+    }
+
+    /// Where to write to this storage of the table. A `large` write goes past the transaction's
+    /// buffer if nobody else can see the storage and no savepoint can undo the write.
+    public WriteTarget writeTarget(TableDefinition table, List<Integer> storageIds, boolean large) {
+        if (schemaChange == null) return rows(table);
+        if (large && schemaChange.canLoad(storageIds)) {
+            schemaChange.recordAsGarbage(storageIds);
+            return new BulkLoad(database, table.storage().keyspace().name());
+        }
+        schemaChange.forbidLoading(storageIds);
+        return rows(table);
+    }
+
+    /// Lets the commit fail if the table's definition has changed by then.
+    public void dependOn(TableDefinition table) {
+        if (schemaChange != null || !VersionRow.existsFor(table)) return;
+        VersionRow row = VersionRow.of(table);
+        if (!dependencies.contains(row)) dependencies.add(row);
+    }
+
+    /// Runs a read that also verifies the catalog and new dependencies.
+    <T extends @Nullable Object> T read(boolean locking, Function<KvTransaction, T> read) {
+        if (!verifiedInStatement) {
+            long version = committed.version();
+            store.expect(
+                    database.keyspace(),
+                    StorageKeys.CATALOG_VERSION,
+                    version == 0 ? null : Bytes.ofLong(version));
+        }
+        // The other levels leave this to the commit. Having read a version row, they could not move
+        // their snapshot past a fence that they set on it themselves.
+        if (isolation == Isolation.READ_COMMITTED)
+            dependencies
+                    .subList(verifiedDependencies, dependencies.size())
+                    .forEach(row -> row.expect(store));
+        T result = read.apply(store);
+        verifiedDependencies = dependencies.size();
+        verifiedInStatement = true;
+        everVerified = true;
+        holdsLocks |= locking;
+        return result;
+    }
+
+    KvTransaction store() {
+        return store;
+    }
+
+    /// Verifies the catalog with a read of its own, unless the statement has already done so.
+    public void verifyCatalog() {
+        if (verifiedInStatement && verifiedDependencies == dependencies.size()) return;
+        // Reading a key that never exists adds no conflict under SERIALIZABLE.
+        var _ =
+                read(
+                        false,
+                        reader ->
+                                reader.getAll(database.keyspace(), List.of(StorageKeys.prefix(0))));
+    }
+
+    /// Enough for a statement that only writes, because the commit verifies its tables.
+    public void verifyCatalogOnce() {
+        if (!everVerified && !verifiedInStatement) verifyCatalog();
+    }
+
+    /// Quorum tables must stay available while the catalog's shard has no leader.
+    private void verifyCatalogAtAnyReplica() {
+        if (verifiedInStatement) return;
+        Bytes version =
+                database.store()
+                        .get(
+                                database.keyspace(),
+                                StorageKeys.CATALOG_VERSION,
+                                Consistency.EVENTUAL);
+        if (Database.version(version) > committed.version()) verifyCatalog();
+        verifiedInStatement = true;
+    }
+
+    /// Returns to the state before a statement whose expectation failed, and removes the cause.
+    public void recover(Savepoint beforeStatement) {
+        List<VersionRow> suspects = List.copyOf(dependencies);
+        rollbackTo(beforeStatement);
+        store.beginStatement();
+        if (adopt(store.get(database.keyspace(), StorageKeys.CATALOG_VERSION))) return;
+        awaitSchemaChange(suspects);
+    }
+
+    /// Switches to the catalog of this version. Returns whether it is another one.
+    private boolean adopt(@Nullable Bytes versionRow) {
+        if (Database.version(versionRow) == committed.version()) return false;
+        if (schemaChange != null) throw SchemaChange.conflict();
+        Catalog found = database.readCatalog(store, versionRow);
+        if (!dependencies.stream().allMatch(row -> row.isCurrentIn(found)))
+            throw SchemaChange.conflict();
+        committed = found;
+        return true;
+    }
+
+    private void awaitSchemaChange(List<VersionRow> suspects) {
+        Consumer<KvTransaction> removeFences =
+                separate -> {
+                    separate.lock(
+                            database.keyspace(),
+                            StorageKeys.CATALOG_VERSION,
+                            KvTransaction.LockMode.SHARED);
+                    separate.beginStatement();
+                    Catalog newest =
+                            database.readCatalog(
+                                    separate,
+                                    separate.get(database.keyspace(), StorageKeys.CATALOG_VERSION));
+                    suspects.stream()
+                            .filter(row -> row.isCurrentIn(newest))
+                            .sorted(Comparator.comparingInt(VersionRow::tableOid))
+                            .forEach(row -> row.removeAnyFence(separate));
+                };
+        if (!holdsLocks) database.runSeparately(removeFences);
+        else if (!database.trySeparately(MAX_WAIT_WITH_LOCKS_MILLIS, removeFences))
+            throw SchemaChange.conflict();
+    }
+
+    /// Waits for other schema changes to end, and switches to the newest catalog.
+    public SchemaChange lockCatalog() {
+        Bytes version =
+                store.lock(
+                        database.keyspace(),
+                        StorageKeys.CATALOG_VERSION,
+                        KvTransaction.LockMode.EXCLUSIVE);
+        store.beginStatement();
+        adopt(version);
+        if (schemaChange == null)
+            schemaChange = new SchemaChange(database, store, committed, isolation);
+        // The commit now verifies the whole catalog, which covers every table.
+        dependencies.clear();
+        verifiedDependencies = 0;
+        verifiedInStatement = true;
+        return schemaChange;
+    }
+
+    public void editCatalog(Catalog changed) {
+        Invariant.check(schemaChange != null, "the catalog is edited without its lock");
+        edited = changed;
+    }
+
+    /// Sets a savepoint for the user.
+    public Savepoint savepoint() {
+        if (schemaChange != null) schemaChange.forbidAllLoading();
+        return new Savepoint(this);
+    }
+
+    public void rollbackTo(Savepoint savepoint) {
+        store.rollbackTo(savepoint.writes);
+        edited = savepoint.edited;
+        while (dependencies.size() > savepoint.dependencies) dependencies.removeLast();
+        verifiedDependencies = Math.min(verifiedDependencies, dependencies.size());
+    }
+
+    /// After a failure, the caller rolls back.
+    public void commit() {
+        if (schemaChange == null) {
+            commitRows();
+            return;
+        }
+        Catalog published = lockCatalog().publish(catalog());
+        store.commit();
+        database.remember(published);
+    }
+
+    private void commitRows() {
+        dependencies.forEach(row -> row.expect(store));
+        try {
+            store.commit();
+        } catch (KvException failure) {
+            if (failure.kind() != KvException.Kind.EXPECTATION_FAILED) throw failure;
+            holdsLocks = false;
+            awaitSchemaChange(dependencies); // so that a retry can succeed
+            throw SchemaChange.conflict();
+        }
+    }
+
+    public void rollback() {
+        store.rollback();
+        if (schemaChange != null) schemaChange.removeFences();
+    }
+}

@@ -1,0 +1,46 @@
+package io.capstan.sql.table.transaction;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.wire.WireWriter;
+
+/// The layout of a keyspace. Every key starts with a storage id of four bytes, which names the rows
+/// of one table or the entries of one index. Storage id 0 holds the engine's own rows.
+public final class StorageKeys {
+    public static final int PREFIX_BYTES = Integer.BYTES;
+
+    static final Bytes CATALOG_VERSION = internal('v');
+    static final Bytes CATALOG_ENTRIES = internal('e');
+    static final Bytes NEXT_ID = internal('i');
+    static final Bytes GARBAGE = internal('g');
+    private static final Bytes TABLE_VERSIONS = internal('t');
+    private static final Bytes SEQUENCE_COUNTERS = internal('s');
+
+    private StorageKeys() {}
+
+    public static Bytes prefix(int storageId) {
+        return new WireWriter(PREFIX_BYTES).i32(storageId).take();
+    }
+
+    static Bytes catalogEntry(int oid) {
+        return CATALOG_ENTRIES.concat(prefix(oid));
+    }
+
+    /// Its value is the name of the keyspace that holds the rows to remove.
+    static Bytes garbage(int storageId) {
+        return GARBAGE.concat(prefix(storageId));
+    }
+
+    /// Unlike the other internal rows, this one is in the table's own keyspace, so that a commit
+    /// need not involve the catalog's shard.
+    static Bytes tableVersion(int oid) {
+        return TABLE_VERSIONS.concat(prefix(oid));
+    }
+
+    static Bytes sequenceCounter(int counterId) {
+        return SEQUENCE_COUNTERS.concat(prefix(counterId));
+    }
+
+    private static Bytes internal(char kind) {
+        return new WireWriter().i32(0).u8(kind).take();
+    }
+}

@@ -1,0 +1,19 @@
+package io.capstan.sql.table.transaction;
+
+import io.capstan.core.Bytes;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Takes the writes of a statement to one keyspace. Null stands for an absent row.
+public interface WriteTarget {
+    /// The newest values of keys that the statement may write. Others cannot change them unnoticed.
+    List<@Nullable Bytes> lockForWrite(List<Bytes> keys);
+
+    void write(Map<Bytes, @Nullable Bytes> values);
+
+    /// Whether it takes writes batch by batch, without showing them to the running statement.
+    default boolean isBulkLoad() {
+        return false;
+    }
+}

@@ -1,0 +1,84 @@
+package io.capstan.sql.table.write;
+
+import io.capstan.core.Bytes;
+import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.relation.RowLock;
+import io.capstan.sql.store.Keyspace;
+import io.capstan.sql.store.KvCursor;
+import io.capstan.sql.store.KvTransaction;
+import io.capstan.sql.table.transaction.RowStore;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Something to verify about one key of a foreign key: it has a parent, or it has no children.
+///
+/// Each side leaves a proof that the commit verifies at every isolation level. The writer of a
+/// child holds a shared lock on the parent's entry. The remover of a parent has scanned the
+/// children's entries. So of two such transactions that overlap, one waits for the other or fails.
+@SuppressWarnings("ArrayRecordComponent") // checks are never compared
+record KeyCheck(TableLink link, Cause cause, @Nullable Object[] key) {
+    /// What made the check necessary.
+    enum Cause {
+        CHILD_WRITTEN,
+        PARENT_REMOVED,
+        /// Under RESTRICT, a new parent with the same key does not help.
+        RESTRICTED_PARENT_REMOVED
+    }
+
+    private static final RowLock SHARED = new RowLock(false, RowLock.WaitPolicy.WAIT);
+
+    /// Throws for the first violation.
+    static void verifyAll(Collection<KeyCheck> checks, WriteContext context) {
+        if (checks.isEmpty()) return;
+        context.transaction().advanceSnapshot();
+        Map<Keyspace, List<KeyCheck>> needingParent = new LinkedHashMap<>();
+        for (KeyCheck check : checks) {
+            context.functions().checkInterrupt();
+
+            if (check.cause != Cause.CHILD_WRITTEN && !check.hasChildren(context)) continue;
+            if (check.cause == Cause.RESTRICTED_PARENT_REMOVED)
+                throw check.link.stillReferenced(check.key, context);
+            needingParent
+                    .computeIfAbsent(
+                            check.link.parent().storage().keyspace(), _ -> new ArrayList<>())
+                    .add(check);
+        }
+        needingParent.values().forEach(group -> lockParents(group, context));
+    }
+
+    private static void lockParents(List<KeyCheck> checks, WriteContext context) {
+        RowStore parents = context.transaction().rows(checks.getFirst().link.parent());
+        List<Bytes> entries =
+                checks.stream().map(check -> check.link.parentEntry(check.key)).toList();
+        Iterator<@Nullable Bytes> found = parents.lock(entries, SHARED).iterator();
+        for (KeyCheck check : checks) {
+            if (found.next() != null) continue;
+            if (check.cause != Cause.CHILD_WRITTEN)
+                throw check.link.stillReferenced(check.key, context);
+            // The child may have been changed or deleted again since.
+            if (check.hasChildren(context)) throw check.link.missingParent(check.key, context);
+        }
+    }
+
+    private boolean hasChildren(WriteContext context) {
+        RowStore children = context.transaction().rows(link.child());
+        return !new KvCursor(children::scanVerified, link.childEntries(key, 1))
+                .nextPage()
+                .isEmpty();
+    }
+
+    static void requireWithinLimit(int pendingChecks) {
+        if (pendingChecks <= KvTransaction.MAX_ROWS) return;
+        throw SqlErrors.of(
+                        SqlState.PROGRAM_LIMIT_EXCEEDED,
+                        "a transaction can check at most %s foreign key values",
+                        KvTransaction.MAX_ROWS)
+                .withHint("Add the foreign key after loading the table.");
+    }
+}

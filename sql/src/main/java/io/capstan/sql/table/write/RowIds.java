@@ -1,0 +1,21 @@
+package io.capstan.sql.table.write;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.wire.WireWriter;
+
+/// Generates the keys of rows in tables without a primary key, without a round trip: the time, so
+/// that a scan returns rows about in the order of their insertion, then 64 random bits that tell
+/// sessions apart.
+public final class RowIds {
+    private final long sessionBits;
+    private long lastMicros;
+
+    public RowIds(long sessionBits) {
+        this.sessionBits = sessionBits;
+    }
+
+    public Bytes next(long unixMicros) {
+        lastMicros = Math.max(lastMicros + 1, unixMicros);
+        return new WireWriter(2 * Long.BYTES).i64(lastMicros).i64(sessionBits).take();
+    }
+}

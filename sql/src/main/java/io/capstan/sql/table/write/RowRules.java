@@ -1,0 +1,148 @@
+package io.capstan.sql.table.write;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.request.RequestLimits;
+import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.expression.Execution;
+import io.capstan.sql.expression.Rows;
+import io.capstan.sql.schema.ColumnDefault;
+import io.capstan.sql.schema.IndexDefinition;
+import io.capstan.sql.schema.TableColumn;
+import io.capstan.sql.type.CastContext;
+import io.capstan.sql.type.Casts;
+import io.capstan.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Applies the rules that concern one row alone, during one statement: defaults, generated columns,
+/// NOT NULL, CHECK, and the limits of keys and values.
+public final class RowRules {
+    private final WritableTable table;
+    private final List<TableColumn> columns;
+    private final WriteContext context;
+    private final Execution execution;
+
+    public RowRules(WritableTable table, WriteContext context) {
+        this.table = table;
+        this.columns = table.definition().columns();
+        this.context = context;
+        this.execution = table.start(context);
+    }
+
+    /// A row in which every value is [Rows#DEFAULT].
+    public @Nullable Object[] newRow() {
+        @Nullable Object[] row = new Object[table.stored().width()];
+        Arrays.fill(row, Rows.DEFAULT);
+        return row;
+    }
+
+    /// Replaces every [Rows#DEFAULT] in the row, and computes its generated columns.
+    public void complete(@Nullable Object[] row) {
+        for (int i = 0; i < row.length; i++) {
+            if (Rows.DEFAULT.equals(row[i]))
+                row[i] = i < columns.size() ? defaultValue(i, row) : context.newRowId();
+        }
+        for (int i = 0; i < columns.size(); i++) {
+            if (columns.get(i).defaultValue() instanceof ColumnDefault.Generated)
+                row[i] = evaluateDefault(i, row);
+        }
+    }
+
+    private @Nullable Object defaultValue(int position, @Nullable Object[] row) {
+        TableColumn column = columns.get(position);
+        return switch (column.defaultValue()) {
+            case ColumnDefault.None _, ColumnDefault.Generated _ -> null;
+            case ColumnDefault.Identity identity -> nextValue(identity.sequenceOid(), column);
+            case ColumnDefault.Value value ->
+                    value.sequenceOid() == 0
+                            ? evaluateDefault(position, row)
+                            : nextValue(value.sequenceOid(), column);
+        };
+    }
+
+    private @Nullable Object evaluateDefault(int position, @Nullable Object[] row) {
+        return Objects.requireNonNull(table.defaultOf(position)).evaluate(execution, row);
+    }
+
+    private @Nullable Object nextValue(int sequenceOid, TableColumn column) {
+        long value = context.sequences().nextValue(context.names().catalog().sequence(sequenceOid));
+        return Casts.find(SqlType.INT8, column.type(), CastContext.ASSIGNMENT)
+                .orElseThrow()
+                .apply(value, context.functions());
+    }
+
+    void validate(@Nullable Object[] row) {
+        for (int i = 0; i < columns.size(); i++) {
+            if (row[i] == null && columns.get(i).notNull())
+                throw violations().nullValue(columns.get(i), row);
+        }
+        for (WritableTable.Check check : table.checks()) {
+            if (violates(check, row)) throw violations().failedCheck(check.definition(), row);
+        }
+    }
+
+    boolean violates(WritableTable.Check check, @Nullable Object[] row) {
+        return Objects.equals(check.condition().evaluate(execution, row), false);
+    }
+
+    KeyedRow keyed(@Nullable Object[] row) {
+        Bytes key = table.stored().keyOf(row);
+        if (key.isEmpty()) {
+            validate(row);
+            throw new SqlException(
+                    SqlState.INVALID_PARAMETER_VALUE,
+                    "the key of a key-value table must not be empty");
+        }
+        if (key.length() > RequestLimits.MAX_KEY_BYTES)
+            throw keyTooLong(key, table.definition().primaryKey().orElseThrow());
+        List<BoundIndex.Entry> entries = new ArrayList<>();
+        for (BoundIndex index : table.indexes()) {
+            BoundIndex.Entry entry = index.entry(execution, row, key);
+            if (entry == null) continue;
+            if (entry.key().length() > RequestLimits.MAX_KEY_BYTES)
+                throw keyTooLong(entry.key(), index.definition());
+            entries.add(entry);
+        }
+        return new KeyedRow(row, key, entries);
+    }
+
+    Bytes encode(@Nullable Object[] row) {
+        Bytes value = table.stored().format().value(row);
+        if (value.length() <= RequestLimits.MAX_VALUE_BYTES) return value;
+        throw SqlErrors.of(
+                SqlState.PROGRAM_LIMIT_EXCEEDED,
+                "row is too big: size %s, maximum size %s",
+                value.length(),
+                RequestLimits.MAX_VALUE_BYTES);
+    }
+
+    /// The row's key in an index, as in `(a, b)=(1, 2)`.
+    String describeKey(IndexDefinition index, @Nullable Object[] row) {
+        if (index.isPrimary()) return violations().describe(index.columns(), row);
+        BoundIndex bound =
+                table.indexes().stream()
+                        .filter(found -> found.definition().equals(index))
+                        .findFirst()
+                        .orElseThrow();
+        return violations().describe(index.parts(), bound.types(), bound.values(execution, row));
+    }
+
+    Violations violations() {
+        return new Violations(table.stored(), context.functions());
+    }
+
+    private static SqlException keyTooLong(Bytes key, IndexDefinition index) {
+        return SqlErrors.of(
+                        SqlState.PROGRAM_LIMIT_EXCEEDED,
+                        "index row size %s exceeds maximum %s for index \"%s\"",
+                        key.length(),
+                        RequestLimits.MAX_KEY_BYTES,
+                        index.name())
+                .withHint("Index a hash of the value instead, such as md5(column).");
+    }
+}

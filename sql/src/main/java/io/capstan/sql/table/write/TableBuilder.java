@@ -1,0 +1,125 @@
+package io.capstan.sql.table.write;
+
+import io.capstan.core.Bytes;
+import io.capstan.sql.relation.RowCursor;
+import io.capstan.sql.schema.ForeignKey;
+import io.capstan.sql.schema.IndexDefinition;
+import io.capstan.sql.schema.TableColumn;
+import io.capstan.sql.schema.TableDefinition;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Brings the rows of a table in line with its changed definition: fills new storage and checks new
+/// constraints. The caller has excluded other writers.
+public final class TableBuilder {
+    private final WriteContext context;
+    private final WritableTable table;
+    private final RowRules rules;
+
+    public TableBuilder(WriteContext context, TableDefinition definition) {
+        this.context = context;
+        this.table = context.writable(definition);
+        this.rules = new RowRules(table, context);
+    }
+
+    /// Checks NOT NULL and the validated CHECK constraints for all `rows`, and writes those of
+    /// their keys that belong to the empty storage `storageIds`. Returns the number of rows.
+    public long fill(RowCursor rows, List<Integer> storageIds) {
+        var batches = new RowBatches(rows, context.functions());
+        boolean large = batches.isLarge();
+        batches.forEach(batch -> {
+            for (@Nullable Object[] row : batch) validate(row);
+            if (storageIds.isEmpty()) return;
+            write(
+                    batch,
+                    storageIds,
+                    new WriteBuffer(
+                            context.transaction()
+                                    .writeTarget(table.definition(), storageIds, large)));
+        });
+        context.transaction().advanceSnapshot();
+        return batches.rowCount();
+    }
+
+    private void write(
+            List<@Nullable Object[]> batch, List<Integer> storageIds, WriteBuffer buffer) {
+        boolean writesRows = storageIds.contains(table.definition().storage().id());
+        List<IndexDefinition> unique =
+                table.definition().indexes().stream()
+                        .filter(index ->
+                                index.isPrimary()
+                                        ? writesRows
+                                        : index.isUnique()
+                                                && storageIds.contains(index.storageId()))
+                        .toList();
+        List<KeyedRow> rows = new ArrayList<>();
+        for (@Nullable Object[] row : batch) rows.add(rules.keyed(row));
+        buffer.lock(uniqueKeys(rows, unique));
+        for (KeyedRow row : rows) {
+            for (IndexDefinition index : unique) requireUnique(row, index, buffer);
+            if (writesRows) buffer.write(row.key(), rules.encode(row.values()));
+            for (BoundIndex.Entry entry : row.entries()) {
+                if (storageIds.contains(entry.index().definition().storageId()))
+                    buffer.write(entry.key(), entry.value());
+            }
+        }
+        buffer.flush();
+    }
+
+    private static List<Bytes> uniqueKeys(List<KeyedRow> rows, List<IndexDefinition> indexes) {
+        List<Bytes> keys = new ArrayList<>();
+        for (KeyedRow row : rows) {
+            for (IndexDefinition index : indexes) {
+                Bytes key = row.uniqueKeyIn(index);
+                if (key != null) keys.add(key);
+            }
+        }
+        return keys;
+    }
+
+    private void requireUnique(KeyedRow row, IndexDefinition index, WriteBuffer buffer) {
+        Bytes key = row.uniqueKeyIn(index);
+        if (key != null && buffer.current(key) != null)
+            throw rules.violations()
+                    .existingDuplicate(index, rules.describeKey(index, row.values()));
+    }
+
+    private void validate(@Nullable Object[] row) {
+        List<TableColumn> columns = table.definition().columns();
+        for (int i = 0; i < columns.size(); i++) {
+            if (row[i] == null && columns.get(i).notNull())
+                throw rules.violations().existingNull(columns.get(i));
+        }
+        for (WritableTable.Check check : table.checks()) {
+            if (check.definition().validated() && rules.violates(check, row))
+                throw rules.violations().existingRowFails(check.definition());
+        }
+    }
+
+    /// Checks that every row has its parent. Writers of the parent are excluded too.
+    public void validateForeignKey(ForeignKey key) {
+        var link = new TableLink(context.names().catalog(), table.definition(), key);
+        new RowBatches(table.stored().scanAll(context), context.functions())
+                .forEach(batch -> requireParents(link, batch));
+    }
+
+    private void requireParents(TableLink link, List<@Nullable Object[]> children) {
+        Map<Bytes, @Nullable Object[]> keys = new LinkedHashMap<>();
+        for (@Nullable Object[] child : children) {
+            @Nullable Object[] key = link.keyOfChild(child);
+            if (link.needsParent(key, context)) keys.put(link.parentEntry(key), key);
+        }
+        Iterator<@Nullable Bytes> parents =
+                context.transaction()
+                        .rows(link.parent())
+                        .getAll(List.copyOf(keys.keySet()))
+                        .iterator();
+        for (@Nullable Object[] key : keys.values()) {
+            if (parents.next() == null) throw link.missingParent(key, context);
+        }
+    }
+}

@@ -1,0 +1,127 @@
+package io.capstan.sql.table.write;
+
+import io.capstan.core.Bytes;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.schema.Catalog;
+import io.capstan.sql.schema.ForeignKey;
+import io.capstan.sql.schema.IndexDefinition;
+import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.store.KvScan;
+import io.capstan.sql.table.KeyFormat;
+import io.capstan.sql.table.StoredTable;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// A foreign key with both its tables, and the two indexes that enforce it. A "key" here is the
+/// values of its columns, in the order of the foreign key.
+final class TableLink {
+    private final ForeignKey key;
+    private final TableDefinition child;
+    private final TableDefinition parent;
+    private final KeyFormat childIndex;
+    private final KeyFormat parentIndex;
+
+    TableLink(Catalog catalog, TableDefinition child, ForeignKey key) {
+        this.key = key;
+        this.child = child;
+        this.parent = catalog.table(key.parentOid());
+        childIndex =
+                find(
+                        child,
+                        index ->
+                                index.kind() == IndexDefinition.Kind.REFERENCING
+                                        && index.columns().equals(key.columns()));
+        boolean toPrimaryKey =
+                parent.primaryKey()
+                        .filter(index -> index.oid() == key.parentIndexOid())
+                        .isPresent();
+        parentIndex =
+                find(
+                        parent,
+                        index ->
+                                toPrimaryKey
+                                        ? index.kind() == IndexDefinition.Kind.REFERENCED
+                                        : index.oid() == key.parentIndexOid());
+    }
+
+    private static KeyFormat find(TableDefinition table, Predicate<IndexDefinition> wanted) {
+        return KeyFormat.of(
+                table, table.allIndexes().stream().filter(wanted).findFirst().orElseThrow());
+    }
+
+    ForeignKey key() {
+        return key;
+    }
+
+    TableDefinition child() {
+        return child;
+    }
+
+    TableDefinition parent() {
+        return parent;
+    }
+
+    @Nullable Object[] keyOfChild(@Nullable Object[] row) {
+        return valuesOf(child, key.columns(), row);
+    }
+
+    @Nullable Object[] keyOfParent(@Nullable Object[] row) {
+        return valuesOf(parent, key.parentColumns(), row);
+    }
+
+    /// The entry that exists for as long as a parent has this key.
+    Bytes parentEntry(@Nullable Object[] values) {
+        @Nullable Object[] ordered = new Object[values.length];
+        for (int i = 0; i < ordered.length; i++)
+            ordered[i] = values[key.parentColumns().indexOf(parentIndex.parts().get(i).column())];
+        return parentIndex.key(ordered);
+    }
+
+    boolean isSameKey(@Nullable Object[] one, @Nullable Object[] other) {
+        return parentEntry(one).equals(parentEntry(other));
+    }
+
+    /// The entries of the children that have this key.
+    KvScan childEntries(@Nullable Object[] values, int expectedRows) {
+        return KeyFormat.Span.ofPrefix(childIndex.key(values)).scan(child, expectedRows);
+    }
+
+    /// Whether a child with this key needs a parent. Throws if MATCH FULL forbids the key.
+    boolean needsParent(@Nullable Object[] values, WriteContext context) {
+        if (!hasNull(values)) return true;
+        if (key.matchFull() && Arrays.stream(values).anyMatch(Objects::nonNull))
+            throw missingParent(values, context);
+        return false;
+    }
+
+    SqlException missingParent(@Nullable Object[] values, WriteContext context) {
+        return violations(child, context).missingParent(this, values);
+    }
+
+    SqlException stillReferenced(@Nullable Object[] values, WriteContext context) {
+        return violations(child, context)
+                .stillReferenced(
+                        this,
+                        violations(parent, context).describeValues(key.parentColumns(), values));
+    }
+
+    static boolean hasNull(@Nullable Object[] values) {
+        return Arrays.asList(values).contains(null);
+    }
+
+    static @Nullable Object[] valuesOf(
+            TableDefinition table, List<Integer> columns, @Nullable Object[] row) {
+        @Nullable Object[] values = new Object[columns.size()];
+        for (int i = 0; i < values.length; i++) values[i] = row[table.position(columns.get(i))];
+        return values;
+    }
+
+    private static Violations violations(TableDefinition table, WriteContext context) {
+        return new Violations(
+                new StoredTable(context.names().catalog().schema(table.schemaOid()).name(), table),
+                context.functions());
+    }
+}

@@ -1,0 +1,167 @@
+package io.capstan.sql.table.write;
+
+import io.capstan.core.Bytes;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.schema.IndexDefinition;
+import io.capstan.sql.store.KvException;
+import io.capstan.sql.table.StoredTable;
+import io.capstan.sql.table.transaction.RowStore;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Inserts, updates and deletes the rows of one table for one statement.
+public final class TableWriter {
+    private record KeyedChange(@Nullable KeyedRow before, @Nullable KeyedRow after) {
+        boolean keepsKey() {
+            return before != null && after != null && before.key().equals(after.key());
+        }
+    }
+
+    private final WritableTable table;
+    private final StoredTable stored;
+    private final RowRules rules;
+    private final WriteBuffer buffer;
+    private final ForeignKeyChecks foreignKeys;
+
+    TableWriter(
+            WritableTable table, RowRules rules, WriteBuffer buffer, ForeignKeyChecks foreignKeys) {
+        this.table = table;
+        this.stored = table.stored();
+        this.rules = rules;
+        this.buffer = buffer;
+        this.foreignKeys = foreignKeys;
+    }
+
+    public RowRules rules() {
+        return rules;
+    }
+
+    /// Whether this statement has already written the row with this row's key.
+    public boolean hasWritten(@Nullable Object[] row) {
+        return buffer.isWritten(stored.keyOf(row));
+    }
+
+    public void insert(List<@Nullable Object[]> rows) {
+        List<RowChange> changes = new ArrayList<>(rows.size());
+        for (@Nullable Object[] row : rows) changes.add(new RowChange(null, row));
+        apply(changes);
+    }
+
+    /// Applies changes in order, with at most one round trip. New rows must be complete.
+    public void apply(List<RowChange> changes) {
+        List<KeyedChange> keyed = new ArrayList<>(changes.size());
+        List<Bytes> uniqueKeys = new ArrayList<>();
+        for (RowChange change : changes) {
+            keyed.add(new KeyedChange(keyed(change.before()), keyed(change.after())));
+            addKeysToLock(keyed.getLast(), uniqueKeys);
+        }
+        buffer.lock(uniqueKeys);
+        for (KeyedChange change : keyed) {
+            if (change.before() != null) remove(change.before(), change.after());
+            if (change.after() != null) add(change.after(), change.before());
+        }
+        for (RowChange change : changes) foreignKeys.rowChanged(table, change);
+        buffer.endBatch();
+    }
+
+    /// Locks the unique keys of rows that may be inserted one by one.
+    public void lockKeysOf(List<@Nullable Object[]> rows) {
+        List<Bytes> uniqueKeys = new ArrayList<>();
+        for (@Nullable Object[] row : rows)
+            addKeysToLock(new KeyedChange(null, rules.keyed(row)), uniqueKeys);
+        buffer.lock(uniqueKeys);
+    }
+
+    /// Validates a new row. Returns, locked, the row that has its key in one of these indexes.
+    public @Nullable Object @Nullable [] findDuplicate(
+            @Nullable Object[] row, List<IndexDefinition> indexes) {
+        rules.validate(row);
+        KeyedRow keyed = rules.keyed(row);
+        for (IndexDefinition index : indexes) {
+            Bytes key = keyed.uniqueKeyIn(index);
+            Bytes found = key == null ? null : buffer.current(key);
+            if (found == null) continue;
+            Bytes rowKey = index.isPrimary() ? keyed.key() : stored.rowKey(found);
+            Bytes value = buffer.current(rowKey);
+            // Only if the lock on the entry was lost; the commit would fail as well.
+            if (value == null)
+                throw new KvException(
+                        KvException.Kind.SERIALIZATION,
+                        "could not serialize access due to concurrent delete");
+            return stored.decode(rowKey, value);
+        }
+        return null;
+    }
+
+    /// Validates new rows, and leaves out those that have a duplicate in the snapshot. It takes no
+    /// locks, so transactions that skip the same row do not wait for each other.
+    public List<@Nullable Object[]> withoutVisibleDuplicates(
+            List<@Nullable Object[]> rows, List<IndexDefinition> indexes, RowStore snapshot) {
+        List<Bytes> keys = new ArrayList<>();
+        List<Integer> rowOfKey = new ArrayList<>();
+        for (int i = 0; i < rows.size(); i++) {
+            rules.validate(rows.get(i));
+            KeyedRow keyed = rules.keyed(rows.get(i));
+            for (IndexDefinition index : indexes) {
+                Bytes key = keyed.uniqueKeyIn(index);
+                if (key == null || buffer.isWritten(key)) continue;
+                keys.add(key);
+                rowOfKey.add(i);
+            }
+        }
+        var duplicates = new BitSet();
+        List<@Nullable Bytes> found = snapshot.getAll(keys);
+        for (int i = 0; i < keys.size(); i++) {
+            if (found.get(i) != null) duplicates.set(rowOfKey.get(i));
+        }
+        List<@Nullable Object[]> remaining = new ArrayList<>();
+        for (int i = duplicates.nextClearBit(0);
+                i < rows.size();
+                i = duplicates.nextClearBit(i + 1)) remaining.add(rows.get(i));
+        return remaining;
+    }
+
+    void flush() {
+        buffer.flush();
+    }
+
+    private @Nullable KeyedRow keyed(@Nullable Object @Nullable [] row) {
+        return row == null ? null : rules.keyed(row);
+    }
+
+    private void addKeysToLock(KeyedChange change, List<Bytes> keys) {
+        if (change.before() != null) {
+            for (BoundIndex.Entry entry : change.before().entriesNotIn(change.after())) {
+                if (entry.unique()) keys.add(entry.key());
+            }
+        }
+        if (change.after() == null) return;
+        if (!stored.hasRowId() && !change.keepsKey()) keys.add(change.after().key());
+        for (BoundIndex.Entry entry : change.after().entriesNotIn(change.before())) {
+            if (entry.needsCheck()) keys.add(entry.key());
+        }
+    }
+
+    private void remove(KeyedRow row, @Nullable KeyedRow successor) {
+        buffer.write(row.key(), null);
+        for (BoundIndex.Entry entry : row.entriesNotIn(successor)) buffer.write(entry.key(), null);
+    }
+
+    private void add(KeyedRow row, @Nullable KeyedRow predecessor) {
+        rules.validate(row.values());
+        if (!stored.hasRowId() && buffer.current(row.key()) != null)
+            throw duplicate(table.definition().primaryKey().orElseThrow(), row);
+        buffer.write(row.key(), rules.encode(row.values()));
+        for (BoundIndex.Entry entry : row.entriesNotIn(predecessor)) {
+            if (entry.needsCheck() && buffer.current(entry.key()) != null)
+                throw duplicate(entry.index().definition(), row);
+            buffer.write(entry.key(), entry.value());
+        }
+    }
+
+    private SqlException duplicate(IndexDefinition index, KeyedRow row) {
+        return rules.violations().duplicate(index, rules.describeKey(index, row.values()));
+    }
+}

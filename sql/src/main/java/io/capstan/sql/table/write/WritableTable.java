@@ -1,0 +1,137 @@
+package io.capstan.sql.table.write;
+
+import io.capstan.sql.binder.BoundStatement;
+import io.capstan.sql.binder.Clause;
+import io.capstan.sql.binder.RowExpression;
+import io.capstan.sql.binder.RowScope;
+import io.capstan.sql.binder.StatementBinder;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.expression.Execution;
+import io.capstan.sql.parser.Parser;
+import io.capstan.sql.relation.Column;
+import io.capstan.sql.relation.Namespace;
+import io.capstan.sql.schema.Catalog;
+import io.capstan.sql.schema.CheckConstraint;
+import io.capstan.sql.schema.ColumnDefault;
+import io.capstan.sql.schema.TableColumn;
+import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.table.CatalogNamespace;
+import io.capstan.sql.table.StoredTable;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// A table with its defaults, checks, indexes and foreign keys bound. Plans share it.
+public final class WritableTable {
+    /// A CHECK constraint that can be evaluated.
+    record Check(CheckConstraint definition, RowExpression condition) {}
+
+    private final StoredTable stored;
+    private final List<@Nullable RowExpression> defaults = new ArrayList<>();
+    private final List<Check> checks;
+    private final List<BoundIndex> indexes;
+    private final List<TableLink> parents;
+    private final List<TableLink> children;
+    private final BoundStatement expressions;
+
+    public WritableTable(CatalogNamespace names, TableDefinition table) {
+        stored = (StoredTable) names.relation(table);
+        StatementBinder binder = expressionBinder(names);
+        RowScope scope = binder.scope(table.name(), stored.columns());
+        try {
+            for (int i = 0; i < table.columns().size(); i++)
+                defaults.add(bindDefault(scope, table.columns().get(i), stored.columns().get(i)));
+            checks =
+                    table.checks().stream()
+                            .sorted(Comparator.comparing(CheckConstraint::name))
+                            .map(check ->
+                                    new Check(
+                                            check,
+                                            scope.condition(
+                                                    Parser.parseExpression(check.condition().sql()),
+                                                    Clause.CHECK)))
+                            .toList();
+            indexes =
+                    table.allIndexes().stream()
+                            .filter(index -> !index.isPrimary())
+                            .map(index -> new BoundIndex(table, index, scope))
+                            .toList();
+        } catch (SqlException error) {
+            throw error.withoutPosition();
+        }
+        expressions = binder.finish();
+        Catalog catalog = names.catalog();
+        parents =
+                table.foreignKeys().stream()
+                        .map(key -> new TableLink(catalog, table, key))
+                        .toList();
+        children =
+                catalog.referencesTo(table.oid()).stream()
+                        .map(found -> new TableLink(catalog, found.child(), found.key()))
+                        .toList();
+    }
+
+    /// A binder for what a definition contains, which has no parameters and changes no rows.
+    public static StatementBinder expressionBinder(Namespace names) {
+        return StatementBinder.withoutParameters(
+                names,
+                (_, _) -> {
+                    throw SqlException.unsupported(
+                            "a data-modifying statement inside a definition");
+                });
+    }
+
+    private static @Nullable RowExpression bindDefault(
+            RowScope scope, TableColumn column, Column target) {
+        return switch (column.defaultValue()) {
+            case ColumnDefault.None _, ColumnDefault.Identity _ -> null;
+            case ColumnDefault.Value value ->
+                    value.sequenceOid() != 0
+                            ? null
+                            : scope.assignment(
+                                    Parser.parseExpression(value.expression().sql()),
+                                    target,
+                                    Clause.COLUMN_DEFAULT);
+            case ColumnDefault.Generated generated ->
+                    scope.assignment(
+                            Parser.parseExpression(generated.expression().sql()),
+                            target,
+                            Clause.GENERATED_COLUMN);
+        };
+    }
+
+    public StoredTable stored() {
+        return stored;
+    }
+
+    public TableDefinition definition() {
+        return stored.definition();
+    }
+
+    Execution start(WriteContext context) {
+        return expressions.start(context, new Object[0]);
+    }
+
+    @Nullable RowExpression defaultOf(int position) {
+        return defaults.get(position);
+    }
+
+    List<Check> checks() {
+        return checks;
+    }
+
+    List<BoundIndex> indexes() {
+        return indexes;
+    }
+
+    /// The table's own foreign keys.
+    List<TableLink> parents() {
+        return parents;
+    }
+
+    /// The foreign keys that refer to the table.
+    List<TableLink> children() {
+        return children;
+    }
+}

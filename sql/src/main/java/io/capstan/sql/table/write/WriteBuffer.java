@@ -1,0 +1,78 @@
+package io.capstan.sql.table.write;
+
+import io.capstan.core.Bytes;
+import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.store.KvTransaction;
+import io.capstan.sql.table.transaction.WriteTarget;
+import java.util.Collection;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// The writes of a statement to one table, over the values of the keys that it has locked. Null
+/// stands for an absent row.
+final class WriteBuffer {
+    private final WriteTarget target;
+    private final Map<Bytes, @Nullable Bytes> locked = new LinkedHashMap<>();
+    private final Map<Bytes, @Nullable Bytes> written = new LinkedHashMap<>();
+    private long writtenBytes;
+
+    WriteBuffer(WriteTarget target) {
+        this.target = target;
+    }
+
+    /// Locks, in one round trip, those keys that are not locked yet. They are sorted, so that two
+    /// statements with the same keys do not deadlock.
+    void lock(Collection<Bytes> keys) {
+        var missing = new TreeSet<Bytes>();
+        for (Bytes key : keys) {
+            if (!locked.containsKey(key) && !written.containsKey(key)) missing.add(key);
+        }
+        if (missing.isEmpty()) return;
+        Iterator<@Nullable Bytes> values = target.lockForWrite(List.copyOf(missing)).iterator();
+        for (Bytes key : missing) locked.put(key, values.next());
+    }
+
+    /// The key's value after the writes so far. Locks the key if necessary.
+    @Nullable Bytes current(Bytes key) {
+        if (written.containsKey(key)) return written.get(key);
+        if (!locked.containsKey(key)) lock(List.of(key));
+        return locked.get(key);
+    }
+
+    boolean isWritten(Bytes key) {
+        return written.containsKey(key);
+    }
+
+    void write(Bytes key, @Nullable Bytes value) {
+        written.put(key, value);
+        writtenBytes += key.length() + (value == null ? 0 : value.length());
+        if (written.size() <= KvTransaction.MAX_ROWS && writtenBytes <= KvTransaction.MAX_BYTES)
+            return;
+        throw SqlErrors.of(
+                        SqlState.PROGRAM_LIMIT_EXCEEDED,
+                        "a transaction can write at most %s rows and index entries, and %s MiB",
+                        KvTransaction.MAX_ROWS,
+                        KvTransaction.MAX_BYTES >> 20)
+                .withHint(
+                        "Split the work into several transactions. A load has no limit if the same"
+                                + " READ COMMITTED transaction has just created or truncated the"
+                                + " table.");
+    }
+
+    /// A bulk load takes every batch at once; other targets wait for [#flush].
+    void endBatch() {
+        if (target.isBulkLoad()) flush();
+    }
+
+    void flush() {
+        if (!written.isEmpty()) target.write(written);
+        written.clear();
+        locked.clear();
+        writtenBytes = 0;
+    }
+}

@@ -1,0 +1,23 @@
+package io.capstan.sql.type;
+
+/// The Java class of a type's values. Types that share it are ordered and stored alike.
+enum Representation {
+    BOOLEAN,
+    /// Integers of every width, OIDs, and the counts of days or microseconds of `DateTimes`.
+    LONG,
+    /// A `BigDecimal` without a negative scale, or a `Double` for NaN and the infinities.
+    DECIMAL,
+    FLOAT,
+    DOUBLE,
+    STRING,
+    /// A `String` whose trailing spaces do not count.
+    PADDED_STRING,
+    BYTES,
+    INTERVAL,
+    UUID,
+    JSON,
+    /// [ArrayValue].
+    ARRAY,
+    /// [RecordValue].
+    RECORD
+}

@@ -1,0 +1,153 @@
+package io.capstan.sql.type;
+
+import io.capstan.core.Bytes;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.type.json.Json;
+import io.capstan.sql.type.json.JsonParser;
+import io.capstan.sql.type.json.JsonText;
+import io.capstan.sql.type.number.Floats;
+import io.capstan.sql.type.number.Integers;
+import io.capstan.sql.type.number.Numerics;
+import io.capstan.sql.type.time.DateTimeParser;
+import io.capstan.sql.type.time.DateTimeText;
+import io.capstan.sql.type.time.Interval;
+import io.capstan.sql.type.time.IntervalParser;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.UUID;
+import java.util.regex.Pattern;
+
+/// Values as text: in literals, in casts, and in the text format of the wire protocol.
+public final class TextFormat {
+    private static final Pattern UUID_DIGITS =
+            Pattern.compile("\\p{XDigit}{4}(-?\\p{XDigit}{4}){7}");
+
+    private TextFormat() {}
+
+    public static String format(SqlType type, Object value, TypeContext context) {
+        if (type.isArray()) return CompositeText.array(type.element(), (ArrayValue) value, context);
+        return switch (type.kind()) {
+            case BOOL -> (Boolean) value ? "t" : "f";
+            case INT2, INT4, INT8, OID, XID, UUID -> value.toString();
+            case TEXT, VARCHAR, BPCHAR, NAME, CHAR, JSON, PG_NODE_TREE, ACLITEM, VOID, UNKNOWN ->
+                    (String) value;
+            case NUMERIC -> Numerics.format((Number) value);
+            case FLOAT4, FLOAT8 -> Floats.format((Number) value);
+            case BYTEA -> "\\x" + ((Bytes) value).hex();
+            case DATE -> DateTimeText.date((Long) value);
+            case TIME -> DateTimeText.time((Long) value);
+            case TIMESTAMP -> DateTimeText.timestamp((Long) value, null);
+            case TIMESTAMPTZ -> DateTimeText.timestamp((Long) value, context.timeZone());
+            case INTERVAL -> DateTimeText.interval((Interval) value);
+            case JSONB -> JsonText.format((Json) value);
+            case REGCLASS, REGTYPE, REGPROC, REGNAMESPACE, REGROLE ->
+                    objectName(type.kind(), (Long) value, context);
+            case INT2VECTOR, OIDVECTOR -> CompositeText.vector((ArrayValue) value);
+            case RECORD -> CompositeText.record((RecordValue) value, context);
+        };
+    }
+
+    /// Reads a value and fits it to the type's modifiers as an assignment does.
+    public static Object parse(SqlType type, String text, TypeContext context) {
+        return Typmods.apply(type, parseUnfitted(type, text, context), false);
+    }
+
+    static Object parseUnfitted(SqlType type, String text, TypeContext context) {
+        ValueLimits.checkLength(text.length());
+        if (type.isArray()) return parseElements(type.element(), ArrayParser.parse(text), context);
+        return switch (type.kind()) {
+            case BOOL -> parseBoolean(text);
+            case INT2 -> Integers.parse(text, Short.MIN_VALUE, Short.MAX_VALUE, "smallint");
+            case INT4 -> Integers.parse(text, Integer.MIN_VALUE, Integer.MAX_VALUE, "integer");
+            case INT8 -> Integers.parse(text, Long.MIN_VALUE, Long.MAX_VALUE, "bigint");
+            case OID, XID -> Integers.parseOid(text);
+            case NUMERIC -> Numerics.parse(text);
+            case FLOAT4 -> Floats.parseFloat(text);
+            case FLOAT8 -> Floats.parseDouble(text);
+            case TEXT, VARCHAR, BPCHAR, PG_NODE_TREE, ACLITEM, UNKNOWN -> text;
+            case NAME -> Texts.truncateToName(text);
+            case CHAR -> Texts.slice(text, 0, 1);
+            case VOID -> "";
+            case BYTEA -> ByteaText.parse(text);
+            case DATE -> dateTime(text, "date", context).date();
+            case TIME -> dateTime(text, "time", context).time();
+            case TIMESTAMP -> dateTime(text, "timestamp", context).timestamp();
+            case TIMESTAMPTZ -> dateTime(text, type.displayName(), context).instant();
+            case INTERVAL -> IntervalParser.parse(text, Typmods.intervalFields(type.typmod()));
+            case UUID -> parseUuid(text);
+            case JSON -> JsonParser.validate(text);
+            case JSONB -> JsonParser.parse(text);
+            case REGCLASS, REGTYPE, REGPROC, REGNAMESPACE, REGROLE ->
+                    objectId(type.kind(), text, context);
+            case INT2VECTOR, OIDVECTOR -> parseElements(type.element(), splitVector(text), context);
+            case RECORD -> throw recordInput();
+        };
+    }
+
+    static SqlException recordInput() {
+        return new SqlException(
+                SqlState.FEATURE_NOT_SUPPORTED,
+                "input of anonymous composite types is not implemented");
+    }
+
+    private static ArrayValue parseElements(
+            SqlType element, ArrayValue texts, TypeContext context) {
+        return texts.map(text -> {
+            context.checkInterrupt();
+            return parseUnfitted(element, (String) text, context);
+        });
+    }
+
+    private static ArrayValue splitVector(String text) {
+        if (text.isBlank()) return ArrayValue.EMPTY;
+        return ArrayValue.vector(
+                List.of(text.strip().split("\\s+", ValueLimits.MAX_ARRAY_ELEMENTS + 1)));
+    }
+
+    private static DateTimeParser dateTime(String text, String typeName, TypeContext context) {
+        return new DateTimeParser(
+                text, typeName, context.timeZone(), context::transactionUnixMicros);
+    }
+
+    private static boolean parseBoolean(String text) {
+        return switch (text.strip().toLowerCase(Locale.ROOT)) {
+            case "t", "tr", "tru", "true", "y", "ye", "yes", "on", "1" -> true;
+            case "f", "fa", "fal", "fals", "false", "n", "no", "of", "off", "0" -> false;
+            default -> throw invalid(SqlType.BOOL, text);
+        };
+    }
+
+    private static UUID parseUuid(String text) {
+        String bare =
+                text.startsWith("{") && text.endsWith("}")
+                        ? text.substring(1, text.length() - 1)
+                        : text;
+        if (!UUID_DIGITS.matcher(bare).matches()) throw invalid(SqlType.UUID, text);
+        String digits = bare.replace("-", "");
+        return new UUID(
+                HexFormat.fromHexDigitsToLong(digits, 0, 16),
+                HexFormat.fromHexDigitsToLong(digits, 16, 32));
+    }
+
+    private static String objectName(TypeKind kind, long oid, TypeContext context) {
+        if (oid == 0) return "-";
+        if (kind != TypeKind.REGTYPE) return context.objectName(kind, oid);
+        return SqlType.byOid(oid).map(SqlType::displayName).orElse(Long.toString(oid));
+    }
+
+    private static long objectId(TypeKind kind, String name, TypeContext context) {
+        if (name.equals("-")) return 0;
+        if (name.matches("\\d+")) return Integers.parseOid(name);
+        return kind == TypeKind.REGTYPE
+                ? TypeNames.parse(name).oid()
+                : context.objectId(kind, name);
+    }
+
+    static SqlException invalid(SqlType type, String text) {
+        return new SqlException(
+                SqlState.INVALID_TEXT_REPRESENTATION,
+                "invalid input syntax for type " + type.displayName() + ": \"" + text + "\"");
+    }
+}

@@ -1,0 +1,51 @@
+package io.capstan.sql.type;
+
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+
+/// What conversions of values need from the session.
+public interface TypeContext {
+    /// For constants and tests: it is always 1970 in UTC, and there is no catalog.
+    TypeContext UTC =
+            new TypeContext() {
+                @Override
+                public ZoneId timeZone() {
+                    return ZoneOffset.UTC;
+                }
+
+                @Override
+                public long transactionUnixMicros() {
+                    return 0;
+                }
+
+                @Override
+                public String objectName(TypeKind kind, long oid) {
+                    return Long.toString(oid);
+                }
+
+                @Override
+                public long objectId(TypeKind kind, String name) {
+                    throw new SqlException(
+                            SqlState.UNDEFINED_OBJECT, "object \"" + name + "\" does not exist");
+                }
+
+                @Override
+                public void checkInterrupt() {}
+            };
+
+    ZoneId timeZone();
+
+    long transactionUnixMicros();
+
+    /// The text of a `regclass`, `regproc`, `regnamespace` or `regrole`: the object's name, or the
+    /// number if there is no such object.
+    String objectName(TypeKind kind, long oid);
+
+    /// The reverse of [#objectName]. Throws if there is no such object.
+    long objectId(TypeKind kind, String name);
+
+    /// Throws if the statement was cancelled or has passed its deadline.
+    void checkInterrupt();
+}

@@ -1,0 +1,160 @@
+package io.capstan.sql.type;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.wire.MalformedDataException;
+import io.capstan.core.wire.WireReader;
+import io.capstan.core.wire.WireWriter;
+import io.capstan.sql.type.json.Json;
+import io.capstan.sql.type.json.JsonParser;
+import io.capstan.sql.type.json.JsonText;
+import io.capstan.sql.type.number.Numerics;
+import io.capstan.sql.type.time.Interval;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.util.ArrayList;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/// Encodes the values of stored rows. These bytes are stored: never change them.
+///
+/// A value is a varint, 0 for NULL and otherwise one more than the length of the content, followed
+/// by the content. So a reader can skip a value without knowing its type. Integers of all widths
+/// encode alike, and so do all kinds of text.
+public final class ValueEncoding {
+    /// In the place of a `numeric`'s scale plus one: a double follows.
+    private static final int NOT_FINITE = 0;
+
+    /// The first byte of a `jsonb`: its text follows. Other values are left for other layouts.
+    private static final int JSON_AS_TEXT = 1;
+
+    private ValueEncoding() {}
+
+    public static void write(WireWriter out, SqlType type, @Nullable Object value) {
+        if (value == null) {
+            out.varint(0);
+            return;
+        }
+        Bytes content = encode(type, value);
+        out.varint(content.length() + 1L).raw(content);
+    }
+
+    public static @Nullable Object read(WireReader in, SqlType type) {
+        int header = in.varintAsInt();
+        return header == 0 ? null : decode(type, in.raw(header - 1));
+    }
+
+    public static void skip(WireReader in) {
+        in.raw(Math.max(0, in.varintAsInt() - 1));
+    }
+
+    private static Bytes encode(SqlType type, Object value) {
+        return switch (type.representation()) {
+            case BOOLEAN -> encodeLong((Boolean) value ? 1 : 0);
+            case LONG -> encodeLong((Long) value);
+            case DECIMAL -> encodeNumeric((Number) value);
+            case FLOAT -> encodeLong(Float.floatToIntBits((Float) value));
+            case DOUBLE -> encodeLong(Double.doubleToLongBits((Double) value));
+            case STRING, PADDED_STRING -> Bytes.utf8((String) value);
+            case BYTES -> (Bytes) value;
+            case INTERVAL -> encodeInterval((Interval) value);
+            case UUID ->
+                    new WireWriter(16)
+                            .i64(((UUID) value).getMostSignificantBits())
+                            .i64(((UUID) value).getLeastSignificantBits())
+                            .take();
+            case JSON ->
+                    new WireWriter()
+                            .u8(JSON_AS_TEXT)
+                            .raw(Bytes.utf8(JsonText.format((Json) value)))
+                            .take();
+            case ARRAY -> encodeArray(type.element(), (ArrayValue) value);
+            case RECORD -> throw new IllegalArgumentException("records are not stored");
+        };
+    }
+
+    private static Object decode(SqlType type, Bytes content) {
+        return switch (type.representation()) {
+            case BOOLEAN -> decodeLong(content) != 0;
+            case LONG -> decodeLong(content);
+            case DECIMAL -> decodeNumeric(new WireReader(content));
+            case FLOAT -> Float.intBitsToFloat((int) decodeLong(content));
+            case DOUBLE -> Double.longBitsToDouble(decodeLong(content));
+            case STRING, PADDED_STRING -> content.utf8();
+            case BYTES -> content;
+            case INTERVAL -> new Interval(content.intAt(0), content.intAt(4), content.longAt(8));
+            case UUID -> new UUID(content.longAt(0), content.longAt(8));
+            case JSON -> decodeJson(new WireReader(content));
+            case ARRAY -> decodeArray(type.element(), new WireReader(content));
+            case RECORD -> throw new IllegalArgumentException("records are not stored");
+        };
+    }
+
+    /// The fewest bytes of two's complement, the highest first; none for 0.
+    private static Bytes encodeLong(long value) {
+        if (value == 0) return Bytes.EMPTY;
+        int redundantBits = Long.numberOfLeadingZeros(value < 0 ? ~value : value) - 1;
+        return Bytes.ofLong(value).slice(redundantBits / Byte.SIZE, Long.BYTES);
+    }
+
+    private static long decodeLong(Bytes content) {
+        if (content.length() > Long.BYTES)
+            throw new MalformedDataException("an integer has more than eight bytes");
+        long value = content.isEmpty() ? 0 : content.at(0);
+        for (int i = 1; i < content.length(); i++)
+            value = (value << Byte.SIZE) | (content.at(i) & 0xff);
+        return value;
+    }
+
+    private static Bytes encodeNumeric(Number value) {
+        var out = new WireWriter(24);
+        if (value instanceof BigDecimal finite) {
+            BigDecimal number = Numerics.check(finite);
+            return out.varint(number.scale() + 1L)
+                    .raw(Bytes.wrap(number.unscaledValue().toByteArray()))
+                    .take();
+        }
+        return out.varint(NOT_FINITE).i64(Double.doubleToLongBits(value.doubleValue())).take();
+    }
+
+    private static Number decodeNumeric(WireReader in) {
+        int header = in.varintAsInt();
+        if (header == NOT_FINITE) return Double.longBitsToDouble(in.i64());
+        Bytes unscaled = in.raw(in.remaining());
+        if (unscaled.length() <= Long.BYTES)
+            return BigDecimal.valueOf(decodeLong(unscaled), header - 1);
+        return new BigDecimal(new BigInteger(unscaled.toArray()), header - 1);
+    }
+
+    private static Bytes encodeInterval(Interval interval) {
+        return new WireWriter(16)
+                .i32(interval.months())
+                .i32(interval.days())
+                .i64(interval.micros())
+                .take();
+    }
+
+    private static Json decodeJson(WireReader in) {
+        if (in.u8() != JSON_AS_TEXT)
+            throw new MalformedDataException("a jsonb value has an unknown layout");
+        return JsonParser.parse(in.raw(in.remaining()).utf8());
+    }
+
+    private static Bytes encodeArray(SqlType element, ArrayValue array) {
+        var out = new WireWriter().u8(array.dimensions().size());
+        for (ArrayValue.Dimension dimension : array.dimensions())
+            out.varint(Integer.toUnsignedLong(dimension.lower())).varint(dimension.length());
+        for (Object value : array.elements()) write(out, element, value);
+        return out.take();
+    }
+
+    private static ArrayValue decodeArray(SqlType element, WireReader in) {
+        var dimensions = new ArrayList<ArrayValue.Dimension>();
+        for (int left = in.u8(); left > 0; left--)
+            dimensions.add(new ArrayValue.Dimension((int) in.varint(), in.count()));
+        var elements = new ArrayList<@Nullable Object>();
+        for (int left = ArrayValue.elementCount(dimensions); left > 0; left--)
+            elements.add(read(in, element));
+        in.requireEnd();
+        return new ArrayValue(dimensions, elements);
+    }
+}

@@ -1,0 +1,191 @@
+package io.capstan.sql.differential;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.capstan.core.Bytes;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.session.TestDatabase;
+import io.capstan.sql.type.BinaryFormat;
+import io.capstan.sql.type.ByteaText;
+import io.capstan.sql.type.SqlType;
+import io.capstan.sql.type.TextFormat;
+import io.capstan.sql.type.TypeContext;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.LinkedHashSet;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// Runs the same statements on Capstan and on PostgreSQL 15, and compares command tags, column
+/// names and types, rows, SQLSTATEs and error positions. Rows may come in any order unless the
+/// statement ends with `-- ordered`.
+///
+/// The system properties `capstan.differential.seed` and `capstan.differential.count` choose other
+/// statements. `docs/sql-types.md` explains the intended differences.
+@Tag("slow")
+final class DifferentialTest {
+    private static final long SEED = Long.getLong("capstan.differential.seed", 1);
+    private static final int COUNT = Integer.getInteger("capstan.differential.count", 5000);
+
+    /// After this many statements, the tables are compared and created anew.
+    private static final int ROUND_LENGTH = 250;
+
+    private static @Nullable PostgresServer server;
+
+    private final TestDatabase capstan = new TestDatabase();
+    private final Set<String> differences = new LinkedHashSet<>();
+    private PostgresConnection postgres;
+    private int errorCount;
+
+    @BeforeAll
+    static void startPostgres() throws Exception {
+        String notice =
+                "Skipping the differential test: no PostgreSQL in " + PostgresServer.PROGRAMS;
+        if (!PostgresServer.isInstalled()) System.out.println(notice);
+        assumeTrue(PostgresServer.isInstalled(), notice);
+        server = new PostgresServer();
+    }
+
+    @AfterAll
+    static void stopPostgres() throws Exception {
+        if (server != null) server.stop();
+    }
+
+    @BeforeEach
+    void connect() throws Exception {
+        postgres = requireNonNull(server).connect();
+        postgres.run("DROP SCHEMA public CASCADE; CREATE SCHEMA public");
+    }
+
+    @AfterEach
+    void disconnect() throws IOException {
+        postgres.close();
+    }
+
+    @Test
+    void generatedStatementsGetTheAnswersOfPostgres() throws IOException {
+        var grammar = new Grammar(SEED);
+        int done = 0;
+        while (done < COUNT) done += runRound(grammar, Math.min(ROUND_LENGTH, COUNT - done));
+
+        assertNoDifferences();
+        assertThat(errorCount).as("statements that fail in PostgreSQL").isLessThan(COUNT / 2);
+    }
+
+    @Test
+    void edgeCasesGetTheAnswersOfPostgres() throws IOException {
+        for (String sql : Grammar.lines("edge-cases.sql")) compare(sql);
+
+        assertNoDifferences();
+    }
+
+    @Test
+    void everyIntendedDifferenceStillExists() throws IOException {
+        for (String line : Grammar.lines("intended-differences.sql")) {
+            Answer answer = askCapstan(line);
+            String summary =
+                    switch (answer) {
+                        case Answer.Failure failure -> failure.state();
+                        case Answer.Success success -> success.rows().toString();
+                    };
+            if (!line.endsWith(" -- " + summary)) differences.add(line + "\n  Capstan: " + answer);
+            if (answer.agreesWith(postgres.run(line)))
+                differences.add(line + "\n  PostgreSQL agrees");
+        }
+
+        assertNoDifferences();
+    }
+
+    @Test
+    void binaryFormatsAreThoseOfPostgres() throws IOException {
+        var grammar = new Grammar(SEED);
+        for (int i = 0; i < COUNT / 10; i++) {
+            String literal = grammar.generate("typed");
+            var answer =
+                    (Answer.Success)
+                            postgres.run(
+                                    "SELECT v, substr(record_send(ROW(v)), 13) FROM (SELECT "
+                                            + literal
+                                            + " AS v) s");
+            SqlType type = SqlType.byOid(answer.columns().getFirst().typeOid()).orElseThrow();
+            String text = answer.rows().getFirst().getFirst();
+            if (text.equals(Answer.NULL)) continue;
+            Bytes binary = ByteaText.parseHex(answer.rows().getFirst().getLast().substring(2));
+
+            Object value = BinaryFormat.decode(type, binary, TypeContext.UTC);
+
+            assertThat(TextFormat.format(type, value, TypeContext.UTC)).as(literal).isEqualTo(text);
+            assertThat(BinaryFormat.encode(type, value, TypeContext.UTC).hex())
+                    .as(literal)
+                    .isEqualTo(binary.hex());
+        }
+    }
+
+    /// Returns the number of statements. The round ends early once the tables may differ.
+    private int runRound(Grammar grammar, int length) throws IOException {
+        for (String sql : grammar.generateEach("start_of_round")) compare(sql);
+        for (int done = 1; done <= length; done++) {
+            for (String sql : grammar.generate("statement").split(" ;; ", -1)) {
+                if (!compare(sql) && !sql.startsWith("SELECT")) return done;
+            }
+        }
+        for (String sql : grammar.generateEach("end_of_round")) compare(sql);
+        return length;
+    }
+
+    private boolean compare(String sql) throws IOException {
+        UnaryOperator<Answer> order =
+                sql.endsWith("-- ordered") ? answer -> answer : Answer::sorted;
+        Answer expected = order.apply(postgres.run(sql));
+        Answer actual = order.apply(askCapstan(sql));
+        if (expected instanceof Answer.Failure) errorCount++;
+        if (actual.agreesWith(expected)) return true;
+        differences.add(sql + "\n  PostgreSQL: " + expected + "\n  Capstan:    " + actual);
+        return false;
+    }
+
+    private Answer askCapstan(String sql) {
+        try {
+            var result = capstan.execute(sql);
+            var columns =
+                    result.columns().stream()
+                            .map(column ->
+                                    new Answer.Column(
+                                            column.name(),
+                                            column.type().oid(),
+                                            column.type().typmod()));
+            var rows =
+                    result.rows().stream()
+                            .map(row ->
+                                    row.stream()
+                                            .map(value -> Objects.toString(value, Answer.NULL))
+                                            .toList());
+            return new Answer.Success(result.tag(), columns.toList(), rows.toList());
+        } catch (SqlException error) {
+            return new Answer.Failure(error.state().code(), error.position(), error.getMessage());
+        } catch (RuntimeException bug) {
+            return new Answer.Failure(
+                    "bug", 0, bug + " at " + Arrays.stream(bug.getStackTrace()).limit(4).toList());
+        }
+    }
+
+    private void assertNoDifferences() {
+        if (!differences.isEmpty())
+            throw new AssertionError(
+                    differences.size()
+                            + " differences with seed "
+                            + SEED
+                            + ":\n"
+                            + String.join("\n", differences));
+    }
+}

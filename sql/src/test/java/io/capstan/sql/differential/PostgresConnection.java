@@ -1,0 +1,95 @@
+package io.capstan.sql.differential;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.wire.WireReader;
+import io.capstan.core.wire.WireWriter;
+import java.io.BufferedInputStream;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.Channels;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/// Sends simple queries to PostgreSQL. A JDBC driver would rewrite the statements, and hide type
+/// modifiers and command tags.
+final class PostgresConnection implements AutoCloseable {
+    private static final int PROTOCOL_VERSION = 3 << 16;
+
+    private final SocketChannel socket;
+    private final DataInputStream in;
+
+    PostgresConnection(Path socketFile) throws IOException {
+        socket = SocketChannel.open(UnixDomainSocketAddress.of(socketFile));
+        in = new DataInputStream(new BufferedInputStream(Channels.newInputStream(socket)));
+        Bytes options = Bytes.utf8("user\0capstan\0database\0postgres\0\0");
+        exchange(new WireWriter().i32(options.length() + 8).i32(PROTOCOL_VERSION).raw(options));
+    }
+
+    Answer run(String sql) throws IOException {
+        Bytes text = Bytes.utf8(sql + "\0");
+        return exchange(new WireWriter().u8('Q').i32(text.length() + 4).raw(text));
+    }
+
+    @Override
+    public void close() throws IOException {
+        socket.close();
+    }
+
+    private Answer exchange(WireWriter request) throws IOException {
+        Channels.newOutputStream(socket).write(request.take().toArray());
+        List<Answer.Column> columns = List.of();
+        var rows = new ArrayList<List<String>>();
+        Answer answer = new Answer.Success("", columns, rows);
+        while (true) {
+            int type = in.readByte();
+            var body = new WireReader(Bytes.wrap(in.readNBytes(in.readInt() - 4)));
+            switch (type) {
+                case 'T' -> columns = list(body, PostgresConnection::column);
+                case 'D' -> rows.add(list(body, PostgresConnection::value));
+                case 'C' -> answer = new Answer.Success(text(body), columns, rows);
+                case 'E' -> answer = failure(body);
+                case 'Z' -> {
+                    return answer;
+                }
+                default -> {}
+            }
+        }
+    }
+
+    private static <T> List<T> list(WireReader body, Function<WireReader, T> item) {
+        var items = new ArrayList<T>();
+        for (int left = body.u8() * 256 + body.u8(); left > 0; left--) items.add(item.apply(body));
+        return items;
+    }
+
+    private static Answer.Column column(WireReader body) {
+        String name = text(body);
+        Bytes numbers = body.raw(18);
+        return new Answer.Column(name, numbers.intAt(6), numbers.intAt(12));
+    }
+
+    private static String value(WireReader body) {
+        int length = body.i32();
+        return length < 0 ? Answer.NULL : body.raw(length).utf8();
+    }
+
+    private static Answer failure(WireReader body) {
+        var fields = new TreeMap<Character, String>();
+        for (int code = body.u8(); code != 0; code = body.u8()) fields.put((char) code, text(body));
+        return new Answer.Failure(
+                fields.getOrDefault('C', ""),
+                Integer.parseInt(fields.getOrDefault('P', "0")),
+                fields.getOrDefault('M', ""));
+    }
+
+    private static String text(WireReader body) {
+        var bytes = new WireWriter();
+        for (int next = body.u8(); next != 0; next = body.u8()) bytes.u8(next);
+        return bytes.take().utf8();
+    }
+}

@@ -1,0 +1,108 @@
+package io.capstan.sql.differential;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/// A PostgreSQL 15 of the test's own, in a temporary folder. It listens only on a socket file
+/// there.
+final class PostgresServer {
+    static final Path PROGRAMS =
+            Path.of(System.getProperty("capstan.postgres.bin", "/usr/lib/postgresql/15/bin"));
+
+    private static final int PATIENCE_SECONDS = 60;
+    private static final int POLL_MILLIS = 20;
+
+    /// PostgreSQL refuses to run as root, which then runs it as `nobody`.
+    private static final boolean IS_ROOT = "root".equals(System.getProperty("user.name"));
+
+    private static final int NOBODY = 65_534;
+
+    private final Path folder;
+    private final Process process;
+
+    PostgresServer() throws IOException, InterruptedException {
+        folder = Files.createTempDirectory("capstan-postgres");
+        if (IS_ROOT) Files.setAttribute(folder, "unix:uid", NOBODY);
+        Process initdb =
+                start(
+                        "initdb",
+                        "-Ddata",
+                        "-Ucapstan",
+                        "-Atrust",
+                        "-EUTF8",
+                        "--no-sync",
+                        "--locale=C",
+                        "--lc-ctype=C.UTF-8");
+        if (initdb.waitFor() != 0) throw failure();
+        process =
+                start(
+                        "postgres",
+                        "-Ddata",
+                        "-p5432",
+                        "-k" + folder,
+                        "--listen_addresses=",
+                        "--fsync=off",
+                        "--jit=off",
+                        "--autovacuum=off",
+                        "--timezone=UTC",
+                        "--log_min_messages=log",
+                        "--log_min_error_statement=panic",
+                        "--statement_timeout=10s");
+    }
+
+    static boolean isInstalled() {
+        return Files.isExecutable(PROGRAMS.resolve("postgres"));
+    }
+
+    /// Waits until the server accepts connections.
+    PostgresConnection connect() throws IOException, InterruptedException {
+        for (int waited = 0; waited < PATIENCE_SECONDS * 1000; waited += POLL_MILLIS) {
+            if (process.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS)) break;
+            if (log().contains("ready to accept connections"))
+                return new PostgresConnection(folder.resolve(".s.PGSQL.5432"));
+        }
+        throw failure();
+    }
+
+    /// Connections must be closed first.
+    void stop() throws IOException, InterruptedException {
+        process.destroy();
+        if (!process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS))
+            process.destroyForcibly().waitFor();
+        try (Stream<Path> files = Files.walk(folder)) {
+            for (Path file : files.toList().reversed()) Files.delete(file);
+        }
+    }
+
+    private Process start(String program, String... arguments) throws IOException {
+        var command = new ArrayList<String>();
+        if (IS_ROOT)
+            command.addAll(
+                    List.of(
+                            "setpriv",
+                            "--reuid=" + NOBODY,
+                            "--regid=" + NOBODY,
+                            "--clear-groups",
+                            "--pdeathsig=INT"));
+        command.add(PROGRAMS.resolve(program).toString());
+        command.addAll(List.of(arguments));
+        return new ProcessBuilder(command)
+                .directory(folder.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(folder.resolve("log").toFile())
+                .start();
+    }
+
+    private String log() throws IOException {
+        return Files.readString(folder.resolve("log"));
+    }
+
+    private IOException failure() throws IOException {
+        return new IOException("PostgreSQL did not start:\n" + log());
+    }
+}

@@ -1,0 +1,106 @@
+package io.capstan.sql.dml;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.capstan.sql.session.TestDatabase;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Constraints and locks between two transactions.
+class ConcurrentWritersTest {
+    private final TestDatabase one = new TestDatabase();
+    private final TestDatabase two = one.connect();
+
+    @BeforeEach
+    void createTables() {
+        one.execute("create table p (id int primary key, u int unique, n int)");
+        one.execute("create table c (p int references p on delete cascade)");
+        two.execute("insert into p values (1, 1, 0), (2, 2, 0)");
+    }
+
+    @Test
+    void theSecondWriterOfAUniqueValueWaitsAndFails() {
+        one.execute("begin; insert into p values (3, 9)");
+        var insert = two.blockedOutcome("insert into p values (4, 9)");
+        one.execute("commit");
+        assertThat(insert.join()).isEqualTo("23505");
+    }
+
+    @Test
+    void anUpsertUpdatesTheRowThatItWaitedFor() {
+        one.execute("begin; insert into p values (3, 9, 1)");
+        var upsert =
+                two.blockedOutcome(
+                        "insert into p values (4, 9, 1) on conflict (u) do update set n = p.n + 1");
+        one.execute("commit");
+        assertThat(upsert.join()).isEqualTo("INSERT 0 1");
+        assertThat(one.rows("select * from p where u = 9")).containsExactly("3|9|2");
+    }
+
+    @Test
+    void anUpdateChecksItsConditionAgainAfterWaiting() {
+        one.execute("begin; update p set n = 5 where id = 1");
+        var update = two.blockedOutcome("update p set n = n + 1 where n = 0");
+        one.execute("commit");
+        assertThat(update.join()).isEqualTo("UPDATE 1");
+    }
+
+    @Test
+    void aNewChildDoesNotBlockUpdatesOfItsParent() {
+        one.execute("begin; insert into c values (1)");
+        two.execute("set lock_timeout = 10; insert into c values (1); update p set n = 1");
+        assertThat(one.outcome("commit")).isEqualTo("COMMIT");
+    }
+
+    @Test
+    void aCascadeReachesTheChildThatItWaitedFor() {
+        one.execute("begin; insert into c values (1)");
+        var delete = two.blockedOutcome("begin; delete from p where id = 1; commit");
+        one.execute("commit");
+        assertThat(delete.join()).isEqualTo("COMMIT");
+        assertThat(one.rows("table c")).isEmpty();
+    }
+
+    @Test
+    void aParentIsNotDeletedUnderAChildThatIsNewerThanTheSnapshot() {
+        one.execute("begin isolation level repeatable read; table p");
+        two.execute("insert into c values (1)");
+        assertThat(one.outcome("delete from p where id = 1; commit")).isEqualTo("40001");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"read committed", "repeatable read", "serializable"})
+    void constraintsHoldWhenLocksAreLost(String level) {
+        assertFirstLoses(level, "delete from p where id = 1", "insert into c values (1)");
+        assertFirstLoses(level, "insert into c values (2)", "delete from p where id = 2");
+        assertFirstLoses(level, "insert into p values (3, 9)", "insert into p values (4, 9)");
+    }
+
+    @Test
+    void aLockedRowIsSkippedRefusedOrWaitedForAsAsked() {
+        one.execute("begin; select from p where id = 1 for update");
+        assertThat(two.rows("select id from p for update skip locked")).containsExactly("2");
+        assertThat(two.outcome("select from p for share nowait")).isEqualTo("55P03");
+        assertThat(two.outcome("set lock_timeout = 5; delete from p")).isEqualTo("55P03");
+        assertThat(two.outcome("set statement_timeout = 5; delete from p")).isEqualTo("57014");
+    }
+
+    @Test
+    void theVictimOfADeadlockReleasesItsLocksAtOnce() {
+        one.execute("begin; update p set n = 1 where id = 1");
+        var both =
+                two.blockedOutcome(
+                        "begin; update p set n = 2 where id = 2; update p set n = 2 where id = 1");
+        assertThat(one.outcome("update p set n = 1 where id = 2")).isEqualTo("40P01");
+        assertThat(both.join()).isEqualTo("UPDATE 1");
+    }
+
+    private void assertFirstLoses(String level, String first, String second) {
+        one.execute("begin isolation level " + level + "; " + first);
+        one.store().loseLocks();
+        two.execute(second);
+        assertThat(one.outcome("commit")).isEqualTo("40001");
+    }
+}

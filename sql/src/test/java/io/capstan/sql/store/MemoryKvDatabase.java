@@ -1,0 +1,168 @@
+package io.capstan.sql.store;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.Invariant;
+import io.capstan.core.consistency.Consistency;
+import io.capstan.core.consistency.ParseResult;
+import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.policy.GuaranteeCard;
+import io.capstan.core.policy.Guarantees;
+import io.capstan.core.policy.PolicyCheck;
+import io.capstan.core.policy.PolicyOptions;
+import io.capstan.core.request.RequestLimits;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// The port in memory, with versioned rows and locks that block. Any number of threads and sessions
+/// can share it; its monitor guards all state, also that of its transactions.
+public final class MemoryKvDatabase implements KvDatabase {
+    record Address(String keyspace, Bytes key) {}
+
+    record Version(long time, @Nullable Bytes value, @Nullable Version older) {}
+
+    private record Content(Keyspace keyspace, NavigableMap<Bytes, Version> rows) {}
+
+    private static final Version NEVER_WRITTEN = new Version(0, null, null);
+
+    final MemoryLocks locks = new MemoryLocks(this);
+    private final Map<String, Content> keyspaces = new TreeMap<>();
+    private final Deque<Runnable> beforeCommits = new ArrayDeque<>();
+    long time;
+    long roundTrips;
+    int maxRows = KvTransaction.MAX_ROWS;
+
+    /// The number of reads, locks and writing commits so far.
+    public synchronized long roundTrips() {
+        return roundTrips;
+    }
+
+    public synchronized void limitTransactionsTo(int rows) {
+        maxRows = rows;
+    }
+
+    /// Forgets all locks, as a change of leader does.
+    public synchronized void loseLocks() {
+        locks.clear();
+    }
+
+    public synchronized boolean hasWaiters() {
+        return locks.hasWaiters();
+    }
+
+    /// Runs the action, which may throw, at the start of the next commit that writes.
+    public synchronized void beforeNextCommit(Runnable action) {
+        beforeCommits.add(action);
+    }
+
+    @Override
+    public synchronized KvTransaction begin(
+            Isolation isolation, boolean readOnly, @Nullable Consistency level, WaitLimit limit) {
+        return new MemoryTransaction(this, isolation, readOnly, limit);
+    }
+
+    @Override
+    public synchronized String createKeyspace(String name, Map<String, String> options) {
+        Invariant.check(RequestLimits.nameRefusal(name).isEmpty(), "invalid name %s", name);
+        TablePolicy policy = ((PolicyCheck.Accepted) PolicyOptions.parse(options)).policy();
+        keyspaces.putIfAbsent(name, new Content(Keyspace.of(name, policy), new TreeMap<>()));
+        return GuaranteeCard.format(
+                name, ((ParseResult.Value<Guarantees>) Guarantees.of(policy)).value());
+    }
+
+    @Override
+    public synchronized void dropKeyspace(String name) {
+        keyspaces.remove(name);
+    }
+
+    @Override
+    public synchronized List<Keyspace> keyspaces() {
+        return keyspaces.values().stream().map(Content::keyspace).toList();
+    }
+
+    @Override
+    public synchronized @Nullable Bytes get(
+            String keyspace, Bytes key, @Nullable Consistency level) {
+        roundTrips++;
+        return read(new Address(keyspace, key), time).value();
+    }
+
+    @Override
+    public synchronized KvPage scan(KvScan scan, @Nullable Consistency level) {
+        roundTrips++;
+        return page(scan, time);
+    }
+
+    @Override
+    public synchronized void put(
+            String keyspace, Bytes key, Bytes value, @Nullable Consistency level) {
+        write(new Address(keyspace, key), value, ++time);
+    }
+
+    @Override
+    public synchronized void delete(String keyspace, Bytes key, @Nullable Consistency level) {
+        write(new Address(keyspace, key), null, ++time);
+    }
+
+    @Override
+    public synchronized boolean compareAndSet(
+            String keyspace, Bytes key, @Nullable Bytes expected, @Nullable Bytes value) {
+        runCommitHook();
+        if (!Objects.equals(get(keyspace, key, null), expected)) return false;
+        write(new Address(keyspace, key), value, ++time);
+        return true;
+    }
+
+    void runCommitHook() {
+        if (!beforeCommits.isEmpty()) beforeCommits.removeFirst().run();
+    }
+
+    Version read(Address address, long at) {
+        return asOf(content(address.keyspace()).rows().get(address.key()), at);
+    }
+
+    void write(Address address, @Nullable Bytes value, long at) {
+        content(address.keyspace())
+                .rows()
+                .compute(address.key(), (_, older) -> new Version(at, value, older));
+    }
+
+    KvPage page(KvScan scan, long at) {
+        List<KvPage.Entry> entries = new ArrayList<>();
+        for (var row : range(content(scan.keyspace()).rows(), scan, null).entrySet()) {
+            Bytes value = asOf(row.getValue(), at).value();
+            if (value == null) continue;
+            if (entries.size() == scan.limit()) return new KvPage(entries, row.getKey());
+            entries.add(new KvPage.Entry(row.getKey(), value));
+        }
+        return new KvPage(entries, null);
+    }
+
+    /// The rows from the start of the scan's page to `end`, or to the end of the scan.
+    static <V> SortedMap<Bytes, V> range(
+            NavigableMap<Bytes, V> rows, KvScan scan, @Nullable Bytes end) {
+        Bytes from = Objects.requireNonNullElse(scan.continuation(), scan.from());
+        Bytes to = Objects.requireNonNullElse(end, scan.to());
+        return to.isEmpty() ? rows.tailMap(from) : rows.subMap(from, to);
+    }
+
+    private static Version asOf(@Nullable Version newest, long at) {
+        Version version = newest;
+        while (version != null && version.time() > at) version = version.older();
+        return version == null ? NEVER_WRITTEN : version;
+    }
+
+    private Content content(String keyspace) {
+        Content content = keyspaces.get(keyspace);
+        if (content == null)
+            throw new KvException(KvException.Kind.UNAVAILABLE, "there is no keyspace " + keyspace);
+        return content;
+    }
+}

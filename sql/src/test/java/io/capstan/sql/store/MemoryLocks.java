@@ -1,0 +1,89 @@
+package io.capstan.sql.store;
+
+import io.capstan.sql.store.KvTransaction.LockMode;
+import io.capstan.sql.store.MemoryKvDatabase.Address;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// The row locks of a [MemoryKvDatabase], with deadlock detection. Callers hold the monitor.
+final class MemoryLocks {
+    private static final long POLL_MILLIS = 2;
+
+    private record Request(Address address, LockMode mode) {}
+
+    private final Object monitor;
+    private final Map<Address, Map<KvTransaction, LockMode>> holders = new LinkedHashMap<>();
+    private final Map<KvTransaction, Request> waiting = new LinkedHashMap<>();
+
+    MemoryLocks(Object monitor) {
+        this.monitor = monitor;
+    }
+
+    /// Does not wait if `limit` is null.
+    void acquire(KvTransaction owner, Address address, LockMode mode, @Nullable WaitLimit limit) {
+        waiting.put(owner, new Request(address, mode));
+        try {
+            for (long waited = 0; !blockers(owner).isEmpty(); waited += POLL_MILLIS) {
+                if (limit == null
+                        || (limit.lockTimeoutMillis() > 0 && waited >= limit.lockTimeoutMillis())) {
+                    throw new KvException(
+                            KvException.Kind.LOCK_NOT_AVAILABLE,
+                            "canceling statement due to lock timeout");
+                }
+                if (waitsForItself(owner))
+                    throw new KvException(KvException.Kind.DEADLOCK, "deadlock detected");
+                limit.check();
+                monitor.wait(POLL_MILLIS);
+            }
+        } catch (InterruptedException _) {
+            throw new KvException(KvException.Kind.CANCELLED, "interrupted");
+        } finally {
+            waiting.remove(owner);
+        }
+        holders.computeIfAbsent(address, _ -> new LinkedHashMap<>(2))
+                .merge(owner, mode, (held, asked) -> held == LockMode.EXCLUSIVE ? held : asked);
+    }
+
+    void release(KvTransaction owner, Address address) {
+        Map<KvTransaction, LockMode> held = holders.get(address);
+        if (held != null && held.remove(owner) != null && held.isEmpty()) holders.remove(address);
+    }
+
+    void clear() {
+        holders.clear();
+    }
+
+    boolean hasWaiters() {
+        return waiting.keySet().stream().anyMatch(waiter -> !blockers(waiter).isEmpty());
+    }
+
+    private List<KvTransaction> blockers(KvTransaction waiter) {
+        Request request = waiting.get(waiter);
+        if (request == null) return List.of();
+        List<KvTransaction> blockers = new ArrayList<>();
+        holders.getOrDefault(request.address(), Map.of())
+                .forEach((holder, mode) -> {
+                    if (!holder.equals(waiter)
+                            && (mode == LockMode.EXCLUSIVE || request.mode() == LockMode.EXCLUSIVE))
+                        blockers.add(holder);
+                });
+        return blockers;
+    }
+
+    private boolean waitsForItself(KvTransaction waiter) {
+        Set<KvTransaction> reached = new LinkedHashSet<>();
+        Deque<KvTransaction> open = new ArrayDeque<>(blockers(waiter));
+        while (!open.isEmpty()) {
+            KvTransaction next = open.removeFirst();
+            if (reached.add(next)) open.addAll(blockers(next));
+        }
+        return reached.contains(waiter);
+    }
+}

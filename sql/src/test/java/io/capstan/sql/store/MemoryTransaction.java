@@ -1,0 +1,246 @@
+package io.capstan.sql.store;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.Invariant;
+import io.capstan.sql.store.MemoryKvDatabase.Address;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// A transaction of a [MemoryKvDatabase]. Like a real one, it decides at the commit by comparing
+/// versions, and uses locks only to wait.
+final class MemoryTransaction implements KvTransaction {
+    private record ScannedPage(KvScan scan, KvPage result) {}
+
+    private final MemoryKvDatabase database;
+    private final Isolation isolation;
+    private final boolean readOnly;
+    private final WaitLimit limit;
+    private final Map<String, NavigableMap<Bytes, Optional<Bytes>>> writes = new TreeMap<>();
+    private final Map<Address, Long> read = new LinkedHashMap<>();
+    private final Map<Address, Long> locked = new LinkedHashMap<>();
+    private final Map<Address, Optional<Bytes>> expected = new LinkedHashMap<>();
+    private final List<ScannedPage> scanned = new ArrayList<>();
+    private final List<ScannedPage> verified = new ArrayList<>();
+    private final List<Runnable> undo = new ArrayList<>();
+    private long snapshot;
+
+    MemoryTransaction(
+            MemoryKvDatabase database, Isolation isolation, boolean readOnly, WaitLimit limit) {
+        this.database = database;
+        this.isolation = isolation;
+        this.readOnly = readOnly;
+        this.limit = limit;
+        this.snapshot = database.time;
+    }
+
+    @Override
+    public void beginStatement() {
+        synchronized (database) {
+            if (isolation == Isolation.READ_COMMITTED) snapshot = database.time;
+        }
+    }
+
+    @Override
+    public @Nullable Bytes get(String keyspace, Bytes key) {
+        return getAll(keyspace, List.of(key)).getFirst();
+    }
+
+    @Override
+    public List<@Nullable Bytes> getAll(String keyspace, List<Bytes> keys) {
+        synchronized (database) {
+            roundTrip(snapshot);
+            List<@Nullable Bytes> values = new ArrayList<>();
+            for (Bytes key : keys) values.add(value(new Address(keyspace, key), snapshot));
+            return values;
+        }
+    }
+
+    @Override
+    public KvPage scan(KvScan scan) {
+        return page(scan, false);
+    }
+
+    @Override
+    public KvPage scanVerified(KvScan scan) {
+        return page(scan, true);
+    }
+
+    private KvPage page(KvScan scan, boolean verify) {
+        synchronized (database) {
+            roundTrip(snapshot);
+            KvPage stored = database.page(scan, snapshot);
+            if (isolation != Isolation.READ_COMMITTED) scanned.add(new ScannedPage(scan, stored));
+            if (verify) {
+                verified.add(new ScannedPage(scan, stored));
+                undo.add(verified::removeLast);
+            }
+            var merged =
+                    new TreeMap<>(
+                            MemoryKvDatabase.range(
+                                    writesTo(scan.keyspace()), scan, stored.continuation()));
+            if (merged.isEmpty()) return stored;
+            stored.entries()
+                    .forEach(entry -> merged.putIfAbsent(entry.key(), Optional.of(entry.value())));
+            List<KvPage.Entry> entries = new ArrayList<>();
+            merged.forEach((key, value) ->
+                    value.ifPresent(present -> entries.add(new KvPage.Entry(key, present))));
+            return new KvPage(entries, stored.continuation());
+        }
+    }
+
+    @Override
+    public List<@Nullable Bytes> lockAll(String keyspace, List<Bytes> keys, LockMode mode) {
+        synchronized (database) {
+            roundTrip(snapshot);
+            List<@Nullable Bytes> values = new ArrayList<>();
+            for (Bytes key : keys) values.add(acquire(new Address(keyspace, key), mode, limit));
+            return values;
+        }
+    }
+
+    @Override
+    public @Nullable Bytes lockNoWait(String keyspace, Bytes key, LockMode mode) {
+        synchronized (database) {
+            roundTrip(snapshot);
+            return acquire(new Address(keyspace, key), mode, null);
+        }
+    }
+
+    private @Nullable Bytes acquire(Address address, LockMode mode, @Nullable WaitLimit wait) {
+        Invariant.check(!readOnly, "a read-only transaction locks %s", address);
+        database.locks.acquire(this, address, mode, wait);
+        long newest = database.read(address, database.time).time();
+        if (locked.putIfAbsent(address, newest) == null) {
+            undo.add(() -> {
+                locked.remove(address);
+                database.locks.release(this, address);
+            });
+        }
+        if (newest > snapshot && isolation != Isolation.READ_COMMITTED) {
+            verify(read, scanned);
+            snapshot = database.time;
+        }
+        return value(address, database.time);
+    }
+
+    @Override
+    public void put(String keyspace, Bytes key, Bytes value) {
+        write(keyspace, key, Optional.of(value));
+    }
+
+    @Override
+    public void delete(String keyspace, Bytes key) {
+        write(keyspace, key, Optional.empty());
+    }
+
+    private void write(String keyspace, Bytes key, Optional<Bytes> value) {
+        Invariant.check(!readOnly, "a read-only transaction writes %s", key);
+        var rows = writesTo(keyspace);
+        boolean isNew = !rows.containsKey(key);
+        Optional<Bytes> old = rows.getOrDefault(key, Optional.empty());
+        rows.put(key, value);
+        undo.add(isNew ? () -> rows.remove(key) : () -> rows.put(key, old));
+        if (rows.size() > database.maxRows)
+            throw new KvException(
+                    KvException.Kind.TOO_LARGE, "the transaction writes too many rows");
+    }
+
+    @Override
+    public void expect(String keyspace, Bytes key, @Nullable Bytes value) {
+        expected.put(new Address(keyspace, key), Optional.ofNullable(value));
+    }
+
+    @Override
+    public int savepoint() {
+        return undo.size();
+    }
+
+    @Override
+    public void rollbackTo(int savepoint) {
+        synchronized (database) {
+            while (undo.size() > savepoint) undo.removeLast().run();
+        }
+    }
+
+    @Override
+    public void commit() {
+        if (undo.isEmpty()) return;
+        synchronized (database) {
+            try {
+                database.runCommitHook();
+                roundTrip(database.time);
+                verify(locked, verified);
+                if (isolation != Isolation.SERIALIZABLE) {
+                    read.keySet()
+                            .removeIf(address ->
+                                    !writesTo(address.keyspace()).containsKey(address.key()));
+                    scanned.clear();
+                }
+                verify(read, scanned);
+                long time = ++database.time;
+                writes.forEach((keyspace, rows) ->
+                        rows.forEach((key, value) ->
+                                database.write(
+                                        new Address(keyspace, key), value.orElse(null), time)));
+            } finally {
+                rollback();
+            }
+        }
+    }
+
+    @Override
+    public void rollback() {
+        rollbackTo(0);
+    }
+
+    private @Nullable Bytes value(Address address, long at) {
+        MemoryKvDatabase.Version version = database.read(address, at);
+        var own = writesTo(address.keyspace());
+        if (!own.containsKey(address.key())) read.merge(address, version.time(), Math::max);
+        return own.getOrDefault(address.key(), Optional.ofNullable(version.value())).orElse(null);
+    }
+
+    private NavigableMap<Bytes, Optional<Bytes>> writesTo(String keyspace) {
+        return writes.computeIfAbsent(keyspace, _ -> new TreeMap<>());
+    }
+
+    private void roundTrip(long at) {
+        database.roundTrips++;
+        var conditions = new LinkedHashMap<>(expected);
+        expected.clear();
+        // The cluster reads expected rows like any others.
+        if (isolation != Isolation.READ_COMMITTED)
+            conditions
+                    .keySet()
+                    .forEach(address ->
+                            read.putIfAbsent(address, database.read(address, at).time()));
+        conditions.forEach((address, value) -> {
+            if (!Objects.equals(database.read(address, at).value(), value.orElse(null)))
+                throw new KvException(
+                        KvException.Kind.EXPECTATION_FAILED, "an expected row has changed");
+        });
+    }
+
+    private void verify(Map<Address, Long> versions, List<ScannedPage> pages) {
+        boolean sameRows =
+                versions.entrySet().stream()
+                        .allMatch(row ->
+                                database.read(row.getKey(), database.time).time()
+                                        == row.getValue());
+        boolean samePages =
+                pages.stream()
+                        .allMatch(page ->
+                                database.page(page.scan(), database.time).equals(page.result()));
+        if (!sameRows || !samePages)
+            throw new KvException(
+                    KvException.Kind.SERIALIZATION,
+                    "could not serialize access due to concurrent update");
+    }
+}

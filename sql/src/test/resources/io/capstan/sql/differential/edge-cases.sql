@@ -1,0 +1,72 @@
+-- One statement on each line. Capstan must answer as PostgreSQL does.
+
+-- Numbers
+SELECT ' 12 '::int, '+5'::int2, '.5'::numeric, '5.'::numeric, '1e3'::numeric, '-0.00'::numeric, 1234::numeric(2,-2), 0.001::numeric(1,3)
+SELECT 1e23::float8, 1e15::float8, 1e14::float8, 0.0001::float8, 0.00001::float8, 33554448::float4, 1.7976931348623157e308::float8
+SELECT 2.5::int, 2.5::float8::int, (-2.5)::int, 0.1::float4::float8, 0.1::float4::numeric, exp(1), ln(10), log(1000), 2 ^ 0.5, 2 ^ 10, cbrt(8)
+SELECT 1 / 3.0, 10000 / 3.0, 1e-10 / 7, 1.000001 ^ 1000000, ln(1.0000001), exp(-100.0), exp(100.0), sqrt(1e40), sqrt(1e-9), 0.0 ^ 0
+SELECT '1e400'::float8
+SELECT '1e-400'::float8
+SELECT '1e999999999999'::numeric
+SELECT 1e131071 * 10
+SELECT 10.0 ^ 2147483647
+SELECT round(1.5, -2147483648), length(round(1.5, 2147483647)::text)
+SELECT stddev(x), var_pop(x), avg(x::float4), sum(x::float4) FROM unnest('{1.1,2.7,9}'::float8[]) x
+SELECT generate_series(9223372036854775806, 9223372036854775807)
+SELECT to_char(-12, '999MI'), to_char(12, '999MI'), to_char(-12, '999PR'), to_char(12, '999PR'), to_char(12, '999S'), to_char(12, 'SG999')
+SELECT to_char(1234.5, 'L9,999.00'), to_char(1234.5, 'FM$9,999.00'), to_char(12.5::float8, '990.0%'), to_char(0.5, '.99'), to_char(5, '9.'), to_char(1, '')
+
+-- Dates and times
+SELECT d::date FROM unnest('{1/8/1999,"January 8, 1999",1999-Jan-08,08-Jan-1999,Jan-08-99,19990108,990108,8 jan 1999,epoch,2020-1-2 +02}'::text[]) d
+SELECT t::timestamptz FROM unnest('{2020-01-02T03:04:05Z,20200102T030405,2020-01-02 3:04 pm PST,2020-01-02 03:04:05+0530,2020-01-02 24:00}'::text[]) t
+SELECT 'Thu, 02 Jan 2020 03:04:05 GMT'::timestamptz, 'Thu Jan 2 03:04:05 2020'::timestamp, '0001-01-01 00:00:00+00 BC'::timestamptz
+SELECT '12:00 am'::time, '040506'::time, '04:05:06+02'::time, '23:59:60'::time, '1:2:3.9999999'::time, '2020-01-01 10:00'::time
+SELECT '294276-12-31 23:59:59'::timestamp + '1 second'
+SELECT '2020-01-01 00:00+16'::timestamptz
+SELECT '2020-01-01 00:00 Mars/Olympus'::timestamptz
+SELECT 'infinity'::timestamp + '1 day', '-infinity'::timestamptz::date, extract(year FROM 'infinity'::timestamp), to_json('infinity'::timestamp)
+SELECT i::interval FROM unnest('{P1Y2M3DT4H5M6.5S,P2W,PT-1.5H,1-2,-1-2 3 4:05:06,@ 1 day 2 hours ago,1.5 weeks,5,1d2h,1:2.5,100:00}'::text[]) i
+SELECT interval '1' year, interval '1 2:03:04' day to minute, interval '2:03' minute to second, interval '1.2345' second(2)
+SELECT '42'::date
+SELECT '42'::text::interval day
+SELECT interval '1 day 1 day'
+SELECT interval '3000000000 days'
+SELECT make_timestamptz(2020, 1, 2, 3, 4, 5.5, z) FROM unnest('{+02,Europe/Berlin,EST}'::text[]) z
+SELECT to_timestamp(1700000000.25), to_date('05 Dec 2000', 'DD Mon YYYY'), to_timestamp('200012051130 PM -03', 'YYYYMMDDHHMI AM TZH')
+SELECT to_timestamp('2020-01-02T03:04:05.6Z', 'YYYY-MM-DD"T"HH24:MI:SS.MS"Z"'), to_char(interval '1 day 27:03:04', 'DD HH24:MI:SS')
+SELECT now() = current_timestamp, now() = 'now', current_date = 'today', localtimestamp = now()::timestamp, age(current_date), random() < 1
+SELECT (date '2020-01-01', date '2020-02-01') OVERLAPS (date '2020-01-31', interval '1 day'), extract(julian FROM timestamp '2020-01-01 06:00')
+SET TIME ZONE 'america/new_york'
+SELECT '1800-01-01'::timestamptz, to_char('2020-07-01'::timestamptz, 'TZ'), date_trunc('day', '2020-07-01'::timestamptz, 'Asia/Tokyo')
+SET TIME ZONE 'GMT-05:30'
+SELECT 'epoch'::timestamptz
+SET TIME ZONE -7
+SELECT 'epoch'::timestamptz
+
+-- Text and patterns
+SELECT U&'\FFFD' < '😀', 'a'::char(3) = 'a ', 'a'::char(3) || '|', repeat('é', 40)::name, encode(repeat('x', 57)::bytea, 'base64')
+SELECT count(*) FROM pg_get_keywords() WHERE (quote_ident(word) = word) <> (catcode = 'U')
+SELECT regexp_match('abcd', 'a|ab|abc'), regexp_match('<a><b>', '<(.*?)>'), regexp_match('abc123x', '(.*?)(\d+)(.*)'), regexp_match('b', '(a)?b')
+SELECT E'a\nb' ~ 'a.b', E'a\nb' ~ '(?n)^b', 'ab' ~ '(?x) a b # c', 'a]' ~ '[]]', '-' ~ '[a-]', 'A' ~ '\x41', 'a{' ~ 'a{', regexp_like('a', '.', 'q')
+SELECT 'a' ~ '('
+SELECT 'a' ~ 'a**'
+SELECT 'a' ~ '[z-a]'
+SELECT 'ab' LIKE E'a\\'
+SELECT gen_random_uuid()::text ~ '^[0-9a-f]{8}-[0-9a-f]{4}-4[0-9a-f]{3}-[89ab]'
+
+-- JSON and arrays
+SELECT '"\ud83d\ude00\/"'::jsonb, '{"é":1,"zz":2,"b":3,"b":4}'::jsonb, ('{"a":[5]}'::jsonb)['a'][0], '1.0'::jsonb = '1'
+SELECT '"\u0000"'::jsonb
+SELECT '[1,]'::jsonb
+SELECT '01'::jsonb
+SELECT json_agg(v), json_object_agg(x, y), array_agg(v), array_agg(ARRAY[x, x]) FROM (VALUES (1, 'a b'), (2, NULL)) v(x, y)
+SELECT '{ a b , "c\"" , \NULL, null }'::text[], '{ }'::int[], array_fill(7, '{2,2}'), '{abc}'::varchar(2)[], '{1.5}'::numeric[]::int[]
+SELECT '{{1},{2,3}}'::int[]
+SELECT '{1,}'::int[]
+SELECT '{{}}'::int[]
+
+-- Types of the catalog
+SELECT format_type(1043, 14), format_type(1700, 655366), format_type(1184, 3), format_type(1042, -1), format_type(1042, NULL), format_type(1007, -1), format_type(9, 1)
+SELECT 'int'::regtype, 'character varying(3)[]'::regtype, 'timestamp(3) with time zone'::regtype::oid, '"char"'::regtype, 25::regtype, (-1)::oid
+SELECT ('1 2'::int2vector)[0], '1 2'::int2vector::int2[], '23 25'::oidvector, 2 = ANY ('1 2'::int2vector), 'pg_class'::regclass = 1259
+SELECT * FROM information_schema._pg_expandarray('4 5'::int2vector)

@@ -1,0 +1,70 @@
+-- Statements that Capstan answers differently from PostgreSQL, each with Capstan's rows or SQLSTATE.
+-- The grammars avoid these cases. docs/sql-types.md lists them for users.
+
+-- Refused by name.
+SELECT '10:00+02'::timetz -- 0A000
+SELECT to_tsvector('a') -- 0A000
+SELECT jsonb_path_exists('1', '$') -- 0A000
+SELECT 'aa' ~ '(a)\1' -- 0A000
+SELECT to_char(4, 'RN') -- 0A000
+SELECT to_char('NaN'::numeric, '999') -- 0A000
+SELECT to_date('2020-10', 'IYYY-IW') -- 0A000
+SELECT regexp_like('a', 'a', 'b') -- 0A000
+SELECT 'a'::bytea LIKE 'a' -- 0A000
+SELECT gcd(4.0, 6) -- 0A000
+SELECT make_interval(days => 3) -- 0A000
+CREATE TABLE t (r int[]); UPDATE t SET r[2] = 1 -- 0A000
+SELECT percentile_cont(0.5) WITHIN GROUP (ORDER BY 1) -- 0A000
+SELECT format('%s', VARIADIC ARRAY['a']) -- 0A000
+
+-- Values have lower limits, which protect the heap and the stack.
+SELECT length(repeat('0123456789', 1700000)) -- 54000
+SELECT cardinality(array_fill(true, '{2000000}')) -- 54000
+SELECT jsonb_typeof((repeat('[', 201) || repeat(']', 201))::jsonb) -- 54001
+
+-- Transcendental functions come from StrictMath, which gives the same last digit on every node.
+SELECT cbrt(27.0::float8 * 125) -- [[15]]
+
+-- The whole match is the longest, but its groups prefer the first alternative.
+SELECT regexp_match('abc', '(a|ab)(c|bc)') -- [[{a,bc}]]
+
+-- json accepts only what jsonb accepts.
+SELECT '"\u0000"'::json -- 22P05
+
+-- Rare spellings of dates, zones and intervals are not read.
+SELECT 'J2451187'::date -- 22007
+SELECT '2020-01-01 00:00 ACST'::timestamptz -- 22007
+SELECT 'P0001-02-03T04:05:06'::interval -- 22007
+
+-- An infinite timestamp has no time of day. PostgreSQL gives NULL.
+SELECT 'infinity'::timestamp::time -- 22008
+
+-- PostgreSQL 15 lets this overflow unnoticed.
+SELECT make_interval(0, 0, 0, 0, 0, 0, 1e15) -- 22008
+
+-- A date is cast before it is compared with a timestamp.
+SELECT nullif(date '2020-01-01', timestamp '2021-01-01') -- [[2020-01-01 00:00:00]]
+SELECT date '5000000-01-01' > timestamp '2021-01-01' -- 22008
+
+-- With fewer types, fewer calls are ambiguous.
+SELECT trunc('1') -- [[1]]
+SELECT '1' @> 2 -- 42883
+SELECT unnest(NULL) -- 42804
+
+-- Capstan accepts a little more, and gives this error a position.
+SELECT ARRAY[ROW('a')] = ARRAY[ROW('a')] -- [[t]]
+SELECT '-2562047788:00:54.775808'::interval -- [[-2562047788:00:54.775808]]
+SELECT quote_literal('a'::"char") -- [['a']]
+SELECT to_json('a') -- 42804
+
+-- Corners that no known client uses.
+SELECT 65::"char" -- 42846
+SELECT '1 '::regtype -- 42704
+SELECT format_type(1186, 5) -- 22023
+SELECT to_char(1, '.') -- [[ ]]
+
+-- The error points at the column; PostgreSQL's points at the parenthesis.
+CREATE TABLE u (id int); INSERT INTO u VALUES (1) ON CONFLICT (missing) DO NOTHING -- 42703
+
+-- To a query, an index is not a relation.
+CREATE TABLE v (id int PRIMARY KEY); TABLE v_pkey -- 42P01
