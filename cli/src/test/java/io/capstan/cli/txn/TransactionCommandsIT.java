@@ -101,14 +101,16 @@ class TransactionCommandsIT {
                         "kv",
                         "txn",
                         file(
-                                "add a1 1.50\n"
-                                        + "savepoint s\n"
-                                        + "delete a1\n"
-                                        + "rollback to s\n"
-                                        + "require a1 > 1\n"
-                                        + "table other\n"
-                                        + "put a2 'x y'\n"
-                                        + "commit"));
+                                """
+                                add a1 1.50
+                                savepoint s
+                                delete a1
+                                rollback to s
+                                require a1 > 1
+                                table other
+                                put a2 'x y'
+                                commit\
+                                """));
         assertThat(done.out()).as(done.err()).startsWith("a1\t1.50\ncommitted ");
         assertThat(pipe("prefix a\ntable other\nscan a b\nget a1", "--read-only", "--linearizable"))
                 .isEqualTo(new Run(0, "a1\t1.50\na2\t\"x y\"\na1\t(no row)\n", ""));

@@ -101,6 +101,8 @@ public final class IsolationCheck {
                 program.label()
                         + " violates "
                         + result.guarantee()
+                        + " with "
+                        + result.violationNames()
                         + ":\n"
                         + String.join("\n", result.violations().getFirst().lines()));
         return Optional.empty();

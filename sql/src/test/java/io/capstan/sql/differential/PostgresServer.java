@@ -26,7 +26,9 @@ final class PostgresServer {
     private final Process process;
 
     PostgresServer() throws IOException, InterruptedException {
-        folder = Files.createTempDirectory("capstan-postgres");
+        // The JVM's temporary folder may be private to root.
+        Path parent = Path.of(IS_ROOT ? "/tmp" : System.getProperty("java.io.tmpdir"));
+        folder = Files.createTempDirectory(parent, "capstan-postgres");
         if (IS_ROOT) Files.setAttribute(folder, "unix:uid", NOBODY);
         Process initdb =
                 start(
