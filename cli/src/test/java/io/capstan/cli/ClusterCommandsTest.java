@@ -81,7 +81,7 @@ class ClusterCommandsTest {
                 "verify --faults flood",
                 "verify --duration 1s",
                 "verify --duration soon",
-                "verify --workload bank",
+                "verify --workload lottery",
                 "verify --claim strongest",
                 "verify --claim causal --consistency-floor linearizable",
                 "verify --table-policy replication",

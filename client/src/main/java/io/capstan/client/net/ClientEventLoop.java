@@ -176,6 +176,9 @@ final class ClientEventLoop implements NodeConnection.Listener, AutoCloseable {
         } catch (RejectedExecutionException e) {
             future.complete(ended(closed(), 0));
         }
+        // A loop that is just ending can accept a task and never run it.
+        if (loop.isShutdown())
+            loop.terminationFuture().addListener(_ -> future.complete(ended(closed(), 0)));
         return future;
     }
 
@@ -230,9 +233,10 @@ final class ClientEventLoop implements NodeConnection.Listener, AutoCloseable {
 
     private <T> T onLoop(Callable<T> question) {
         try {
-            return loop.inEventLoop()
-                    ? question.call()
-                    : loop.submit(question).syncUninterruptibly().getNow();
+            if (loop.inEventLoop()) return question.call();
+            var answer = loop.submit(question);
+            if (loop.isShutdown()) throw new RejectedExecutionException();
+            return answer.syncUninterruptibly().getNow();
         } catch (RejectedExecutionException e) {
             throw CapstanException.of(closed());
         } catch (Exception e) {
@@ -253,6 +257,7 @@ final class ClientEventLoop implements NodeConnection.Listener, AutoCloseable {
         } catch (RejectedExecutionException e) {
             future.completeExceptionally(CapstanException.of(closed()));
         }
+        if (loop.isShutdown()) future.completeExceptionally(CapstanException.of(closed()));
         return future;
     }
 

@@ -3,6 +3,7 @@ package io.capstan.core.consistency;
 import io.capstan.core.Invariant;
 import io.capstan.core.shard.Partitioning;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.Optional;
 
 /// The policy of a table: its replication protocol, how many copies it has, how its keys are
@@ -122,16 +123,17 @@ public record TablePolicy(
     /// Leaves out what is not set, as in the golden files of earlier releases.
     @Override
     public String toString() {
-        return "TablePolicy[replication=%s, replicas=%s, shards=%s, partitioning=%s, versionAge=%s, consistency=%s, floor=%s, quorum=%s"
-                        .formatted(
-                                replication,
-                                replicas,
-                                shards,
-                                partitioning,
-                                versionAge,
-                                consistency,
-                                floor,
-                                quorum)
+        return String.format(
+                        Locale.ROOT,
+                        "TablePolicy[replication=%s, replicas=%s, shards=%s, partitioning=%s, versionAge=%s, consistency=%s, floor=%s, quorum=%s",
+                        replication,
+                        replicas,
+                        shards,
+                        partitioning,
+                        versionAge,
+                        consistency,
+                        floor,
+                        quorum)
                 + (commitWait ? ", commitWait=true" : "")
                 + "]";
     }

@@ -1,6 +1,7 @@
 package io.capstan.core.request;
 
 import io.capstan.core.Bytes;
+import java.util.Locale;
 
 /// A change of one key.
 ///
@@ -29,7 +30,8 @@ public sealed interface Mutation {
         /// Leaves out what is not set, as in the golden files of earlier releases.
         @Override
         public String toString() {
-            return "Put[key=%s, value=%s, context=%s".formatted(key, value, context)
+            return String.format(
+                            Locale.ROOT, "Put[key=%s, value=%s, context=%s", key, value, context)
                     + (expires() ? ", expiry=" + expiry : "")
                     + "]";
         }

@@ -3,6 +3,7 @@ package io.capstan.core.request;
 import io.capstan.core.Bytes;
 import io.capstan.core.time.HybridTime;
 import java.time.Instant;
+import java.util.Locale;
 import java.util.Optional;
 
 /// A key with its value and the time at which that value was written.
@@ -42,8 +43,13 @@ public record Row(Bytes key, Bytes value, HybridTime version, Bytes context, Hyb
     /// Leaves out what is not set, as in the golden files of earlier releases.
     @Override
     public String toString() {
-        return "Row[key=%s, value=%s, version=%s, context=%s"
-                        .formatted(key, value, version, context)
+        return String.format(
+                        Locale.ROOT,
+                        "Row[key=%s, value=%s, version=%s, context=%s",
+                        key,
+                        value,
+                        version,
+                        context)
                 + (expires() ? ", expiry=" + expiry : "")
                 + "]";
     }
