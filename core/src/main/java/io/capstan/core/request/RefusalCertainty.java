@@ -7,9 +7,13 @@ package io.capstan.core.request;
 public final class RefusalCertainty {
     private RefusalCertainty() {}
 
+    public static boolean holdsForAllAttempts(ErrorCode code, boolean anotherAttemptIsUncertain) {
+        return !anotherAttemptIsUncertain || followsFromRequest(code);
+    }
+
     /// The refusal if it holds for every attempt, else an unknown outcome.
     public static Outcome outcome(Outcome.Refused refusal, boolean anotherAttemptIsUncertain) {
-        if (!anotherAttemptIsUncertain || followsFromRequest(refusal.code())) return refusal;
+        if (holdsForAllAttempts(refusal.code(), anotherAttemptIsUncertain)) return refusal;
         return new Outcome.Unknown(
                 "an attempt was refused ("
                         + refusal.message()

@@ -77,7 +77,16 @@ final class RefusalRules {
 
     /// Returns the refusal only if it holds for every attempt, else unknown.
     static Outcome truthfulOutcome(PendingRequest each, Outcome.Refused refused) {
-        return RefusalCertainty.outcome(refused, each.mayHaveTakenEffect());
+        // These describe the shard as it is now, and their callers look at it again anyway.
+        if (refused.code() == ErrorCode.MEMBER_CHANGE_REFUSED
+                || refused.code() == ErrorCode.TRANSFER_REFUSED) return refused;
+        if (RefusalCertainty.holdsForAllAttempts(refused.code(), each.mayHaveTakenEffect()))
+            return refused;
+        return new Outcome.Unknown(
+                "an attempt at "
+                        + each.askedNodes
+                        + " may have taken effect; the last answer was: "
+                        + refused.message());
     }
 
     /// The outcome of a request whose deadline has passed.
