@@ -54,6 +54,15 @@ class TransactionCommandsIT {
             assertThat(run(("table create --replicas 1 --deadline 60 " + table).split(" ")).code())
                     .isZero();
         client = CapstanClient.to(Address.parseAll(address));
+        outwaitTheTimestampsOfNewLeaders();
+    }
+
+    /// A new leader's timestamps are ahead of the clock, so another client's snapshot can lack its
+    /// first commits. Each command here is a new client.
+    private static void outwaitTheTimestampsOfNewLeaders() {
+        for (String table : List.of("demo", "other"))
+            client.table(table).scan(Bytes.EMPTY, Bytes.EMPTY, _ -> {});
+        assertThat(pipe("get k", "--commit-wait").code()).isZero();
     }
 
     @AfterAll
