@@ -38,7 +38,7 @@ public final class HostLoop implements CompletionListener, Inbox {
     static final long MAX_WAITING_BYTES = 32L << 20;
 
     /// The host counts as idle after this long without a turn.
-    private static final long IDLE_AFTER_NANOS = 2_000_000;
+    private static final long IDLE_AFTER_NANOS = 20_000_000;
 
     private record ReceivedFrame(NodeId from, Bytes frame) {}
 
@@ -251,6 +251,14 @@ public final class HostLoop implements CompletionListener, Inbox {
         idleCheckScheduled = false;
         long left = lastTurnNanos + IDLE_AFTER_NANOS - clock.monotonicNanos();
         if (left > 0) scheduleIdleCheck(left);
-        else onIdle.run();
+        else if (!ended.isDone()) runIdleWork();
+    }
+
+    private void runIdleWork() {
+        try {
+            onIdle.run();
+        } catch (Throwable failure) {
+            end(failure);
+        }
     }
 }

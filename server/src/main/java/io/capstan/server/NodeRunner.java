@@ -24,6 +24,7 @@ import io.capstan.node.version.ProgramVersions;
 import io.capstan.server.admin.AdminHttp;
 import io.capstan.server.bootstrap.BootstrapRunner;
 import io.capstan.server.bootstrap.JoinVerifier;
+import io.capstan.server.port.BufferedStore;
 import io.capstan.server.port.ConnectionLimits;
 import io.capstan.server.port.EventLoops;
 import io.capstan.server.port.FaultyNetwork;
@@ -122,7 +123,9 @@ public final class NodeRunner implements AutoCloseable {
             inbox.switchTo(loop);
             // RocksDB and the node's identity need some space to start, even on a full disk.
             NodeLog.releaseReserve(disk);
-            RocksStore store = register(new RocksStore(folder.store(), inbox));
+            RocksStore rocks = register(new RocksStore(folder.store(), inbox));
+            BufferedStore store = new BufferedStore(rocks);
+            register(store::writeBuffer);
             faultyNetwork = faultyNetwork(loops);
             Network peers = faultyNetwork.isPresent() ? faultyNetwork.get() : network;
             Ports ports = new Ports(peers, disk, store, clock, new SystemEntropy());
@@ -147,7 +150,12 @@ public final class NodeRunner implements AutoCloseable {
             Address advertised = Address.parse(settings.host().address());
             sqlSessions = register(new ClusterSessions(sockets.listenLocally(advertised, inbox)));
             joinVerifier.ifPresent(JoinVerifier::verify);
-            loop.start(host, store::releaseIterators);
+            loop.start(
+                    host,
+                    () -> {
+                        store.writeBuffer();
+                        rocks.releaseIterators();
+                    });
         } catch (Throwable failure) {
             closeResources();
             throw failure;

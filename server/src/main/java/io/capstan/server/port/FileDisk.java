@@ -39,6 +39,11 @@ import java.util.stream.Stream;
 ///    Failures?", 2020).
 public final class FileDisk implements Disk, AutoCloseable {
     private static final int REWRITE_BYTES = 1 << 20;
+    private static final Bytes ZEROS = Bytes.wrap(new byte[512 << 10]);
+
+    /// For larger writes the zeros cost more than they save.
+    private static final int MAX_WRITE_BEFORE_ZEROS = 64 << 10;
+
     private static final Pattern PLAIN_NAME = Pattern.compile("[A-Za-z0-9._-]{1,200}");
 
     private final Path folder;
@@ -50,6 +55,8 @@ public final class FileDisk implements Disk, AutoCloseable {
 
     /// Whether names changed since the last sync of any file.
     private boolean namesChanged;
+
+    private String newestSegment = "";
 
     /// Opens the folder, which must exist. Syncs what it finds: a killed process may have left it
     /// in the system's cache only, and later writes build on it.
@@ -129,10 +136,33 @@ public final class FileDisk implements Disk, AutoCloseable {
         }
         try {
             open.write(offset, data);
+            if (open.isSegment && !data.isEmpty()) prepareNextWrite(file, open, data.length());
             return WriteResult.DONE;
         } catch (IOException e) {
             return rollBack(open) ? writeResult(e) : WriteResult.FAILED;
         }
+    }
+
+    /// Keeps zeros ahead of the log's end. A sync of bytes that overwrite them takes about half as
+    /// long, because the file's size and blocks stay the same.
+    private void prepareNextWrite(String file, OpenFile segment, int written) {
+        if (!file.equals(newestSegment)) {
+            removeZeros();
+            newestSegment = file;
+        }
+        if (written > MAX_WRITE_BEFORE_ZEROS || segment.size < segment.zerosUntil) return;
+        try {
+            segment.zerosUntil = segment.size + ZEROS.length();
+            segment.writeFully(segment.size, ZEROS);
+        } catch (IOException e) {
+            rollBack(segment); // the log works without them
+        }
+    }
+
+    private void removeZeros() {
+        OpenFile segment = files.get(newestSegment);
+        if (segment != null && segment.zerosUntil > segment.size && rollBack(segment))
+            truncated.add(newestSegment);
     }
 
     /// A write that failed half-way must not leave its first half behind. If the file system lacks
@@ -260,6 +290,7 @@ public final class FileDisk implements Disk, AutoCloseable {
     /// left to the system.
     @Override
     public void close() {
+        removeZeros();
         files.values().forEach(syncs::close);
         files.clear();
         syncs.close();
@@ -277,9 +308,15 @@ public final class FileDisk implements Disk, AutoCloseable {
         /// the written bytes would belong to an earlier write.
         private boolean isTooLong;
 
+        private final boolean isSegment;
+
+        /// No further zeros are written ahead until `size` reaches this.
+        private long zerosUntil;
+
         OpenFile(Path path, FileChannel channel, long size) {
             this.path = path;
             this.channel = channel;
+            isSegment = NodeLog.isSegment(path.getFileName().toString());
             this.size = size;
         }
 

@@ -40,6 +40,10 @@ final class RocksOptions implements AutoCloseable {
 
     private static final int DELETIONS = 2_048;
 
+    /// New files go to the device in pieces of this size, so the log's syncs never wait behind a
+    /// whole file.
+    private static final long WRITEBACK_BYTES = 1 << 20;
+
     private static final int METADATA_BLOCK_BYTES = 4 << 10;
     private static final int OPEN_FILES = 256;
     private static final double BLOOM_BITS_PER_KEY = 10;
@@ -71,6 +75,7 @@ final class RocksOptions implements AutoCloseable {
                 .setLevel0StopWritesTrigger(LEVEL_0_FILES)
                 .setSoftPendingCompactionBytesLimit(COMPACTION_DEBT_BYTES)
                 .setHardPendingCompactionBytesLimit(COMPACTION_DEBT_BYTES)
+                .setBytesPerSync(WRITEBACK_BYTES)
                 .setAtomicFlush(true)
                 .setCompressionType(CompressionType.LZ4_COMPRESSION)
                 .setLevelCompactionDynamicLevelBytes(true)

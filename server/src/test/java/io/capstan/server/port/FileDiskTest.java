@@ -41,6 +41,22 @@ class FileDiskTest {
     }
 
     @Test
+    void onlyTheNewestSegmentOfAnOpenDiskEndsWithZerosAndNoReadSeesThem() {
+        String first = "log-0000000000000001";
+        String second = "log-0000000000000002";
+        try (FileDisk disk = new FileDisk(folder, gathered)) {
+            disk.write(first, 0, HELLO);
+            disk.write(first, 5, HELLO);
+            assertThat(folder.resolve(first).toFile().length()).isGreaterThan(10);
+            assertThat(disk.size(first)).isEqualTo(10);
+            assertThat(disk.read(first, 5, 100)).isEqualTo(HELLO);
+            disk.write(second, 0, HELLO);
+            assertThat(folder.resolve(first)).hasContent("hellohello");
+        }
+        assertThat(folder.resolve(second)).hasContent("hello");
+    }
+
+    @Test
     void everySyncIsReportedInTheOrderInWhichItBegan() throws InterruptedException {
         try (FileDisk disk = new FileDisk(folder, gathered)) {
             for (int i = 1; i <= 50; i++) {

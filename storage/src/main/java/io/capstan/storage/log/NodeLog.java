@@ -78,13 +78,18 @@ public final class NodeLog {
         disk.delete(DiskReserve.FILE);
     }
 
+    /// Whether the file is a segment. Recovery takes zeros at the end of one for a torn tail.
+    public static boolean isSegment(String file) {
+        return RecordLocation.segment(file) != 0;
+    }
+
     /// The files of a folder that an earlier process may have left unsynced: all but the reserve
     /// and the older segments. The two newest segments are included, because [BatchWriter] starts a
     /// segment while the last sync of the previous one may still be pending.
     public static List<String> possiblyUnsynced(Collection<String> files) {
         List<String> segments =
                 files.stream()
-                        .filter(file -> RecordLocation.segment(file) != 0)
+                        .filter(NodeLog::isSegment)
                         .sorted(Comparator.reverseOrder())
                         .toList();
         return files.stream()

@@ -1,0 +1,162 @@
+package io.capstan.server.port;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.port.KvBatch;
+import io.capstan.core.port.KvStore;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// Collects small batches and writes them to the store below as one, sorted by key. RocksDB finds
+/// the places of sorted keys with far fewer cache misses, and records that every batch overwrites
+/// reach it only once. Used by the host's loop alone.
+///
+/// Invariants
+/// 1. Reads see every accepted batch.
+/// 2. The store below gets whole batches in their order, so a crash still keeps a prefix of them.
+/// 3. While it refuses the buffer, no batch is accepted and no flush begins.
+public final class BufferedStore implements KvStore {
+    /// The buffer is written before it would exceed this. A scan may have to wait for that.
+    static final long MAX_BYTES = 1 << 20;
+
+    private final KvStore below;
+    private final View latest = new LatestView();
+    private final List<Long> waitingFlushes = new ArrayList<>();
+
+    /// An empty value is a deletion.
+    private Map<Bytes, Optional<Bytes>> buffer = new HashMap<>();
+
+    private long bufferedBytes;
+
+    /// The buffer in key order, while the store below does not take it.
+    private @Nullable NavigableMap<Bytes, Optional<Bytes>> refused;
+
+    public BufferedStore(KvStore below) {
+        this.below = below;
+    }
+
+    @Override
+    public WriteResult write(KvBatch batch) {
+        boolean bypasses = batch.bytes() > MAX_BYTES || deletesRange(batch);
+        if (bypasses || refused != null || bufferedBytes + batch.bytes() > MAX_BYTES) {
+            WriteResult result = writeBuffer();
+            if (result != WriteResult.DONE) return result;
+        }
+        if (bypasses) return below.write(batch);
+        for (KvBatch.Change change : batch.changes())
+            if (change instanceof KvBatch.Change.Put put)
+                buffer.put(put.key(), Optional.of(put.value()));
+            else buffer.put(((KvBatch.Change.Delete) change).key(), Optional.empty());
+        bufferedBytes += batch.bytes();
+        return WriteResult.DONE;
+    }
+
+    private static boolean deletesRange(KvBatch batch) {
+        for (KvBatch.Change change : batch.changes())
+            if (change instanceof KvBatch.Change.DeleteRange) return true;
+        return false;
+    }
+
+    /// Tries to empty the buffer. Call it whenever the host is idle.
+    public WriteResult writeBuffer() {
+        if (buffer.isEmpty()) return WriteResult.DONE;
+        WriteResult result = below.write(sortedBatch());
+        if (result != WriteResult.DONE) {
+            if (refused == null) refused = new TreeMap<>(buffer);
+            return result;
+        }
+        buffer = new HashMap<>();
+        bufferedBytes = 0;
+        refused = null;
+        waitingFlushes.forEach(below::flush);
+        waitingFlushes.clear();
+        return result;
+    }
+
+    private KvBatch sortedBatch() {
+        List<Map.Entry<Bytes, Optional<Bytes>>> changes =
+                new ArrayList<>((refused == null ? buffer : refused).entrySet());
+        changes.sort((one, other) -> one.getKey().compareTo(other.getKey()));
+        KvBatch batch = new KvBatch();
+        for (Map.Entry<Bytes, Optional<Bytes>> change : changes)
+            if (change.getValue().isPresent()) batch.put(change.getKey(), change.getValue().get());
+            else batch.delete(change.getKey());
+        return batch;
+    }
+
+    /// A broken store must stop the node, not just the replica that happens to read. So its failure
+    /// is left to the next write.
+    private void writeBufferBeforeRead() {
+        if (refused != null) return;
+        try {
+            writeBuffer();
+        } catch (PortFailure | StoreReopenRequired e) {
+            refused = new TreeMap<>(buffer);
+        }
+    }
+
+    @Override
+    public View latest() {
+        return latest;
+    }
+
+    @Override
+    public Snapshot snapshot() {
+        writeBufferBeforeRead();
+        return refused == null ? below.snapshot() : new OverlaySnapshot(refused, below.snapshot());
+    }
+
+    @Override
+    public void flush(long ticket) {
+        if (writeBuffer() == WriteResult.DONE) below.flush(ticket);
+        else waitingFlushes.add(ticket);
+    }
+
+    @Override
+    public boolean requireVersion(int version) {
+        return below.requireVersion(version);
+    }
+
+    @Override
+    public long unflushedBytes() {
+        return bufferedBytes + below.unflushedBytes();
+    }
+
+    private final class LatestView implements View {
+        @Override
+        public Optional<Bytes> get(Bytes key) {
+            return buffer.containsKey(key) ? buffer.get(key) : below.latest().get(key);
+        }
+
+        @Override
+        public Cursor scan(Bytes from, Bytes until) {
+            writeBufferBeforeRead();
+            return refused == null
+                    ? below.latest().scan(from, until)
+                    : new OverlayCursor(refused, below.latest(), from, until);
+        }
+    }
+
+    private record OverlaySnapshot(NavigableMap<Bytes, Optional<Bytes>> changes, Snapshot stored)
+            implements Snapshot {
+        @Override
+        public Optional<Bytes> get(Bytes key) {
+            return changes.containsKey(key) ? changes.get(key) : stored.get(key);
+        }
+
+        @Override
+        public Cursor scan(Bytes from, Bytes until) {
+            return new OverlayCursor(changes, stored, from, until);
+        }
+
+        @Override
+        public void close() {
+            stored.close();
+        }
+    }
+}
