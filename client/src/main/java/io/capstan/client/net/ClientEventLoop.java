@@ -149,8 +149,17 @@ final class ClientEventLoop implements NodeConnection.Listener, AutoCloseable {
     }
 
     /// From any thread.
-    CompletableFuture<RequestResult> submit(ClientRequest given) {
-        ClientRequest request = withCallerTrace(given);
+    CompletableFuture<RequestResult> submit(ClientRequest request) {
+        return submit(request, callerTrace());
+    }
+
+    TraceContext callerTrace() {
+        return callerTrace.get();
+    }
+
+    /// The same as a part of this trace, unless that is none.
+    CompletableFuture<RequestResult> submit(ClientRequest given, TraceContext trace) {
+        ClientRequest request = withTrace(given, trace);
         CompletableFuture<RequestResult> future = new CompletableFuture<>();
         try {
             loop.execute(() -> {
@@ -182,8 +191,7 @@ final class ClientEventLoop implements NodeConnection.Listener, AutoCloseable {
         return future;
     }
 
-    private ClientRequest withCallerTrace(ClientRequest request) {
-        TraceContext trace = callerTrace.get();
+    private static ClientRequest withTrace(ClientRequest request, TraceContext trace) {
         if (trace.isNone()) return request;
         return new ClientRequest(
                 request.table(),

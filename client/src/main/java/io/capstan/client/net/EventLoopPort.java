@@ -5,6 +5,7 @@ import io.capstan.client.transaction.AsyncResult;
 import io.capstan.client.transaction.TransactionFailure;
 import io.capstan.client.transaction.TransactionPort;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.trace.TraceContext;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -17,6 +18,10 @@ import java.util.function.Supplier;
 final class EventLoopPort implements TransactionPort {
     private final ClientEventLoop connection;
     private final Duration requestDeadline;
+
+    /// The trace of the thread that started the current step. Its later requests leave from the
+    /// loop.
+    private TraceContext stepTrace = TraceContext.NONE;
 
     EventLoopPort(ClientEventLoop connection, Duration requestDeadline) {
         this.connection = connection;
@@ -37,7 +42,7 @@ final class EventLoopPort implements TransactionPort {
     public void submit(ClientRequest request, Consumer<Outcome> then) {
         var _ =
                 connection
-                        .submit(request)
+                        .submit(request, stepTrace)
                         .thenAccept(result -> run(() -> then.accept(result.outcome())));
     }
 
@@ -65,6 +70,7 @@ final class EventLoopPort implements TransactionPort {
     }
 
     synchronized <T> CompletionStage<T> start(Supplier<AsyncResult<T>> step) {
+        stepTrace = connection.callerTrace();
         CompletableFuture<T> future = new CompletableFuture<>();
         AsyncResult.from(step)
                 .whenDone(

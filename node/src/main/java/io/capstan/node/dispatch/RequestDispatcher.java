@@ -139,7 +139,8 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
                                     + actorRequests.size()
                                     + " requests; try again later"));
         else if (actorRequests.add(request, now.monotonicNanos(), Long.MAX_VALUE))
-            actors.coordinatorSlot.offer(new Input.RequestReceived<>(request));
+            actors.coordinatorSlot.offer(
+                    new Input.RequestReceived<>(tracer.requestRouted(request)));
     }
 
     private void refuse(Request request, Outcome.Refused why) {

@@ -85,22 +85,28 @@ final class ShardCalls {
     }
 
     void command(ShardId shard, TransactionCommand command, Consumer<Outcome> then) {
-        call(command.tag(), shard, Consistency.LINEARIZABLE, command, then);
+        call(command.tag(), shard, Consistency.LINEARIZABLE, TraceContext.NONE, command, then);
+    }
+
+    /// Sends a step that a client's commit waits for, as a part of its trace.
+    void step(Request whole, ShardId shard, TransactionCommand command, Consumer<Outcome> then) {
+        call(command.tag(), shard, Consistency.LINEARIZABLE, whole.trace(), command, then);
     }
 
     void query(ShardId shard, TransactionQuery query, Consumer<Outcome> then) {
-        call(tag(), shard, Consistency.LINEARIZABLE, query, then);
+        call(tag(), shard, Consistency.LINEARIZABLE, TraceContext.NONE, query, then);
     }
 
-    /// Sends a part of a client's read, with its level and expiry.
+    /// Sends a part of a client's read, with its level, expiry and trace.
     void read(Request whole, ShardId shard, TransactionQuery query, Consumer<Outcome> then) {
-        call(tagUntil(whole.tag().expiry()), shard, whole.level(), query, then);
+        call(tagUntil(whole.tag().expiry()), shard, whole.level(), whole.trace(), query, then);
     }
 
     private void call(
             RequestTag tag,
             ShardId shard,
             Consistency level,
+            TraceContext trace,
             Operation operation,
             Consumer<Outcome> then) {
         open.put(tag.id().number(), then);
@@ -113,7 +119,7 @@ final class ShardCalls {
                                 0,
                                 level,
                                 SessionToken.NONE,
-                                TraceContext.NONE,
+                                trace,
                                 operation));
     }
 

@@ -69,7 +69,8 @@ final class TwoPhaseCommit {
     void start() {
         if (toPrepare.isEmpty()) decide();
         toPrepare.forEach((shard, rows) ->
-                calls.command(
+                calls.step(
+                        request,
                         shard,
                         new TransactionCommand.Prepare(
                                 tag(), commit.attempt(), commit.part(), decider, rows),
@@ -103,7 +104,8 @@ final class TwoPhaseCommit {
     }
 
     private void decide() {
-        calls.command(
+        calls.step(
+                request,
                 decider,
                 new TransactionCommand.Commit(
                         tag(), commit.attempt(), decidersRows, participants, after),
@@ -117,7 +119,8 @@ final class TwoPhaseCommit {
     private void abort(Outcome failure) {
         aborting = true;
         TransactionResult.Aborted reason = reasonOf(failure);
-        calls.command(
+        calls.step(
+                request,
                 decider,
                 new TransactionCommand.Abort(calls.tag(), commit.attempt(), reason),
                 outcome -> {
