@@ -25,6 +25,7 @@ import io.capstan.server.admin.AdminHttp;
 import io.capstan.server.bootstrap.BootstrapRunner;
 import io.capstan.server.bootstrap.JoinVerifier;
 import io.capstan.server.port.BufferedStore;
+import io.capstan.server.port.CompactionPriority;
 import io.capstan.server.port.ConnectionLimits;
 import io.capstan.server.port.EventLoops;
 import io.capstan.server.port.FaultyNetwork;
@@ -126,6 +127,7 @@ public final class NodeRunner implements AutoCloseable {
             RocksStore rocks = register(new RocksStore(folder.store(), inbox));
             BufferedStore store = new BufferedStore(rocks);
             register(store::writeBuffer);
+            CompactionPriority.lower();
             faultyNetwork = faultyNetwork(loops);
             Network peers = faultyNetwork.isPresent() ? faultyNetwork.get() : network;
             Ports ports = new Ports(peers, disk, store, clock, new SystemEntropy());

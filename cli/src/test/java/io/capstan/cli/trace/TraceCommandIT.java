@@ -17,6 +17,8 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.sql.DriverManager;
+import java.sql.SQLException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalInt;
@@ -27,6 +29,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Traces requests on three real nodes, and checks the output of `capstan trace`.
@@ -53,6 +56,25 @@ class TraceCommandIT {
     @AfterAll
     static void stopTheCluster() {
         cluster.close();
+    }
+
+    @Test
+    @Timeout(60)
+    void aTracedSqlStatementShowsItsCommitAtTheReplicas() throws SQLException {
+        String trace = "5".repeat(32);
+        String url =
+                "jdbc:postgresql://" + cluster.sqlAddresses().getFirst() + "/capstan?user=capstan";
+        try (var connection = DriverManager.getConnection(url);
+                var statement = connection.createStatement()) {
+            statement.execute("create table traced (id int primary key)");
+            statement.execute(
+                    "insert into traced values (1) /*traceparent='00-"
+                            + trace
+                            + "-"
+                            + "6".repeat(16)
+                            + "-01'*/");
+        }
+        assertThat(output("n1", "trace", trace)).contains("transaction_read", "fsync", "apply");
     }
 
     private static String address(String node) {

@@ -27,6 +27,8 @@ final class PartSplitter {
     /// Writes come first, so that a written shard decides.
     static List<List<CommitRequest.TablePart>> split(
             List<CommitRequest.TablePart> tables, int maxRows) {
+        if (tables.size() == 1 && fitsOnePart(tables.getFirst().rows(), maxRows))
+            return List.of(tables);
         PartSplitter splitter = new PartSplitter(maxRows);
         for (CommitRequest.TablePart each : tables)
             for (Mutation write : each.rows().writes())
@@ -43,6 +45,12 @@ final class PartSplitter {
         }
         splitter.closePart();
         return splitter.parts;
+    }
+
+    private static boolean fitsOnePart(ReadWriteSet set, int maxRows) {
+        return set.rows() > 0
+                && set.rows() + set.pageReads().size() <= maxRows
+                && set.bytes() <= TransactionLimits.MAX_PART_BYTES;
     }
 
     private ReadWriteSet.Builder partFor(TableId table, int moreRows, int moreBytes) {

@@ -4,12 +4,9 @@ import io.capstan.core.Bytes;
 import io.capstan.core.port.KvBatch;
 import io.capstan.core.port.KvStore;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Collects small batches and writes them to the store below as one, sorted by key. RocksDB finds
@@ -21,17 +18,14 @@ import org.jspecify.annotations.Nullable;
 /// 2. The store below gets whole batches in their order, so a crash still keeps a prefix of them.
 /// 3. While it refuses the buffer, no batch is accepted and no flush begins.
 public final class BufferedStore implements KvStore {
-    /// The buffer is written before it would exceed this. A scan may have to wait for that.
-    static final long MAX_BYTES = 1 << 20;
+    /// The buffer is written before it would exceed this. A read may have to wait for that.
+    static final long MAX_BYTES = 448 << 10;
 
     private final KvStore below;
     private final View latest = new LatestView();
     private final List<Long> waitingFlushes = new ArrayList<>();
 
-    /// An empty value is a deletion.
-    private Map<Bytes, Optional<Bytes>> buffer = new HashMap<>();
-
-    private long bufferedBytes;
+    private SortedChanges buffer = new SortedChanges();
 
     /// The buffer in key order, while the store below does not take it.
     private @Nullable NavigableMap<Bytes, Optional<Bytes>> refused;
@@ -43,16 +37,12 @@ public final class BufferedStore implements KvStore {
     @Override
     public WriteResult write(KvBatch batch) {
         boolean bypasses = batch.bytes() > MAX_BYTES || deletesRange(batch);
-        if (bypasses || refused != null || bufferedBytes + batch.bytes() > MAX_BYTES) {
+        if (bypasses || refused != null || buffer.bytes() + batch.bytes() > MAX_BYTES) {
             WriteResult result = writeBuffer();
             if (result != WriteResult.DONE) return result;
         }
         if (bypasses) return below.write(batch);
-        for (KvBatch.Change change : batch.changes())
-            if (change instanceof KvBatch.Change.Put put)
-                buffer.put(put.key(), Optional.of(put.value()));
-            else buffer.put(((KvBatch.Change.Delete) change).key(), Optional.empty());
-        bufferedBytes += batch.bytes();
+        buffer.add(batch);
         return WriteResult.DONE;
     }
 
@@ -65,28 +55,16 @@ public final class BufferedStore implements KvStore {
     /// Tries to empty the buffer. Call it whenever the host is idle.
     public WriteResult writeBuffer() {
         if (buffer.isEmpty()) return WriteResult.DONE;
-        WriteResult result = below.write(sortedBatch());
+        WriteResult result = below.write(buffer.toBatch());
         if (result != WriteResult.DONE) {
-            if (refused == null) refused = new TreeMap<>(buffer);
+            if (refused == null) refused = buffer.toMap();
             return result;
         }
-        buffer = new HashMap<>();
-        bufferedBytes = 0;
+        buffer = new SortedChanges();
         refused = null;
         waitingFlushes.forEach(below::flush);
         waitingFlushes.clear();
         return result;
-    }
-
-    private KvBatch sortedBatch() {
-        List<Map.Entry<Bytes, Optional<Bytes>>> changes =
-                new ArrayList<>((refused == null ? buffer : refused).entrySet());
-        changes.sort((one, other) -> one.getKey().compareTo(other.getKey()));
-        KvBatch batch = new KvBatch();
-        for (Map.Entry<Bytes, Optional<Bytes>> change : changes)
-            if (change.getValue().isPresent()) batch.put(change.getKey(), change.getValue().get());
-            else batch.delete(change.getKey());
-        return batch;
     }
 
     /// A broken store must stop the node, not just the replica that happens to read. So its failure
@@ -96,7 +74,7 @@ public final class BufferedStore implements KvStore {
         try {
             writeBuffer();
         } catch (PortFailure | StoreReopenRequired e) {
-            refused = new TreeMap<>(buffer);
+            refused = buffer.toMap();
         }
     }
 
@@ -124,13 +102,16 @@ public final class BufferedStore implements KvStore {
 
     @Override
     public long unflushedBytes() {
-        return bufferedBytes + below.unflushedBytes();
+        return buffer.bytes() + below.unflushedBytes();
     }
 
     private final class LatestView implements View {
         @Override
         public Optional<Bytes> get(Bytes key) {
-            return buffer.containsKey(key) ? buffer.get(key) : below.latest().get(key);
+            writeBufferBeforeRead();
+            return refused != null && refused.containsKey(key)
+                    ? refused.get(key)
+                    : below.latest().get(key);
         }
 
         @Override

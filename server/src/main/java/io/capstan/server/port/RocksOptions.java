@@ -9,7 +9,6 @@ import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
-import org.rocksdb.Priority;
 import org.rocksdb.TablePropertiesCollectorFactory;
 
 /// The RocksDB configuration: small enough that three nodes fit on one laptop.
@@ -63,8 +62,7 @@ final class RocksOptions implements AutoCloseable {
         table.setPinL0FilterAndIndexBlocksInCache(true);
         partition(table);
         options.setTablePropertiesCollectorFactory(List.of(deletions));
-        // Compactions use the time in which the node waits for its disk and its peers.
-        options.getEnv().lowerThreadPoolCPUPriority(Priority.LOW);
+
         return options.setCreateIfMissing(true)
                 .setAllowConcurrentMemtableWrite(false) // one thread writes
                 .setTableFormatConfig(table)

@@ -107,8 +107,7 @@ public final class RocksStore implements KvStore, AutoCloseable {
             throw new StoreReopenRequired(
                     "the store had exceeded its disk quota. There is space again: restart the"
                             + " node");
-        try (WriteBatch changes = new WriteBatch()) {
-            for (KvBatch.Change change : batch.changes()) add(change, changes);
+        try (WriteBatch changes = new WriteBatch(RocksBatchFormat.encode(batch))) {
             db.write(writes, changes);
         } catch (RocksDBException e) {
             return writeResult(e);
@@ -127,15 +126,6 @@ public final class RocksStore implements KvStore, AutoCloseable {
     /// Returns once the space of all ranges deleted so far is free. For tests.
     void awaitCompactions() {
         compactor.await();
-    }
-
-    private static void add(KvBatch.Change change, WriteBatch batch) throws RocksDBException {
-        switch (change) {
-            case KvBatch.Change.Put put -> batch.put(put.key().toArray(), put.value().toArray());
-            case KvBatch.Change.Delete delete -> batch.delete(delete.key().toArray());
-            case KvBatch.Change.DeleteRange range ->
-                    batch.deleteRange(range.from().toArray(), range.until().toArray());
-        }
     }
 
     /// Stalls and a full device are expected; any other error means that the store is broken.

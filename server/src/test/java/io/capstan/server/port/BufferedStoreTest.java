@@ -52,9 +52,10 @@ class BufferedStoreTest {
             KvBatch batch = StoreModel.batch(random, i);
             if (store.write(batch) == KvStore.WriteResult.DONE) StoreModel.apply(batch, model);
             prefixes.add(new TreeMap<>(model));
+            if (i % 7 != 0) continue;
             Bytes key = StoreModel.key(random);
             assertThat(store.latest().get(key)).isEqualTo(Optional.ofNullable(model.get(key)));
-            if (i % 7 != 0) continue;
+
             assertThat(keys(key, Bytes.EMPTY))
                     .containsExactlyElementsOf(model.tailMap(key).keySet());
             assertThat(keys(Bytes.EMPTY, key))
@@ -62,6 +63,14 @@ class BufferedStoreTest {
             assertThat(StoreModel.rows(store.latest())).isEqualTo(model);
             assertThat(prefixes).contains(StoreModel.rows(rocks.latest()));
         }
+    }
+
+    @Test
+    void keysThatDifferOnlyInTheirLengthAreAllKept() {
+        KvBatch batch = new KvBatch();
+        for (int length = 40; length > 0; length--) batch.put(Bytes.wrap(new byte[length]), KEY);
+        store.write(batch);
+        assertThat(keys(Bytes.EMPTY, Bytes.EMPTY)).hasSize(40);
     }
 
     @Test

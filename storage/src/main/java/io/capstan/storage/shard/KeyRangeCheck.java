@@ -47,7 +47,9 @@ final class KeyRangeCheck {
             return Optional.of(
                     new Outcome.Refused(
                             ErrorCode.MALFORMED, "a key is empty; it needs at least one byte"));
-        if (shard.range().contains(shard.partitioning().routingKey(key))) return Optional.empty();
+        boolean holdsAllKeys = shard.range().from().isEmpty() && shard.range().until().isEmpty();
+        if (holdsAllKeys || shard.range().contains(shard.partitioning().routingKey(key)))
+            return Optional.empty();
         return Optional.of(
                 new Outcome.Refused(
                         ErrorCode.SHARD_MOVED,

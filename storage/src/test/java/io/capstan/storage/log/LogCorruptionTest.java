@@ -130,6 +130,20 @@ final class LogCorruptionTest {
         assertThat(check(recovery, 2)).isZero();
     }
 
+    /// A real disk writes zeros ahead, and a crash can leave them in more than the newest segment.
+    @Test
+    void zerosAtTheEndOfSegmentsLoseNothing() {
+        write(200, 200);
+        for (int zeros : new int[] {1, 35, 36, 100, Fragment.BLOCK, 512 << 10}) {
+            MemoryDisk copy = disk.crashed(0);
+            for (String file : copy.files())
+                copy.write(file, copy.size(file), Bytes.wrap(new byte[zeros]));
+            LogRecovery recovery = NodeLog.recover(copy, OPTIONS);
+            assertThat(recovery.report().foundCorruption()).isFalse();
+            assertThat(check(recovery, 0)).isZero();
+        }
+    }
+
     @Test
     void aLostSegmentIsNoticed() {
         write(200, 200);

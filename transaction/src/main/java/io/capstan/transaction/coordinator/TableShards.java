@@ -10,6 +10,7 @@ import io.capstan.core.transaction.KeyRead;
 import io.capstan.core.transaction.PageRead;
 import io.capstan.core.transaction.ReadTarget;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -52,6 +53,8 @@ final class TableShards {
 
     /// The shard of the first write comes first.
     Map<ShardId, ReadWriteSet> divide(ReadWriteSet rows) {
+        if (first.range().until().isEmpty() && !rows.writes().isEmpty())
+            return Collections.singletonMap(first.shard(), rows);
         Map<ShardId, ReadWriteSet.Builder> builders = new LinkedHashMap<>();
         Function<ShardId, ReadWriteSet.Builder> of =
                 shard -> builders.computeIfAbsent(shard, _ -> new ReadWriteSet.Builder());

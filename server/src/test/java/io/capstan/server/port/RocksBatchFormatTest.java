@@ -1,0 +1,30 @@
+package io.capstan.server.port;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.port.KvBatch;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.WriteBatch;
+
+class RocksBatchFormatTest {
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 127, 128, 16_383, 16_384, 2_097_152})
+    void theBytesAreThoseOfRocksDb(int length) throws RocksDBException {
+        RocksLibrary.load();
+        byte[] key = {1, 2};
+        byte[] field = new byte[length];
+        KvBatch batch = new KvBatch();
+        batch.put(Bytes.wrap(key), Bytes.wrap(field));
+        batch.delete(Bytes.wrap(field));
+        batch.deleteRange(Bytes.wrap(field), Bytes.wrap(key));
+        try (var expected = new WriteBatch()) {
+            expected.put(key, field);
+            expected.delete(field);
+            expected.deleteRange(field, key);
+            assertThat(RocksBatchFormat.encode(batch)).isEqualTo(expected.data());
+        }
+    }
+}
