@@ -115,6 +115,12 @@ public final class Transaction implements AutoCloseable {
         port.run(() -> core.requireVersion(table.entry(), key, version));
     }
 
+    /// Lets the commit succeed even if this key has changed since it was read. It has no effect on
+    /// a key that is written or locked.
+    public void forgetRead(Table table, Bytes key) {
+        port.run(() -> core.forgetRead(table.entry(), key));
+    }
+
     /// Writes stay in the client until the commit.
     public void put(Table table, Bytes key, Bytes value) {
         write(table, new Mutation.Put(key, value));

@@ -50,7 +50,6 @@ public final class TransactionCore {
     private final TransactionLocks locks;
     private final TransactionReads reads;
     private List<TableBuffer> previousRun;
-    private boolean hasStatements;
     private boolean busy;
     private boolean committing;
     private AsyncResult<Nothing> released = AsyncResult.done();
@@ -99,7 +98,7 @@ public final class TransactionCore {
     /// Under READ COMMITTED, the reads up to the next call share a new snapshot. Without such
     /// calls, each read is a statement of its own.
     public void beginStatement() {
-        hasStatements = true;
+        reads.hasStatements = true;
         reads.beginStatement();
     }
 
@@ -221,6 +220,13 @@ public final class TransactionCore {
             buffer.countRead();
     }
 
+    /// Leaves an earlier read out of all checks, unless the key is written or locked.
+    public void forgetRead(TableEntry entry, Bytes key) {
+        requireReady();
+        TableBuffer table = buffer.of(entry);
+        if (!table.knows(key)) table.versions.remove(key);
+    }
+
     public Savepoint savepoint() {
         requireReady();
         return new Savepoint(buffer);
@@ -269,7 +275,7 @@ public final class TransactionCore {
 
     private <T> AsyncResult<T> readStep(boolean startsStatement, Supplier<AsyncResult<T>> read) {
         return step(() -> {
-            if (startsStatement && !hasStatements) reads.beginStatement();
+            if (startsStatement && !reads.hasStatements) reads.beginStatement();
             if (previousRun.isEmpty()) return read.get();
             List<TableBuffer> toReserve = previousRun;
             previousRun = List.of();

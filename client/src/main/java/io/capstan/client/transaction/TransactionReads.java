@@ -51,6 +51,9 @@ final class TransactionReads {
     private HybridTime latestRead = HybridTime.ZERO;
     private boolean snapshotUsedCommitWait;
 
+    /// Whether the program marks its statements. A lock then leaves their snapshot where it is.
+    boolean hasStatements;
+
     TransactionReads(
             TransactionRequests requests, TransactionBuffer buffer, TransactionLocks locks) {
         this.requests = requests;
@@ -205,6 +208,8 @@ final class TransactionReads {
                             buffer.hasReads()
                                     || (locking.isPresent() && read.positions().size() > 1);
                     remember.accept(read);
+                    if (keepsSnapshot && isReadCommitted() && hasStatements)
+                        return AsyncResult.of(read);
                     if (keepsSnapshot && !read.changed()) return AsyncResult.of(read);
                     snapshot = done.stamp();
                     snapshotUsedCommitWait = waits;
