@@ -62,7 +62,8 @@ public interface KvTransaction {
     /// Adds a condition to the next read, lock or commit, without a round trip of its own. That
     /// call fails with `EXPECTATION_FAILED` unless the row has this value: in the snapshot for a
     /// read or lock, and atomically with the writes for a commit. Either way the condition is then
-    /// forgotten. A commit without writes and locks need not check it.
+    /// forgotten. A commit without writes and locks need not check it. Under SERIALIZABLE, a commit
+    /// without conditions of its own checks the earlier ones like reads.
     void expect(String keyspace, Bytes key, @Nullable Bytes value);
 
     /// Marks the writes so far. Called for every statement, so it must be cheap.

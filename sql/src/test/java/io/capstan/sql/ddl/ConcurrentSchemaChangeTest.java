@@ -129,4 +129,24 @@ class ConcurrentSchemaChangeTest {
         assertThat(app.prepare("insert into t values (2, $1)").parameterTypes())
                 .containsExactly(SqlType.TEXT);
     }
+
+    @Test
+    void aFenceOnATableThatTheSessionWroteEarlierDelaysNoOtherWrite() {
+        app.execute("insert into log values (1)");
+        admin.execute("begin; create index on log (v)");
+        assertThat(app.outcome("set lock_timeout = 5; begin; delete from t; commit"))
+                .isEqualTo("COMMIT");
+    }
+
+    @Test
+    void aSessionThatOutlivesItsDatabaseReusesNoIds() {
+        admin.execute("create database d");
+        TestDatabase old = admin.connect("d");
+        old.execute("create table a ()");
+        admin.execute("drop database d");
+        admin.execute("create database d");
+        admin.connect("d").execute("create table a (); create table b as select 1");
+        old.execute("create table c as select 2");
+        assertThat(old.rows("table b")).containsExactly("1");
+    }
 }

@@ -4,12 +4,14 @@ import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
 import io.capstan.sql.store.MemoryKvDatabase.Address;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +31,7 @@ final class MemoryTransaction implements KvTransaction {
     private final List<ScannedPage> scanned = new ArrayList<>();
     private final List<ScannedPage> verified = new ArrayList<>();
     private final List<Runnable> undo = new ArrayList<>();
+    private final Set<Address> expectedEarlier = new HashSet<>();
     private long snapshot;
 
     MemoryTransaction(
@@ -175,6 +178,7 @@ final class MemoryTransaction implements KvTransaction {
         synchronized (database) {
             try {
                 database.runCommitHook();
+                if (!expected.isEmpty()) read.keySet().removeAll(expectedEarlier);
                 roundTrip(database.time);
                 verify(locked, verified);
                 if (isolation != Isolation.SERIALIZABLE) {
@@ -215,6 +219,7 @@ final class MemoryTransaction implements KvTransaction {
         database.roundTrips++;
         var conditions = new LinkedHashMap<>(expected);
         expected.clear();
+        expectedEarlier.addAll(conditions.keySet());
         // The cluster reads expected rows like any others.
         if (isolation != Isolation.READ_COMMITTED)
             conditions

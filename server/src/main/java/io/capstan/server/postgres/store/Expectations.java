@@ -54,6 +54,8 @@ final class Expectations {
     }
 
     /// Makes the commit fail unless what is pending still holds then.
+    ///
+    /// Earlier expectations were only conditions of their reads, so the commit does not check them.
     void requireAtCommit() {
         List<Expected> all = List.copyOf(pending);
         pending.removeIf(verifiedVersions::containsKey);
@@ -63,6 +65,9 @@ final class Expectations {
                     keyspaces.table(expected.keyspace()),
                     expected.key(),
                     requireNonNull(verifiedVersions.get(expected)));
+        if (!hasOneSnapshot || all.isEmpty()) return;
+        for (Expected earlier : verifiedVersions.keySet())
+            transaction.forgetRead(keyspaces.table(earlier.keyspace()), earlier.key());
     }
 
     private List<Expected> takeUnverified() {

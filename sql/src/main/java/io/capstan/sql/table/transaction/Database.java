@@ -12,7 +12,10 @@ import io.capstan.sql.store.KvScan;
 import io.capstan.sql.store.KvTransaction;
 import io.capstan.sql.store.WaitLimit;
 import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.SequencedSet;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -29,12 +32,17 @@ public final class Database {
     /// After this many conflicts, a separate transaction fails the statement with 40001.
     private static final int MAX_ATTEMPTS = 20;
 
+    /// How many of the last written tables a session remembers.
+    private static final int MAX_RECENT_TABLES = 8;
+
     private final KvDatabase store;
     private final String name;
     private final String keyspace;
     private final CatalogCache cache;
     private final WaitLimit waitLimit;
     private final LongSupplier unixMicros;
+    private final SequencedSet<VersionRow> recentlyWritten = new LinkedHashSet<>();
+    private long publishedVersion = -1;
     private int nextId;
     private int reservedUntil;
 
@@ -85,6 +93,17 @@ public final class Database {
         return nextId++;
     }
 
+    /// Drops the reserved ids unless this session made the catalog. Otherwise the database may have
+    /// been dropped and created again, and have given them to others.
+    void beginSchemaChange(Catalog base) {
+        if (base.version() != publishedVersion) nextId = reservedUntil;
+    }
+
+    void endSchemaChange(Catalog published) {
+        publishedVersion = published.version();
+        cache.offer(name, published);
+    }
+
     private int reserveIds(KvTransaction transaction) {
         Bytes stored =
                 transaction.lock(keyspace, StorageKeys.NEXT_ID, KvTransaction.LockMode.EXCLUSIVE);
@@ -108,12 +127,26 @@ public final class Database {
                 new KvCursor(transaction::scan, scan)
                         .readAll().stream().map(row -> CatalogCodec.decode(row.value())).toList();
         var catalog = new Catalog(version(versionRow), entries);
-        remember(catalog);
+        cache.offer(name, catalog);
         return catalog;
     }
 
-    void remember(Catalog committed) {
-        cache.offer(name, committed);
+    long unixMicros() {
+        return unixMicros.getAsLong();
+    }
+
+    /// Only tables in the catalog's keyspace, which one request can read together.
+    Set<VersionRow> recentlyWritten() {
+        return recentlyWritten;
+    }
+
+    void noteWritten(VersionRow table) {
+        if (table.keyspace().equals(keyspace)) recentlyWritten.addLast(table);
+        if (recentlyWritten.size() > MAX_RECENT_TABLES) recentlyWritten.removeFirst();
+    }
+
+    void forgetWritten() {
+        recentlyWritten.clear();
     }
 
     static long version(@Nullable Bytes versionRow) {

@@ -9,7 +9,6 @@ import io.capstan.sql.store.Isolation;
 import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvTransaction;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -35,7 +34,7 @@ public final class SqlTransaction {
 
         private Savepoint(SqlTransaction transaction) {
             writes = transaction.store.savepoint();
-            dependencies = transaction.dependencies.size();
+            dependencies = transaction.checks.written().size();
             edited = transaction.edited;
         }
     }
@@ -44,14 +43,12 @@ public final class SqlTransaction {
     private final KvTransaction store;
     private final Isolation isolation;
     private final @Nullable Consistency level;
-    private final List<VersionRow> dependencies = new ArrayList<>();
+    private final SchemaChecks checks;
     private final Map<Keyspace, QuorumRows> quorumRows = new LinkedHashMap<>();
     private Catalog committed;
     private @Nullable Catalog edited;
     private @Nullable SchemaChange schemaChange;
-    private int verifiedDependencies;
-    private boolean verifiedInStatement;
-    private boolean everVerified;
+    private boolean verifiedAtAnyReplica;
     private boolean holdsLocks;
     private boolean inBlock;
 
@@ -62,6 +59,7 @@ public final class SqlTransaction {
         this.level = level;
         this.committed = database.cachedCatalog();
         this.store = database.store().begin(isolation, readOnly, level, database.waitLimit());
+        this.checks = new SchemaChecks(database, store, isolation);
     }
 
     public Database database() {
@@ -76,7 +74,8 @@ public final class SqlTransaction {
     /// Starts a statement, and returns the state before it.
     public Savepoint beginStatement(boolean insideBlock) {
         inBlock = insideBlock;
-        verifiedInStatement = false;
+        verifiedAtAnyReplica = false;
+        checks.beginStatement();
         quorumRows.clear();
         store.beginStatement();
         return new Savepoint(this);
@@ -89,7 +88,8 @@ public final class SqlTransaction {
 
     public RowStore rows(TableDefinition table) {
         Keyspace keyspace = table.storage().keyspace();
-        if (keyspace.transactional()) return new TransactionalRows(this, keyspace.name());
+        checks.addRead(table);
+        if (keyspace.transactional()) return new TransactionalRows(this, VersionRow.of(table));
         if (inBlock) throw QuorumRows.refusalInBlock(table);
         verifyCatalogAtAnyReplica();
         return quorumRows.computeIfAbsent(
@@ -110,32 +110,31 @@ public final class SqlTransaction {
 
     /// Lets the commit fail if the table's definition has changed by then.
     public void dependOn(TableDefinition table) {
-        if (schemaChange != null || !VersionRow.existsFor(table)) return;
-        VersionRow row = VersionRow.of(table);
-        if (!dependencies.contains(row)) dependencies.add(row);
+        if (schemaChange == null && VersionRow.existsFor(table))
+            checks.addWritten(VersionRow.of(table));
     }
 
     /// Runs a read that also verifies the catalog and new dependencies.
-    <T extends @Nullable Object> T read(boolean locking, Function<KvTransaction, T> read) {
-        if (!verifiedInStatement) {
-            long version = committed.version();
-            store.expect(
-                    database.keyspace(),
-                    StorageKeys.CATALOG_VERSION,
-                    version == 0 ? null : Bytes.ofLong(version));
-        }
-        // The other levels leave this to the commit. Having read a version row, they could not move
-        // their snapshot past a fence that they set on it themselves.
-        if (isolation == Isolation.READ_COMMITTED)
-            dependencies
-                    .subList(verifiedDependencies, dependencies.size())
-                    .forEach(row -> row.expect(store));
-        T result = read.apply(store);
-        verifiedDependencies = dependencies.size();
-        verifiedInStatement = true;
-        everVerified = true;
-        holdsLocks |= locking;
+    <T extends @Nullable Object> T read(Function<KvTransaction, T> read) {
+        return checks.verifyWith(committed, inBlock, read);
+    }
+
+    <T extends @Nullable Object> T lock(VersionRow table, Function<KvTransaction, T> lock) {
+        T result = checks.isTrusted(table, committed) ? lock.apply(store) : read(lock);
+        holdsLocks = true;
         return result;
+    }
+
+    /// The commit will verify that there is no row at or just after this key, so a load must not
+    /// put one there from outside the transaction.
+    void relyOnAbsence(Bytes key) {
+        if (schemaChange != null && key.length() >= StorageKeys.PREFIX_BYTES)
+            schemaChange.forbidLoading(List.of(key.intAt(0)));
+    }
+
+    /// Whether a statement would get a newer snapshot by starting again, and can undo its writes.
+    public boolean canRestartStatement() {
+        return isolation == Isolation.READ_COMMITTED && schemaChange == null;
     }
 
     KvTransaction store() {
@@ -144,23 +143,19 @@ public final class SqlTransaction {
 
     /// Verifies the catalog with a read of its own, unless the statement has already done so.
     public void verifyCatalog() {
-        if (verifiedInStatement && verifiedDependencies == dependencies.size()) return;
+        if (verifiedAtAnyReplica || checks.isUpToDate()) return;
         // Reading a key that never exists adds no conflict under SERIALIZABLE.
-        var _ =
-                read(
-                        false,
-                        reader ->
-                                reader.getAll(database.keyspace(), List.of(StorageKeys.prefix(0))));
+        var _ = read(reader -> reader.getAll(database.keyspace(), List.of(StorageKeys.prefix(0))));
     }
 
     /// Enough for a statement that only writes, because the commit verifies its tables.
     public void verifyCatalogOnce() {
-        if (!everVerified && !verifiedInStatement) verifyCatalog();
+        if (!checks.wasEverVerified()) verifyCatalog();
     }
 
     /// Quorum tables must stay available while the catalog's shard has no leader.
     private void verifyCatalogAtAnyReplica() {
-        if (verifiedInStatement) return;
+        if (verifiedAtAnyReplica || checks.isUpToDate()) return;
         Bytes version =
                 database.store()
                         .get(
@@ -168,16 +163,17 @@ public final class SqlTransaction {
                                 StorageKeys.CATALOG_VERSION,
                                 Consistency.EVENTUAL);
         if (Database.version(version) > committed.version()) verifyCatalog();
-        verifiedInStatement = true;
+        verifiedAtAnyReplica = true;
     }
 
     /// Returns to the state before a statement whose expectation failed, and removes the cause.
     public void recover(Savepoint beforeStatement) {
-        List<VersionRow> suspects = List.copyOf(dependencies);
+        List<VersionRow> suspects = List.copyOf(checks.written());
+        boolean guessed = checks.forgetGuesses();
         rollbackTo(beforeStatement);
         store.beginStatement();
         if (adopt(store.get(database.keyspace(), StorageKeys.CATALOG_VERSION))) return;
-        awaitSchemaChange(suspects);
+        if (!guessed) awaitSchemaChange(suspects);
     }
 
     /// Switches to the catalog of this version. Returns whether it is another one.
@@ -185,7 +181,7 @@ public final class SqlTransaction {
         if (Database.version(versionRow) == committed.version()) return false;
         if (schemaChange != null) throw SchemaChange.conflict();
         Catalog found = database.readCatalog(store, versionRow);
-        if (!dependencies.stream().allMatch(row -> row.isCurrentIn(found)))
+        if (!checks.written().stream().allMatch(row -> row.isCurrentIn(found)))
             throw SchemaChange.conflict();
         committed = found;
         return true;
@@ -222,12 +218,11 @@ public final class SqlTransaction {
                         KvTransaction.LockMode.EXCLUSIVE);
         store.beginStatement();
         adopt(version);
-        if (schemaChange == null)
+        if (schemaChange == null) {
+            database.beginSchemaChange(committed);
             schemaChange = new SchemaChange(database, store, committed, isolation);
-        // The commit now verifies the whole catalog, which covers every table.
-        dependencies.clear();
-        verifiedDependencies = 0;
-        verifiedInStatement = true;
+        }
+        checks.catalogLocked();
         return schemaChange;
     }
 
@@ -245,8 +240,7 @@ public final class SqlTransaction {
     public void rollbackTo(Savepoint savepoint) {
         store.rollbackTo(savepoint.writes);
         edited = savepoint.edited;
-        while (dependencies.size() > savepoint.dependencies) dependencies.removeLast();
-        verifiedDependencies = Math.min(verifiedDependencies, dependencies.size());
+        checks.keepFirstWritten(savepoint.dependencies);
     }
 
     /// After a failure, the caller rolls back.
@@ -257,11 +251,11 @@ public final class SqlTransaction {
         }
         Catalog published = lockCatalog().publish(catalog());
         store.commit();
-        database.remember(published);
+        database.endSchemaChange(published);
     }
 
     private void commitRows() {
-        dependencies.forEach(row -> row.expect(store));
+        List<VersionRow> dependencies = checks.expectAtCommit();
         try {
             store.commit();
         } catch (KvException failure) {

@@ -11,37 +11,45 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// A keyspace inside a transaction.
-record TransactionalRows(SqlTransaction transaction, String keyspace) implements RowStore {
+/// The keyspace of a table inside a transaction.
+record TransactionalRows(SqlTransaction transaction, VersionRow table) implements RowStore {
     @Override
     public List<@Nullable Bytes> getAll(List<Bytes> keys) {
         if (keys.isEmpty()) return new ArrayList<>();
-        return transaction.read(false, store -> store.getAll(keyspace, keys));
+        return transaction.read(store -> store.getAll(table.keyspace(), keys));
     }
 
     @Override
     public KvPage scan(KvScan scan) {
-        return transaction.read(false, store -> store.scan(scan));
+        return transaction.read(store -> store.scan(scan));
     }
 
     @Override
     public KvPage scanVerified(KvScan scan) {
-        return transaction.read(false, store -> store.scanVerified(scan));
+        transaction.relyOnAbsence(scan.from());
+        return transaction.read(store -> store.scanVerified(scan));
     }
 
     @Override
     public List<@Nullable Bytes> lock(List<Bytes> keys, RowLock lock) {
+        List<@Nullable Bytes> values = acquire(keys, lock);
+        for (int i = 0; i < keys.size(); i++)
+            if (values.get(i) == null) transaction.relyOnAbsence(keys.get(i));
+        return values;
+    }
+
+    private List<@Nullable Bytes> acquire(List<Bytes> keys, RowLock lock) {
         var mode =
                 lock.exclusive() ? KvTransaction.LockMode.EXCLUSIVE : KvTransaction.LockMode.SHARED;
         if (lock.waitPolicy() == RowLock.WaitPolicy.WAIT && !keys.isEmpty()) {
-            return transaction.read(true, store -> store.lockAll(keyspace, keys, mode));
+            return transaction.lock(table, store -> store.lockAll(table.keyspace(), keys, mode));
         }
         List<@Nullable Bytes> values = new ArrayList<>();
         for (Bytes key : keys) {
             try {
                 values.add(
-                        transaction.<@Nullable Bytes>read(
-                                true, store -> store.lockNoWait(keyspace, key, mode)));
+                        transaction.<@Nullable Bytes>lock(
+                                table, store -> store.lockNoWait(table.keyspace(), key, mode)));
             } catch (KvException failure) {
                 boolean skips = lock.waitPolicy() == RowLock.WaitPolicy.SKIP_LOCKED;
                 if (!skips || failure.kind() != KvException.Kind.LOCK_NOT_AVAILABLE) throw failure;
@@ -54,8 +62,8 @@ record TransactionalRows(SqlTransaction transaction, String keyspace) implements
     @Override
     public void write(Map<Bytes, @Nullable Bytes> values) {
         values.forEach((key, value) -> {
-            if (value == null) transaction.store().delete(keyspace, key);
-            else transaction.store().put(keyspace, key, value);
+            if (value == null) transaction.store().delete(table.keyspace(), key);
+            else transaction.store().put(table.keyspace(), key, value);
         });
     }
 }

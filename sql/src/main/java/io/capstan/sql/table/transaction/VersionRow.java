@@ -51,9 +51,14 @@ record VersionRow(int tableOid, String keyspace, long version) {
 
     /// Removes the fence of a schema change that ended without removing it.
     void removeAnyFence(KvTransaction transaction) {
+        // A lock writes its row again, which would fail every open writer of the table.
+        if (!isFence(transaction.get(keyspace, key()))) return;
         Bytes value = lock(transaction);
-        if (value != null && value.length() > Long.BYTES)
-            transaction.put(keyspace, key(), value.slice(0, Long.BYTES));
+        if (isFence(value)) transaction.put(keyspace, key(), Bytes.ofLong(Database.version(value)));
+    }
+
+    private static boolean isFence(@Nullable Bytes value) {
+        return value != null && value.length() > Long.BYTES;
     }
 
     private @Nullable Bytes lock(KvTransaction transaction) {

@@ -2,7 +2,7 @@
 ///
 /// Invariants
 /// 1. A statement reads with the catalog of its snapshot: its first read expects the catalog's
-///    version.
+///    version. A lock for a write may leave that to 2.
 /// 2. A transaction commits only if no table that it wrote has changed: its commit expects each
 ///    table's version row. Changes of other tables do not affect it.
 /// 3. Schema changes run one at a time: each holds the lock on the catalog's version.

@@ -31,6 +31,9 @@ record KeyCheck(TableLink link, Cause cause, @Nullable Object[] key) {
         RESTRICTED_PARENT_REMOVED
     }
 
+    /// One child is proof enough, but the store also reads those that the transaction has deleted.
+    private static final int CHILDREN_PER_PAGE = 256;
+
     private static final RowLock SHARED = new RowLock(false, RowLock.WaitPolicy.WAIT);
 
     /// Throws for the first violation.
@@ -68,7 +71,7 @@ record KeyCheck(TableLink link, Cause cause, @Nullable Object[] key) {
 
     private boolean hasChildren(WriteContext context) {
         RowStore children = context.transaction().rows(link.child());
-        return !new KvCursor(children::scanVerified, link.childEntries(key, 1))
+        return !new KvCursor(children::scanVerified, link.childEntries(key, CHILDREN_PER_PAGE))
                 .nextPage()
                 .isEmpty();
     }

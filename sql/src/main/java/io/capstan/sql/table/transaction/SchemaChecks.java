@@ -1,0 +1,147 @@
+package io.capstan.sql.table.transaction;
+
+import io.capstan.core.Bytes;
+import io.capstan.sql.schema.Catalog;
+import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.store.Isolation;
+import io.capstan.sql.store.KvTransaction;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Decides which reads of a transaction verify the catalog's version and the versions of its
+/// tables.
+///
+/// A lookup verifies them for free, but a lock or scan needs a round trip for it. So the first
+/// write of a block also verifies the tables that the session wrote last, and writes of those
+/// tables soon afterwards verify nothing. That is safe because the commit verifies every written
+/// table; an earlier check only saves the transaction from failing there.
+final class SchemaChecks {
+    /// For this long, a write relies on an earlier check of its transaction.
+    private static final long TRUST_MICROS = 250_000;
+
+    private final Database database;
+    private final KvTransaction store;
+    private final Isolation isolation;
+    private final List<VersionRow> written = new ArrayList<>();
+    private final Set<VersionRow> readSerializably = new LinkedHashSet<>();
+    private final Set<VersionRow> verified = new LinkedHashSet<>();
+    private List<VersionRow> guessed = List.of();
+    private long trustedUntilMicros;
+    private boolean verifiedInStatement;
+    private boolean everVerified;
+
+    SchemaChecks(Database database, KvTransaction store, Isolation isolation) {
+        this.database = database;
+        this.store = store;
+        this.isolation = isolation;
+    }
+
+    void beginStatement() {
+        verifiedInStatement = false;
+    }
+
+    /// The tables whose definitions the transaction's writes rely on.
+    List<VersionRow> written() {
+        return Collections.unmodifiableList(written);
+    }
+
+    void addWritten(VersionRow row) {
+        if (written.contains(row)) return;
+        written.add(row);
+        if (!isRecent()) verified.remove(row);
+    }
+
+    /// TRUNCATE and rewrites change what a table holds without touching the keys that were read.
+    void addRead(TableDefinition table) {
+        if (isolation == Isolation.SERIALIZABLE && VersionRow.existsFor(table))
+            readSerializably.add(VersionRow.of(table));
+    }
+
+    void keepFirstWritten(int count) {
+        while (written.size() > count) verified.remove(written.removeLast());
+    }
+
+    /// The commit verifies a locked catalog as a whole, which covers every table.
+    void catalogLocked() {
+        written.clear();
+        verifiedInStatement = true;
+        everVerified = true;
+    }
+
+    boolean isUpToDate() {
+        return verifiedInStatement && verified.containsAll(written);
+    }
+
+    boolean wasEverVerified() {
+        return everVerified;
+    }
+
+    /// Whether rows of this table can be locked without a check.
+    boolean isTrusted(VersionRow table, Catalog catalog) {
+        return written.contains(table)
+                && verified.containsAll(written)
+                && isRecent()
+                && database.cachedCatalog().version() == catalog.version();
+    }
+
+    private boolean isRecent() {
+        return database.unixMicros() < trustedUntilMicros;
+    }
+
+    /// Runs a read that also verifies the catalog and the newly written tables.
+    <T extends @Nullable Object> T verifyWith(
+            Catalog catalog, boolean inBlock, Function<KvTransaction, T> read) {
+        if (isUpToDate()) return read.apply(store);
+        if (!verifiedInStatement)
+            store.expect(
+                    database.keyspace(),
+                    StorageKeys.CATALOG_VERSION,
+                    catalog.version() == 0 ? null : Bytes.ofLong(catalog.version()));
+        // The other levels leave the tables to the commit. Having read a version row, they could
+        // not move their snapshot past a fence that they set on it themselves.
+        if (isolation == Isolation.READ_COMMITTED && !written.isEmpty())
+            expectTables(catalog, inBlock);
+        T result = read.apply(store);
+        verified.addAll(written);
+        verified.addAll(guessed);
+        guessed = List.of();
+        verifiedInStatement = true;
+        everVerified = true;
+        return result;
+    }
+
+    private void expectTables(Catalog catalog, boolean inBlock) {
+        for (VersionRow row : written) if (!verified.contains(row)) row.expect(store);
+        if (!inBlock || trustedUntilMicros != 0) return;
+        trustedUntilMicros = database.unixMicros() + TRUST_MICROS;
+        guessed =
+                database.recentlyWritten().stream()
+                        .filter(row -> row.isCurrentIn(catalog) && !written.contains(row))
+                        .toList();
+        guessed.forEach(row -> row.expect(store));
+    }
+
+    /// After a failed check: returns whether the cause may be a table that was only guessed.
+    boolean forgetGuesses() {
+        if (guessed.isEmpty()) return false;
+        guessed = List.of();
+        database.forgetWritten();
+        return true;
+    }
+
+    /// Adds the conditions of the commit, and returns their tables.
+    List<VersionRow> expectAtCommit() {
+        if (written.isEmpty()) return List.of();
+        written.forEach(database::noteWritten);
+        List<VersionRow> all =
+                Stream.concat(written.stream(), readSerializably.stream()).distinct().toList();
+        all.forEach(row -> row.expect(store));
+        return all;
+    }
+}
