@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.capstan.sql.expression.Execution;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.SlotList;
+import io.capstan.sql.relation.RowLock;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -72,7 +73,11 @@ public record LockRows(
                 for (KeyLookup lock : locks) {
                     newest.add(batch.fetch(lock, missing));
                     for (int row = 0; row < batch.size(); row++) {
-                        missing.set(row, newest.getLast().get(row) == null);
+                        if (missing.get(row) || newest.getLast().get(row) != null) continue;
+                        missing.set(row);
+                        if (requireNonNull(lock.lock()).waitPolicy()
+                                != RowLock.WaitPolicy.SKIP_LOCKED)
+                            execution.context().rowVanished();
                     }
                 }
                 return true;

@@ -10,4 +10,8 @@ public interface StatementContext {
 
     /// How much memory the statement may hold in rows. Beyond it, the statement fails with 53200.
     long memoryLimitBytes();
+
+    /// Reports that a row of the snapshot was gone once it was locked. It may have got another
+    /// primary key, so the session may throw, and start the statement again with a newer snapshot.
+    default void rowVanished() {}
 }

@@ -17,7 +17,7 @@ record CopyCommands(Session session) {
     StatementResult copyIn(Command.CopyFrom copy) {
         session.context().requireReadWrite("COPY FROM");
         var load = new CopyIn(copy, session.context());
-        session.runner().forbidRepetition();
+        session.context().forbidRepetition();
         return StatementResult.of("COPY " + load.run(session.client()));
     }
 
@@ -37,7 +37,7 @@ record CopyCommands(Session session) {
 
     private StatementResult copyOut(
             StatementResult rows, CopyOptions options, List<ResultColumn> columns) {
-        session.runner().forbidRepetition();
+        session.context().forbidRepetition();
         CopyWriter writer =
                 CopyWriter.open(options, columns, session.client(), session.typeContext());
         long count = 0;

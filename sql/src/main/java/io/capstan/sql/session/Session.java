@@ -64,7 +64,7 @@ final class Session implements SqlSession {
     @Override
     public void fail() {
         context.deadline().stop();
-        context.beginAttempt();
+        context.beginAttempt(false);
         context.state().fail();
     }
 

@@ -43,6 +43,8 @@ final class SessionContext implements WriteContext {
     private @Nullable StatementWrites writes;
     private @Nullable Catalog shownCatalog;
     private boolean functionUsedCatalog;
+    private boolean repeatable;
+    private boolean restartable;
 
     SessionContext(
             SessionRequest request,
@@ -76,10 +78,27 @@ final class SessionContext implements WriteContext {
     }
 
     /// Forgets what an earlier statement or attempt has left.
-    void beginAttempt() {
+    void beginAttempt(boolean mayRestart) {
         writes = null;
         shownCatalog = null;
         functionUsedCatalog = false;
+        repeatable = true;
+        restartable = mayRestart;
+    }
+
+    /// The running statement is about to do something that no rollback undoes.
+    void forbidRepetition() {
+        repeatable = false;
+    }
+
+    boolean isRepeatable() {
+        return repeatable;
+    }
+
+    @Override
+    public void rowVanished() {
+        if (repeatable && restartable && transaction().canRestartStatement())
+            throw new StatementRestart();
     }
 
     /// For a function such as `nextval`, whose use of the catalog no plan shows.

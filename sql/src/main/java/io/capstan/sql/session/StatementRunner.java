@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 ///
 /// | failure | what is repeated |
 /// | --- | --- |
-/// | outdated catalog, fenced table | the statement |
+/// | outdated catalog, fenced table, vanished row | the statement |
 /// | conflict in the first statement outside a block | the transaction |
 /// | any other | nothing |
 final class StatementRunner {
@@ -20,6 +20,9 @@ final class StatementRunner {
     private static final int MAX_ATTEMPTS = 30;
 
     private static final int ATTEMPTS_WITHOUT_PAUSE = 3;
+
+    /// After this many attempts, a vanished row counts as deleted, so that deleters starve nobody.
+    private static final int MAX_RESTARTS = 10;
 
     /// How old the catalog may be from which parameter types are inferred. Verifying it every time
     /// would double the round trips of drivers that prepare each statement anew.
@@ -37,17 +40,12 @@ final class StatementRunner {
 
     private final SessionContext context;
     private final TransactionState state;
-    private boolean repeatable;
+
     private long catalogTrustedUntilMicros;
 
     StatementRunner(SessionContext context) {
         this.context = context;
         this.state = context.state();
-    }
-
-    /// The running statement is about to exchange data with the client.
-    void forbidRepetition() {
-        repeatable = false;
     }
 
     void verifyCatalogIfOld() {
@@ -97,10 +95,14 @@ final class StatementRunner {
         for (int attempt = 1; ; attempt++) {
             SqlTransaction transaction = state.start(mode);
             SqlTransaction.Savepoint before = transaction.beginStatement(state.isInBlock());
+            context.beginAttempt(attempt <= MAX_RESTARTS);
             try {
                 return attempt(transaction, statement);
+            } catch (StatementRestart _) {
+                transaction.rollbackTo(before);
             } catch (KvException failure) {
-                if (!failure.isConflict() || !repeatable || attempt == MAX_ATTEMPTS) throw failure;
+                if (!failure.isConflict() || !context.isRepeatable() || attempt == MAX_ATTEMPTS)
+                    throw failure;
                 state.cursors().abandonRunning();
                 state.deferredChecks().rollbackTo(checks);
                 if (failure.kind() == KvException.Kind.EXPECTATION_FAILED)
@@ -115,13 +117,13 @@ final class StatementRunner {
     }
 
     private <T> T attempt(SqlTransaction transaction, Supplier<T> statement) {
-        repeatable = true;
-        context.beginAttempt();
+
         try {
             return statement.get();
         } catch (SqlException error) {
             // "No such table" and many other errors may only mean that the cached catalog is old.
-            if (repeatable && error.state() != SqlState.QUERY_CANCELED) transaction.verifyCatalog();
+            if (context.isRepeatable() && error.state() != SqlState.QUERY_CANCELED)
+                transaction.verifyCatalog();
             throw error;
         }
     }

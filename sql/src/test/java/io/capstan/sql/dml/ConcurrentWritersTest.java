@@ -48,6 +48,15 @@ class ConcurrentWritersTest {
     }
 
     @Test
+    void anUpdateFollowsARowWhosePrimaryKeyChangedWhileItWaited() {
+        one.execute("begin; update p set id = 7 where id = 1");
+        var update = two.blockedOutcome("update p set n = 5 where u = 1");
+        one.execute("commit");
+        assertThat(update.join()).isEqualTo("UPDATE 1");
+        assertThat(one.rows("select id from p where n = 5")).containsExactly("7");
+    }
+
+    @Test
     void aNewChildDoesNotBlockUpdatesOfItsParent() {
         one.execute("begin; insert into c values (1)");
         two.execute("set lock_timeout = 10; insert into c values (1); update p set n = 1");
