@@ -8,6 +8,7 @@ import io.capstan.sql.expression.SlotList;
 import io.capstan.sql.expression.SlotValue;
 import io.capstan.sql.plan.Planner;
 import io.capstan.sql.plan.Slots;
+import io.capstan.sql.plan.Source;
 import io.capstan.sql.relation.Column;
 import io.capstan.sql.relation.Namespace;
 import io.capstan.sql.relation.Relation;
@@ -42,6 +43,8 @@ final class BindingState {
     private final Map<Integer, Relation> relations = new LinkedHashMap<>();
     private final Map<Integer, Integer> virtualTableSlots = new LinkedHashMap<>();
     private final Map<Integer, Modification> modifications = new LinkedHashMap<>();
+    private final Map<Integer, Relation> namedRelations = new LinkedHashMap<>();
+    private final List<Source.Stored> storedSources = new ArrayList<>();
     private final BitSet workingTableSlots = new BitSet();
     private int volatileCalls;
     private int subqueries;
@@ -143,8 +146,27 @@ final class BindingState {
         return slots.allocate();
     }
 
-    void noteRelation(Relation relation) {
+    /// A relation behind a view is found in that view's namespace.
+    void noteRelation(Relation relation, Namespace foundIn) {
         relations.put(relation.oid(), relation);
+        if (foundIn.equals(namespace)) {
+            namedRelations.put(relation.oid(), relation);
+        }
+    }
+
+    List<Relation> namedRelations() {
+        return List.copyOf(namedRelations.values());
+    }
+
+    void noteStored(Source.Stored source) {
+        storedSources.add(source);
+    }
+
+    boolean readsColumn(int tableOid, int position) {
+        return storedSources.stream()
+                .anyMatch(source ->
+                        source.table().oid() == tableOid
+                                && slots.isUsed(source.columns().get(position).slot()));
     }
 
     void noteVolatileCall() {

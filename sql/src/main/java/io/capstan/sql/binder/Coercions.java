@@ -6,6 +6,7 @@ import io.capstan.sql.expression.Cached;
 import io.capstan.sql.expression.Call;
 import io.capstan.sql.expression.Constant;
 import io.capstan.sql.expression.Conversion;
+import io.capstan.sql.expression.DateTimeLiteral;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.Parameter;
 import io.capstan.sql.function.ResolvedCall;
@@ -166,11 +167,17 @@ record Coercions(Namespace namespace, ParameterTypes parameters, Slots slots) {
         }
         Object value = TextFormat.parse(type, text, namespace.typeContext());
         Cast cast = Casts.find(SqlType.UNKNOWN, type, CastContext.IMPLICIT).orElseThrow();
-        return cast.isImmutable()
-                ? new Constant(value, type)
-                : new Cached(
+        var constant = new Constant(value, type);
+        if (cast.isImmutable()) {
+            return constant;
+        }
+        var reading =
+                new Cached(
                         new Conversion(literal, cast, type, CastContext.IMPLICIT),
                         slots.allocate());
+        return (type.isArray() ? type.element() : type).category() == 'D'
+                ? new DateTimeLiteral(reading, constant)
+                : reading;
     }
 
     private static SqlException cannotCast(Operand operand, SqlType type) {

@@ -89,7 +89,7 @@ final class FromBinder {
             return named(commonTable(common.get(), name.position()), alias, null, place);
         }
         Relation relation = find(name);
-        state.noteRelation(relation);
+        state.noteRelation(relation, outer.namespace());
         return switch (relation) {
             case VirtualTable table -> named(virtualTable(table, alias), alias, table, place);
             case Table table -> storedTable(table, alias, place);
@@ -119,6 +119,9 @@ final class FromBinder {
         List<SlotValue> values = state.newColumns(alias.name(), table.columns());
         var source = new Source.Stored(table, alias.name(), values, SlotList.of(values).toSet());
         locking.lock(source, place.nullable());
+        state.noteStored(source);
+        // A list of aliases relies on the positions of its columns.
+        values.stream().limit(alias.columns().size()).forEach(state::use);
         return named(withColumnsOf(table, source, values), alias, table, place);
     }
 

@@ -8,6 +8,7 @@ import io.capstan.sql.plan.QueryPlan;
 import io.capstan.sql.plan.Source;
 import io.capstan.sql.relation.Column;
 import io.capstan.sql.relation.Namespace;
+import io.capstan.sql.relation.Relation;
 import io.capstan.sql.relation.Table;
 import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.syntax.FromItem;
@@ -102,6 +103,16 @@ public final class StatementBinder {
 
     public RowScope scope(String alias, List<Column> columns) {
         return emptyScope().and(alias, columns);
+    }
+
+    /// The relations that the parts so far name themselves, without those behind views.
+    public List<Relation> namedRelations() {
+        return state.namedRelations();
+    }
+
+    /// Whether the parts so far read the column at this position of a stored table.
+    public boolean readsColumn(int tableOid, int position) {
+        return state.readsColumn(tableOid, position);
     }
 
     public BoundStatement finish() {

@@ -92,7 +92,10 @@ final class Removal {
     }
 
     void removeIndex(int tableOid, IndexDefinition index) {
-        edit.put(edit.table(tableOid).without(index.oid()));
+        TableDefinition rest = edit.table(tableOid).without(index.oid());
+        if (index.isPrimary())
+            removeViews(new Views(edit).brokenBy(rest), describeConstraint(rest, index.name()));
+        edit.put(rest);
         removeReferences(
                 tableOid, key -> key.parentIndexOid() == index.oid(), "index " + index.name());
     }

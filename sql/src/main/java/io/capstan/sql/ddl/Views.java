@@ -26,7 +26,7 @@ record Views(SchemaEdit edit) {
     void create(Ddl.CreateView create) {
         StatementBinder binder = WritableTable.expressionBinder(edit.context().names());
         QueryPlan query = binder.query(create.query());
-        List<ViewDefinition.Dependency> dependencies = dependencies(binder.finish());
+        List<ViewDefinition.Dependency> dependencies = dependencies(binder.namedRelations());
         if (create.columns().size() > query.columns().size())
             throw new SqlException(
                     SqlState.SYNTAX_ERROR, "CREATE VIEW specifies more column names than columns");
@@ -43,15 +43,16 @@ record Views(SchemaEdit edit) {
                         create.queryText(),
                         dependencies);
         if (old == null) edit.claimName(schemaOid, name, false);
-        else if (old instanceof ViewDefinition replaced) requireCompatible(replaced, view);
+        else if (old instanceof ViewDefinition replaced)
+            requireCompatible(replaced, view, binder.finish());
         else throw SchemaEdit.wrongKind(create.name(), Ddl.ObjectKind.VIEW);
         edit.put(view);
     }
 
     /// Of relations with the same name, the one in the search path comes first: an unqualified name
     /// in the query means that one.
-    private List<ViewDefinition.Dependency> dependencies(BoundStatement query) {
-        return query.relations().stream()
+    private List<ViewDefinition.Dependency> dependencies(List<Relation> named) {
+        return named.stream()
                 .filter(relation -> edit.catalog().entry(relation.oid()).isPresent())
                 .sorted(Comparator.comparing(relation -> !isInSearchPath(relation)))
                 .map(relation ->
@@ -73,8 +74,9 @@ record Views(SchemaEdit edit) {
                 .isPresent();
     }
 
-    private static void requireCompatible(ViewDefinition old, ViewDefinition view) {
-        if (view.reads(view.oid()))
+    private static void requireCompatible(
+            ViewDefinition old, ViewDefinition view, BoundStatement query) {
+        if (query.relations().stream().anyMatch(read -> read.oid() == view.oid()))
             throw SqlErrors.of(
                     SqlState.INVALID_OBJECT_DEFINITION,
                     "view \"%s\" cannot read itself",
@@ -105,9 +107,28 @@ record Views(SchemaEdit edit) {
         return edit.catalog().views().stream().filter(view -> view.reads(relationOid)).toList();
     }
 
-    /// A view uses a column if it notices that the column has another name.
     List<ViewDefinition> using(TableDefinition table, TableColumn column) {
-        return changedBy(table.with(column.withName("")));
+        return reading(table.oid()).stream()
+                .filter(view ->
+                        bind(view).readsColumn(table.oid(), table.position(column.number())))
+                .toList();
+    }
+
+    private StatementBinder bind(ViewDefinition definition) {
+        CatalogNamespace names = edit.context().names();
+        var view = (View) names.relation(definition);
+        StatementBinder binder = WritableTable.expressionBinder(names.forView(view));
+        var _ = binder.query(view.query());
+        return binder;
+    }
+
+    /// The views that are valid only with the table's present definition, as one that groups by its
+    /// primary key.
+    List<ViewDefinition> brokenBy(TableDefinition changed) {
+        CatalogNamespace after = edit.context().names().with(edit.catalog().with(changed));
+        return reading(changed.oid()).stream()
+                .filter(view -> meaning(view, after).isEmpty())
+                .toList();
     }
 
     /// The views whose query would fail, or have other columns or another plan, with this table.

@@ -37,7 +37,7 @@ final class Arbiters {
         List<IndexDefinition> matching =
                 unique.stream()
                         .filter(index ->
-                                keysOf(index, table).equals(keys)
+                                keysOf(index, table, scope).equals(keys)
                                         && covers(index, conditions, scope))
                         .toList();
         if (!matching.isEmpty()) return matching;
@@ -64,13 +64,17 @@ final class Arbiters {
                                 "constraint in ON CONFLICT clause has no associated index"));
     }
 
-    private static Set<String> keysOf(IndexDefinition index, TableDefinition table) {
+    private static Set<String> keysOf(
+            IndexDefinition index, TableDefinition table, RowScope scope) {
         Set<String> keys = new TreeSet<>();
         for (IndexDefinition.Part part : index.parts()) {
             keys.add(
                     part.expression() == null
                             ? Identifiers.quote(table.column(part.column()).name())
-                            : part.expression().sql());
+                            : scope.value(
+                                            Parser.parseExpression(part.expression().sql()),
+                                            Clause.INDEX_EXPRESSION)
+                                    .sql());
         }
         return keys;
     }

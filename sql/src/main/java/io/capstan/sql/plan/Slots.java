@@ -33,7 +33,7 @@ public final class Slots {
         }
     }
 
-    boolean isUsed(int slot) {
+    public boolean isUsed(int slot) {
         return used.get(slot);
     }
 
