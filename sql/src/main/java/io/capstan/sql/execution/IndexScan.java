@@ -76,7 +76,11 @@ public record IndexScan(
 
     @Override
     public Description describe() {
-        return Description.of("Index Scan using " + index.name() + " on " + table.label())
+        return Description.of(
+                        (index.backward() ? "Index Scan Backward using " : "Index Scan using ")
+                                + index.name()
+                                + " on "
+                                + table.label())
                 .withConditions("Index Cond", conditions);
     }
 }

@@ -74,6 +74,9 @@ final class IndexMatch {
     /// The way to read the table through the index, if the index is of any use.
     Optional<Candidate> candidate(double tableRows, Goal goal) {
         boolean sorted = provides(goal.order());
+        if (index.backward() && !sorted) {
+            return Optional.empty();
+        }
         if (index.unique()
                 && prefix.size() == index.parts().size()
                 && !prefix.contains(new KeyValues.Null())) {
@@ -120,7 +123,6 @@ final class IndexMatch {
         return remaining;
     }
 
-    /// The store scans forwards only, so the directions must be those of the index.
     private boolean provides(List<Ordering> order) {
         if (order.isEmpty()) {
             return true;

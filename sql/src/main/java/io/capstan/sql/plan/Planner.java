@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Plans the queries of one statement. Each source gets the conditions that it can check, so they
 /// reach the indexes also through joins, subqueries and views.
@@ -83,7 +84,7 @@ public final class Planner {
         double rows =
                 (double) Math.max(source.table().estimatedRows(), Table.DEFAULT_ESTIMATED_ROWS);
         Candidate best = null;
-        for (Index index : source.table().indexes()) {
+        for (Index index : indexesFor(source.table(), goal)) {
             Optional<Candidate> candidate =
                     new IndexMatch(source, table, index, conditions).candidate(rows, goal);
             if (candidate.isPresent()) {
@@ -94,6 +95,16 @@ public final class Planner {
                 ? best
                 : new Candidate(new Scan.OfTable(table), rows, Costs.ROUND_TRIP + rows, false)
                         .filter(conditions);
+    }
+
+    /// Reading backwards takes more round trips, so it pays only for a query that stops early.
+    private static List<Index> indexesFor(Table table, Goal goal) {
+        if (goal.order().isEmpty() || Double.isInfinite(goal.rows())) {
+            return table.indexes();
+        }
+        return Stream.concat(
+                        table.indexes().stream(), table.indexes().stream().map(Index::reversed))
+                .toList();
     }
 
     TableColumns columnsOf(Source.Stored source) {

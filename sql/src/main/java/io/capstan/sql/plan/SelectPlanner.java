@@ -47,7 +47,13 @@ final class SelectPlanner {
                 keepsOrder && query.order().isEmpty() && query.acceptsConditions();
         Goal ownGoal = keepsOrder ? new Goal(query.order(), limitRows()) : Goal.ALL_ROWS;
         Candidate from =
-                planner.planFrom(query.from(), where, servesOuterGoal ? outerGoal : ownGoal);
+                new MinMaxPlanner(planner, query, where)
+                        .plan()
+                        .orElseGet(() ->
+                                planner.planFrom(
+                                        query.from(),
+                                        where,
+                                        servesOuterGoal ? outerGoal : ownGoal));
 
         Operator rows = expandSets(addWindows(group(from.operator())), query.setCalls());
         boolean needsSort = !query.order().isEmpty() && !(keepsOrder && from.sorted());

@@ -6,8 +6,28 @@ import java.util.List;
 ///
 /// @param primary whether the rows themselves are stored under this key
 /// @param ordered whether ranges can be scanned; otherwise only whole unique keys can be looked up
+/// @param backward whether `parts` gives the opposite of the stored order
 public record Index(
-        String name, List<Part> parts, boolean primary, boolean unique, boolean ordered) {
+        String name,
+        List<Part> parts,
+        boolean primary,
+        boolean unique,
+        boolean ordered,
+        boolean backward) {
+    public Index(String name, List<Part> parts, boolean primary, boolean unique, boolean ordered) {
+        this(name, parts, primary, unique, ordered, false);
+    }
+
+    /// The same index, read from its end.
+    public Index reversed() {
+        List<Part> opposite =
+                parts.stream()
+                        .map(part ->
+                                new Part(part.column(), !part.descending(), !part.nullsFirst()))
+                        .toList();
+        return new Index(name, opposite, primary, unique, ordered, !backward);
+    }
+
     /// One column of the key, by its position in the table's rows.
     public record Part(int column, boolean descending, boolean nullsFirst) {}
 }

@@ -43,6 +43,10 @@ public final class KvCursor {
         return List.of();
     }
 
+    boolean isAtEnd() {
+        return next == null;
+    }
+
     public void forEachPage(Consumer<List<KvPage.Entry>> action) {
         for (var page = nextPage(); !page.isEmpty(); page = nextPage()) action.accept(page);
     }

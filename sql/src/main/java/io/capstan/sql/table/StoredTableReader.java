@@ -9,9 +9,11 @@ import io.capstan.sql.relation.KeyRange;
 import io.capstan.sql.relation.RowCursor;
 import io.capstan.sql.relation.RowLock;
 import io.capstan.sql.relation.TableReader;
+import io.capstan.sql.store.BackwardCursor;
 import io.capstan.sql.store.KvCursor;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvPage;
+import io.capstan.sql.store.KvScan;
 import io.capstan.sql.table.transaction.RowStore;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -20,6 +22,7 @@ import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the rows of a stored table. A secondary index costs one more round trip per page, which
@@ -36,11 +39,15 @@ record StoredTableReader(StoredTable table, RowStore store) implements TableRead
     public RowCursor scan(Index index, KeyRange range, BitSet columns, int expectedRows) {
         KeyFormat.Span span =
                 index.primary() ? table.format().span(range) : table.keyFormat(index).span(range);
-        var pages = new KvCursor(store::scan, span.scan(table.definition(), expectedRows));
+        KvScan scan = span.scan(table.definition(), expectedRows);
+        Supplier<List<KvPage.Entry>> pages =
+                index.backward()
+                        ? new BackwardCursor(store::scan, scan)::nextPage
+                        : new KvCursor(store::scan, scan)::nextPage;
         Deque<KvPage.Entry> fetched = new ArrayDeque<>();
         return () -> {
             while (fetched.isEmpty()) {
-                List<KvPage.Entry> page = pages.nextPage();
+                List<KvPage.Entry> page = pages.get();
                 if (page.isEmpty()) return null;
                 fetched.addAll(index.primary() ? page : rowsOf(page));
             }

@@ -59,12 +59,23 @@ class PlannerTest {
     }
 
     @Test
-    void anIndexSuppliesTheOrderOnlyInItsOwnDirection() {
+    void anIndexIsReadBackwardsOnlyUnderALimit() {
         assertThat(plan("select * from orders where buyer = 1 order by total desc limit 3"))
                 .contains("by_buyer")
                 .doesNotContain("Sort");
         assertThat(plan("select * from orders where buyer = 1 order by total limit 3"))
-                .contains("by_buyer", "Top-N Sort");
+                .contains("Backward using by_buyer")
+                .doesNotContain("Sort");
+        assertThat(plan("select * from orders where buyer = 1 order by total")).contains("Sort");
+    }
+
+    @Test
+    void minAndMaxReadTheEndsOfAnIndex() {
+        db.execute("insert into orders values (0, null, 0)");
+        String query = "select min(id), max(id), max(buyer) from orders";
+        assertThat(plan(query)).contains("First Rows").doesNotContain("Seq Scan");
+        assertThat(db.rows(query)).containsExactly("0|100|100");
+        assertThat(db.rows(query + " where total < 0")).containsExactly("NULL|NULL|NULL");
     }
 
     @Test
