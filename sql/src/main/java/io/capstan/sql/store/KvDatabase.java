@@ -4,6 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.consistency.Consistency;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The store as one session sees it. Every method can throw [KvException].
@@ -39,4 +40,10 @@ public interface KvDatabase {
     /// for an absent row, so this is also put-if-absent and a conditional delete.
     boolean compareAndSet(
             String keyspace, Bytes key, @Nullable Bytes expected, @Nullable Bytes value);
+
+    /// Changes one row of a transactional keyspace atomically, and returns its value before. The
+    /// changes of several sessions may share a commit. So `change` may run on another thread and
+    /// more than once, and must not throw.
+    @Nullable Bytes getAndUpdate(
+            String keyspace, Bytes key, Function<@Nullable Bytes, Bytes> change, WaitLimit limit);
 }

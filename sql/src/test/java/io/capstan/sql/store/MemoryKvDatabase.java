@@ -19,6 +19,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The port in memory, with versioned rows and locks that block. Any number of threads and sessions
@@ -118,6 +119,16 @@ public final class MemoryKvDatabase implements KvDatabase {
         if (!Objects.equals(get(keyspace, key, null), expected)) return false;
         write(new Address(keyspace, key), value, ++time);
         return true;
+    }
+
+    @Override
+    public @Nullable Bytes getAndUpdate(
+            String keyspace, Bytes key, Function<@Nullable Bytes, Bytes> change, WaitLimit limit) {
+        KvTransaction transaction = begin(Isolation.READ_COMMITTED, false, null, limit);
+        Bytes before = transaction.lock(keyspace, key, KvTransaction.LockMode.EXCLUSIVE);
+        transaction.put(keyspace, key, change.apply(before));
+        transaction.commit();
+        return before;
     }
 
     void runCommitHook() {

@@ -26,6 +26,7 @@ import io.capstan.sql.store.WaitLimit;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The cluster's data as SQL sessions see it. Many threads call it at once.
@@ -40,6 +41,7 @@ public final class ClusterStore implements KvDatabase {
     private final CapstanClient client;
     private final Keyspaces keyspaces;
     private final Runnable onWrite;
+    private final RowUpdates updates = new RowUpdates(this);
 
     /// Creates a store that calls `onWrite` when it begins a transaction that may write.
     public ClusterStore(CapstanClient client, Keyspaces keyspaces, Runnable onWrite) {
@@ -132,6 +134,12 @@ public final class ClusterStore implements KvDatabase {
         Command command = Requests.operation(List.of(condition), List.of(write));
         return keyspaces.call(() -> StepWaiter.join(table(keyspace).command(command))).result()
                 instanceof Result.Written;
+    }
+
+    @Override
+    public @Nullable Bytes getAndUpdate(
+            String keyspace, Bytes key, Function<@Nullable Bytes, Bytes> change, WaitLimit limit) {
+        return updates.getAndUpdate(keyspace, key, change, limit);
     }
 
     private Table table(String keyspace) {

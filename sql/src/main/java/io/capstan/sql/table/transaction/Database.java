@@ -14,11 +14,13 @@ import io.capstan.sql.store.WaitLimit;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// One database as a session reaches it: its stored catalog, its ids, and short transactions that
@@ -162,21 +164,36 @@ public final class Database {
     /// Runs `work` in a transaction of its own. It runs again after a conflict or an unknown
     /// commit, so a repetition must be harmless.
     <T> T computeSeparately(Function<KvTransaction, T> work) {
-        for (int attempt = 1; ; attempt++) {
+        return repeat(() -> {
             KvTransaction transaction =
                     store.begin(Isolation.READ_COMMITTED, false, null, waitLimit);
             try {
                 T result = work.apply(transaction);
                 transaction.commit();
                 return result;
+            } finally {
+                transaction.rollback();
+            }
+        });
+    }
+
+    /// [KvDatabase#getAndUpdate] for a row of the catalog's keyspace, repeated in the same way.
+    @Nullable Bytes getAndUpdate(Bytes key, Function<@Nullable Bytes, Bytes> change) {
+        return repeat(() ->
+                        Optional.ofNullable(store.getAndUpdate(keyspace, key, change, waitLimit)))
+                .orElse(null);
+    }
+
+    private static <T> T repeat(Supplier<T> transaction) {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return transaction.get();
             } catch (KvException failure) {
                 if (!failure.isConflict() && failure.kind() != KvException.Kind.UNKNOWN_COMMIT)
                     throw failure;
                 // The user's transaction has not committed, so its outcome is not unknown.
                 if (attempt == MAX_ATTEMPTS)
                     throw new KvException(KvException.Kind.SERIALIZATION, failure.getMessage());
-            } finally {
-                transaction.rollback();
             }
         }
     }

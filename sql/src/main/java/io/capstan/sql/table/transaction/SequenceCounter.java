@@ -29,6 +29,10 @@ public record SequenceCounter(long lastValue, boolean called) {
         return new WireWriter().u8(FORMAT).i64(lastValue).bool(called).take();
     }
 
+    boolean isExhausted(SequenceDefinition.Options options) {
+        return called && !options.cycle() && valuesAfter(lastValue, options, 1) == 0;
+    }
+
     long nextValue(SequenceDefinition sequence) {
         SequenceDefinition.Options options = sequence.options();
         if (!called) return lastValue;

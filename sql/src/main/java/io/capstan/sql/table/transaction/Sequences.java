@@ -12,8 +12,9 @@ import java.util.Map;
 /// The sequences as one session uses them. Values are reserved in separate transactions, so a
 /// rollback never returns a value and sessions do not wait for each other's commits.
 ///
-/// Every reservation costs a commit. A statement that needs many values therefore reserves growing
-/// blocks, and returns the unused rest at its end unless another session has reserved since.
+/// Every reservation waits for a commit, which the sessions of a node share. A statement that needs
+/// many values therefore reserves growing blocks, and returns the unused rest at its end unless
+/// another session has reserved since.
 public final class Sequences {
     private static final int GROWTH = 32;
     private static final int MAX_STATEMENT_BLOCK = 8192;
@@ -48,12 +49,7 @@ public final class Sequences {
                             sequence.oid(),
                             1L,
                             (old, _) -> Math.min(old * GROWTH, MAX_STATEMENT_BLOCK));
-            block =
-                    database.computeSeparately(separate ->
-                            reserve(
-                                    separate,
-                                    sequence,
-                                    Math.max(size, sequence.options().cache())));
+            block = reserve(sequence, Math.max(size, sequence.options().cache()));
         }
         reserved.put(sequence.oid(), block.rest());
         currentValues.put(sequence.oid(), block.first());
@@ -119,15 +115,30 @@ public final class Sequences {
         currentValues.clear();
     }
 
-    private Block reserve(KvTransaction transaction, SequenceDefinition sequence, long wanted) {
-        long first = lock(transaction, sequence).nextValue(sequence);
-        var block =
-                new Block(
-                        sequence,
-                        first,
-                        1 + SequenceCounter.valuesAfter(first, sequence.options(), wanted - 1));
-        write(transaction, sequence, new SequenceCounter(block.last(), true));
-        return block;
+    private Block reserve(SequenceDefinition sequence, long wanted) {
+        Bytes before =
+                database.getAndUpdate(
+                        key(sequence),
+                        stored ->
+                                advance(sequence, SequenceCounter.decode(sequence, stored), wanted)
+                                        .encode());
+        return blockAfter(sequence, SequenceCounter.decode(sequence, before), wanted);
+    }
+
+    private static SequenceCounter advance(
+            SequenceDefinition sequence, SequenceCounter counter, long wanted) {
+        return counter.isExhausted(sequence.options())
+                ? counter
+                : new SequenceCounter(blockAfter(sequence, counter, wanted).last(), true);
+    }
+
+    private static Block blockAfter(
+            SequenceDefinition sequence, SequenceCounter counter, long wanted) {
+        long first = counter.nextValue(sequence);
+        return new Block(
+                sequence,
+                first,
+                1 + SequenceCounter.valuesAfter(first, sequence.options(), wanted - 1));
     }
 
     private void giveBack(KvTransaction transaction, Block unused) {
