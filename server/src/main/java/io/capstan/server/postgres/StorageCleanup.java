@@ -43,7 +43,7 @@ final class StorageCleanup implements WaitLimit {
         wanted = false;
         try {
             check();
-            engine.removeUnusedStorage(store, this);
+            if (!engine.removeUnusedStorage(store, this)) wanted = true;
         } catch (KvException | SqlException _) {
             wanted = true;
         } finally {

@@ -36,11 +36,17 @@ public final class Engine {
     }
 
     /// Removes the rows of dropped, truncated and rewritten tables, as VACUUM does. A node calls
-    /// this now and then in the background; after a [KvException], the next call goes on.
-    public void removeUnusedStorage(KvDatabase store, WaitLimit limit) {
+    /// this now and then in the background; after a [KvException], the next call goes on. Returns
+    /// whether all is removed.
+    public boolean removeUnusedStorage(KvDatabase store, WaitLimit limit) {
+        boolean finished = true;
         for (String name : KeyspaceNames.databases(store))
-            new StorageCleaner(new Database(store, name, catalogs, limit, environment::unixMicros))
-                    .run();
+            finished &=
+                    new StorageCleaner(
+                                    new Database(
+                                            store, name, catalogs, limit, environment::unixMicros))
+                            .run();
+        return finished;
     }
 
     private static void requireDatabase(KvDatabase store, String name) {

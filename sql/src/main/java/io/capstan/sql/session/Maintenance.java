@@ -16,7 +16,9 @@ record Maintenance(SessionContext context) {
     void vacuum(Command.Vacuum vacuum) {
         context.state().requireNoBlock("VACUUM");
         check("VACUUM", vacuum.tables(), vacuum.options());
-        new StorageCleaner(context.database()).run();
+        if (!new StorageCleaner(context.database()).run())
+            context.settings()
+                    .notice(Notice.of("VACUUM stopped early because a schema change is running"));
     }
 
     void analyze(Command.Analyze analyze) {

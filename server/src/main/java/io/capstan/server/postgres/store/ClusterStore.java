@@ -43,7 +43,7 @@ public final class ClusterStore implements KvDatabase {
     private final Runnable onWrite;
     private final RowUpdates updates = new RowUpdates(this);
 
-    /// Creates a store that calls `onWrite` when it begins a transaction that may write.
+    /// Creates a store that calls `onWrite` when a transaction that has written commits.
     public ClusterStore(CapstanClient client, Keyspaces keyspaces, Runnable onWrite) {
         this.client = client;
         this.keyspaces = keyspaces;
@@ -53,10 +53,10 @@ public final class ClusterStore implements KvDatabase {
     @Override
     public KvTransaction begin(
             Isolation isolation, boolean readOnly, @Nullable Consistency level, WaitLimit limit) {
-        if (!readOnly) onWrite.run();
+
         Transaction transaction =
                 keyspaces.call(() -> client.begin(options(isolation, readOnly, level)));
-        return new ClusterTransaction(transaction, isolation, keyspaces, limit);
+        return new ClusterTransaction(transaction, isolation, keyspaces, limit, onWrite);
     }
 
     /// An ordinary snapshot includes all that this node has seen, which covers the session levels.

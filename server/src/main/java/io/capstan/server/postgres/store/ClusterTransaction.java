@@ -29,10 +29,17 @@ final class ClusterTransaction implements KvTransaction {
     private final StepWaiter waiter;
     private final Expectations expectations;
     private final List<Savepoint> savepoints = new ArrayList<>();
+    private final Runnable onWrite;
     private boolean needsNewSavepoint = true;
+    private boolean hasWritten;
 
     ClusterTransaction(
-            Transaction transaction, Isolation isolation, Keyspaces keyspaces, WaitLimit limit) {
+            Transaction transaction,
+            Isolation isolation,
+            Keyspaces keyspaces,
+            WaitLimit limit,
+            Runnable onWrite) {
+        this.onWrite = onWrite;
         this.transaction = transaction;
         this.keyspaces = keyspaces;
         waiter = new StepWaiter(transaction, limit);
@@ -129,12 +136,14 @@ final class ClusterTransaction implements KvTransaction {
     @Override
     public void put(String keyspace, Bytes key, Bytes value) {
         needsNewSavepoint = true;
+        hasWritten = true;
         keyspaces.run(() -> transaction.put(keyspaces.table(keyspace), key, value));
     }
 
     @Override
     public void delete(String keyspace, Bytes key) {
         needsNewSavepoint = true;
+        hasWritten = true;
         keyspaces.run(() -> transaction.delete(keyspaces.table(keyspace), key));
     }
 
@@ -161,6 +170,7 @@ final class ClusterTransaction implements KvTransaction {
 
     @Override
     public void commit() {
+        if (hasWritten) onWrite.run();
         try {
             keyspaces.run(expectations::requireAtCommit);
             keyspaces.run(waiter::commit);

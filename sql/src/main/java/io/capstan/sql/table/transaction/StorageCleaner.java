@@ -1,6 +1,7 @@
 package io.capstan.sql.table.transaction;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.consistency.Consistency;
 import io.capstan.sql.schema.Catalog;
 import io.capstan.sql.store.KvCursor;
 import io.capstan.sql.store.KvDatabase;
@@ -23,16 +24,20 @@ public final class StorageCleaner {
     /// The garbage records, and the catalog at the same moment.
     private record Garbage(List<KvPage.Entry> records, Catalog catalog) {}
 
-    /// Does nothing while a schema change runs, because that may be loading recorded storage.
-    public void run() {
-        if (database.computeSeparately(this::records).isEmpty()) return;
-        Garbage garbage;
+    /// Returns whether all is removed. It stops while a schema change runs, because that may be
+    /// loading recorded storage.
+    public boolean run() {
         try {
-            garbage = database.computeSeparately(this::claim);
+            while (!database.computeSeparately(this::records).isEmpty())
+                remove(database.computeSeparately(this::claim));
+            return true;
         } catch (KvException failure) {
-            if (failure.kind() == KvException.Kind.LOCK_NOT_AVAILABLE) return;
+            if (failure.kind() == KvException.Kind.LOCK_NOT_AVAILABLE) return false;
             throw failure;
         }
+    }
+
+    private void remove(Garbage garbage) {
         Map<Integer, String> used = SchemaChange.storageOf(garbage.catalog());
         for (KvPage.Entry record : garbage.records()) {
             int storageId = record.key().intAt(StorageKeys.GARBAGE.length());
@@ -72,7 +77,7 @@ public final class StorageCleaner {
                         .anyMatch(found -> found.name().equals(keyspace) && !found.transactional());
         KvScan all =
                 KvScan.ofPrefix(keyspace, StorageKeys.prefix(storageId), KvCursor.MAX_PAGE_ROWS);
-        new KvCursor(scan -> store.scan(scan, null), all)
+        new KvCursor(scan -> store.scan(scan, quorum ? null : Consistency.LINEARIZABLE), all)
                 .forEachPage(page -> {
                     database.waitLimit().check();
                     if (quorum) page.forEach(row -> store.delete(keyspace, row.key(), null));
