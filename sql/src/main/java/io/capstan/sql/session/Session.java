@@ -88,7 +88,7 @@ final class Session implements SqlSession {
 
     @Override
     public void close() {
-        context.state().abandonStore();
+        context.state().close();
     }
 
     private record Parsed(Session session, Statement statement) implements ParsedStatement {

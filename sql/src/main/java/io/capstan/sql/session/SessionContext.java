@@ -13,6 +13,7 @@ import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.session.setting.Settings;
 import io.capstan.sql.system.SystemCatalog;
 import io.capstan.sql.table.CatalogNamespace;
+import io.capstan.sql.table.transaction.AdvisoryLocks;
 import io.capstan.sql.table.transaction.Database;
 import io.capstan.sql.table.transaction.Sequences;
 import io.capstan.sql.table.transaction.SqlTransaction;
@@ -55,9 +56,12 @@ final class SessionContext implements WriteContext {
         this.database = database;
         this.settings = settings;
         this.deadline = deadline;
-        this.state = new TransactionState(database, settings, deadline);
+        long sessionBits = environment.randomLong();
+        this.state =
+                new TransactionState(
+                        database, settings, deadline, new AdvisoryLocks(database, sessionBits));
         this.sequences = new Sequences(database);
-        this.rowIds = new RowIds(environment.randomLong());
+        this.rowIds = new RowIds(sessionBits);
         this.values = new SessionValues(this, request, environment);
     }
 

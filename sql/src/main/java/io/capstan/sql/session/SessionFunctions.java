@@ -25,6 +25,7 @@ final class SessionFunctions {
                 SystemFunctions.register(registry);
                 registerIdentity(registry.stable());
                 registerSettings(registry);
+                AdvisoryLockFunctions.register(registry.volatileResult());
                 registerSequences(registry.volatileResult());
                 registry.volatileResult().scalar("pg_sleep(float8) void", SessionFunctions::sleep);
             });
@@ -115,7 +116,7 @@ final class SessionFunctions {
         return context(call).namesForFunction().existingSearchPath();
     }
 
-    private static SessionContext context(Arguments call) {
+    static SessionContext context(Arguments call) {
         return values(call).context();
     }
 

@@ -11,6 +11,7 @@ import io.capstan.sql.syntax.Dml;
 import io.capstan.sql.syntax.Query;
 import io.capstan.sql.syntax.Statement;
 import io.capstan.sql.syntax.TransactionControl;
+import io.capstan.sql.table.transaction.AdvisoryLocks;
 import io.capstan.sql.type.SqlType;
 import java.util.List;
 import java.util.Optional;
@@ -137,6 +138,7 @@ record StatementPlanner(Session session, @Nullable List<SqlType> parameterTypes)
             case ALL -> {
                 context.state().requireNoBlock("DISCARD ALL");
                 context.settings().resetAll();
+                context.state().advisoryLocks().unlockAll(AdvisoryLocks.Scope.SESSION);
                 context.sequences().forget();
                 session.preparedStatements().clear();
             }

@@ -6,6 +6,7 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.session.setting.Settings;
 import io.capstan.sql.store.Isolation;
+import io.capstan.sql.table.transaction.AdvisoryLocks;
 import io.capstan.sql.table.transaction.Database;
 import io.capstan.sql.table.transaction.SqlTransaction;
 import io.capstan.sql.table.write.DeferredChecks;
@@ -31,6 +32,7 @@ final class TransactionState {
     private final Database database;
     private final Settings settings;
     private final StatementDeadline deadline;
+    private final AdvisoryLocks advisoryLocks;
     private final List<NamedSavepoint> savepoints = new ArrayList<>();
     private final Cursors cursors = new Cursors();
     private TransactionStatus status = TransactionStatus.IDLE;
@@ -38,7 +40,12 @@ final class TransactionState {
     private @Nullable SqlTransaction started;
     private @Nullable Long startMicros;
 
-    TransactionState(Database database, Settings settings, StatementDeadline deadline) {
+    TransactionState(
+            Database database,
+            Settings settings,
+            StatementDeadline deadline,
+            AdvisoryLocks advisoryLocks) {
+        this.advisoryLocks = advisoryLocks;
         this.database = database;
         this.settings = settings;
         this.deadline = deadline;
@@ -58,6 +65,10 @@ final class TransactionState {
 
     DeferredChecks deferredChecks() {
         return deferredChecks;
+    }
+
+    AdvisoryLocks advisoryLocks() {
+        return advisoryLocks;
     }
 
     Cursors cursors() {
@@ -122,7 +133,10 @@ final class TransactionState {
 
     /// After a failure the transaction is still to be rolled back, or its statement repeated.
     void commit() {
-        if (started != null) started.commit();
+        if (started != null) {
+            advisoryLocks.verifyFor(started);
+            started.commit();
+        }
         started = null;
         end(true);
     }
@@ -140,7 +154,14 @@ final class TransactionState {
         }
         status = TransactionStatus.FAILED;
         cursors.abandonRunning();
-        if (savepoints.isEmpty()) abandonStore();
+        if (!savepoints.isEmpty()) return;
+        abandonStore();
+        advisoryLocks.unlockAll(AdvisoryLocks.Scope.TRANSACTION);
+    }
+
+    void close() {
+        abandonStore();
+        for (var scope : AdvisoryLocks.Scope.values()) advisoryLocks.unlockAll(scope);
     }
 
     void savepoint(String name) {
@@ -186,6 +207,7 @@ final class TransactionState {
         deferredChecks = new DeferredChecks();
         savepoints.clear();
         cursors.endTransaction();
+        advisoryLocks.unlockAll(AdvisoryLocks.Scope.TRANSACTION);
         settings.endTransaction(committed);
     }
 }

@@ -137,6 +137,10 @@ public final class SqlTransaction {
         return isolation == Isolation.READ_COMMITTED && schemaChange == null;
     }
 
+    boolean writesOrLocks() {
+        return holdsLocks || schemaChange != null || !checks.written().isEmpty();
+    }
+
     KvTransaction store() {
         return store;
     }

@@ -40,6 +40,15 @@ public final class StorageKeys {
         return SEQUENCE_COUNTERS.concat(prefix(counterId));
     }
 
+    /// Is only locked, never written.
+    static Bytes advisoryLock(Bytes name) {
+        return internal('l').concat(name);
+    }
+
+    static Bytes advisoryOwner(Bytes name) {
+        return internal('o').concat(name);
+    }
+
     private static Bytes internal(char kind) {
         return new WireWriter().i32(0).u8(kind).take();
     }

@@ -1,0 +1,65 @@
+package io.capstan.sql.session;
+
+import io.capstan.core.Bytes;
+import io.capstan.sql.error.Notice;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.function.Arguments;
+import io.capstan.sql.function.FunctionRegistry;
+import io.capstan.sql.table.transaction.AdvisoryLocks;
+import io.capstan.sql.table.transaction.AdvisoryLocks.Scope;
+
+/// `pg_advisory_lock` and its relatives, with which most migration tools begin.
+final class AdvisoryLockFunctions {
+    private AdvisoryLockFunctions() {}
+
+    static void register(FunctionRegistry registry) {
+        FunctionRegistry keyed = registry.forTypes("int8", "int4, int4");
+        keyed.scalar("pg_advisory_lock(T) void", call -> await(call, Scope.SESSION));
+        keyed.scalar("pg_advisory_xact_lock(T) void", call -> await(call, Scope.TRANSACTION));
+        keyed.scalar("pg_try_advisory_lock(T) bool", call -> lock(call, Scope.SESSION, false));
+        keyed.scalar(
+                "pg_try_advisory_xact_lock(T) bool", call -> lock(call, Scope.TRANSACTION, false));
+        keyed.scalar("pg_advisory_unlock(T) bool", AdvisoryLockFunctions::unlock);
+        registry.scalar(
+                "pg_advisory_unlock_all() void",
+                call -> {
+                    locks(call, Scope.SESSION).unlockAll(Scope.SESSION);
+                    return "";
+                });
+    }
+
+    private static String await(Arguments call, Scope scope) {
+        lock(call, scope, true);
+        return "";
+    }
+
+    private static boolean lock(Arguments call, Scope scope, boolean waits) {
+        return locks(call, scope)
+                .lock(name(call), scope, waits, SessionFunctions.context(call).transaction());
+    }
+
+    private static boolean unlock(Arguments call) {
+        if (locks(call, Scope.SESSION).unlock(name(call))) return true;
+        SessionFunctions.context(call)
+                .settings()
+                .notice(
+                        Notice.warning(
+                                SqlState.WARNING, "you don't own a lock of type ExclusiveLock"));
+        return false;
+    }
+
+    /// Locks of the session's scope are counted, so their statement must not run twice.
+    private static AdvisoryLocks locks(Arguments call, Scope scope) {
+        SessionContext context = SessionFunctions.context(call);
+        if (scope == Scope.SESSION) {
+            context.transaction().verifyCatalog();
+            context.forbidRepetition();
+        }
+        return context.state().advisoryLocks();
+    }
+
+    private static Bytes name(Arguments call) {
+        Bytes first = Bytes.ofLong(call.int8(0));
+        return call.count() == 1 ? first : first.concat(Bytes.ofLong(call.int8(1)));
+    }
+}
