@@ -53,6 +53,13 @@ class SqlClientsIT {
     }
 
     @Nested
+    class Concurrency extends ConcurrencyCases {
+        Concurrency() {
+            super(shared);
+        }
+    }
+
+    @Nested
     class Policies extends PolicyCases {
         Policies() {
             super(shared);
