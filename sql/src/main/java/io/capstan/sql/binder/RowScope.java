@@ -3,7 +3,6 @@ package io.capstan.sql.binder;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.expression.Expression;
-import io.capstan.sql.expression.Expressions;
 import io.capstan.sql.expression.SlotList;
 import io.capstan.sql.expression.SlotValue;
 import io.capstan.sql.relation.Column;
@@ -12,7 +11,6 @@ import io.capstan.sql.syntax.Dml;
 import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.syntax.SelectItem;
 import io.capstan.sql.type.CastContext;
-import io.capstan.sql.type.Identifiers;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
@@ -78,28 +76,6 @@ public final class RowScope {
         return isDefault
                 ? Coercions.cannotAssign("default expression", operand, column)
                 : Coercions.cannotAssign("expression", operand, column).at(operand.position());
-    }
-
-    /// The value at a position of the row, converted for storing in `column`.
-    public RowExpression cast(int position, Column column) {
-        Operand old =
-                names.columns().stream()
-                        .filter(visible ->
-                                Expressions.slots(visible.value()).get(slots.get(position)))
-                        .findFirst()
-                        .orElseThrow()
-                        .operand();
-        String hint =
-                "You might need to specify \"USING "
-                        + Identifiers.quote(column.name())
-                        + "::"
-                        + column.type().format()
-                        + "\".";
-        return new RowExpression(
-                state.coercions
-                        .convert(old, column.type(), CastContext.ASSIGNMENT)
-                        .orElseThrow(() -> noAutomaticCast("column", column).withHint(hint)),
-                slots);
     }
 
     private static SqlException noAutomaticCast(String subject, Column column) {

@@ -1,13 +1,13 @@
 package io.capstan.sql.ddl;
 
 import io.capstan.core.Bytes;
+import io.capstan.sql.parser.Identifiers;
 import java.util.List;
 import java.util.function.Predicate;
 
 /// Names constraints, indexes and sequences as PostgreSQL does, because migrations rely on names
 /// such as `orders_customer_id_fkey`.
 final class GeneratedNames {
-    private static final int MAX_BYTES = 63;
 
     private GeneratedNames() {}
 
@@ -24,7 +24,7 @@ final class GeneratedNames {
     private static String fit(String table, String columns, String suffix) {
         String first = table;
         String second = columns;
-        int room = MAX_BYTES - suffix.length() - (columns.isEmpty() ? 1 : 2);
+        int room = Identifiers.MAX_BYTES - suffix.length() - (columns.isEmpty() ? 1 : 2);
         while (bytes(first) + bytes(second) > room) {
             if (bytes(first) > bytes(second)) first = withoutLastCharacter(first);
             else second = withoutLastCharacter(second);

@@ -7,6 +7,7 @@ import io.capstan.sql.binder.StatementBinder;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.expression.Execution;
+import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.parser.Parser;
 import io.capstan.sql.relation.Column;
 import io.capstan.sql.schema.Catalog;
@@ -19,7 +20,6 @@ import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.table.StoredTable;
 import io.capstan.sql.table.write.WritableTable;
-import io.capstan.sql.type.Identifiers;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,7 +1,7 @@
 package io.capstan.sql.dml;
 
+import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.table.write.WritableTable;
-import io.capstan.sql.type.Identifiers;
 import java.util.ArrayList;
 import java.util.List;
 

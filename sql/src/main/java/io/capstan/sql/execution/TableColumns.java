@@ -2,9 +2,9 @@ package io.capstan.sql.execution;
 
 import io.capstan.sql.expression.Execution;
 import io.capstan.sql.expression.SlotList;
+import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.relation.Table;
 import io.capstan.sql.relation.TableReader;
-import io.capstan.sql.type.Identifiers;
 import java.util.BitSet;
 
 /// One use of a table in a query, and the slots of its columns.

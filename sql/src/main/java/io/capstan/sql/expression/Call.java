@@ -2,7 +2,7 @@ package io.capstan.sql.expression;
 
 import io.capstan.sql.function.ResolvedCall;
 import io.capstan.sql.function.Volatility;
-import io.capstan.sql.type.Identifiers;
+import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.type.SqlType;
 import java.util.List;
 import java.util.Locale;

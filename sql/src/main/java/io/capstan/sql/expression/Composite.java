@@ -4,8 +4,8 @@ import static java.util.stream.Collectors.joining;
 
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.type.ArrayValue;
-import io.capstan.sql.type.Identifiers;
 import io.capstan.sql.type.RecordValue;
 import io.capstan.sql.type.SqlType;
 import java.util.ArrayList;

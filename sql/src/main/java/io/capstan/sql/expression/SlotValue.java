@@ -1,6 +1,6 @@
 package io.capstan.sql.expression;
 
-import io.capstan.sql.type.Identifiers;
+import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.type.SqlType;
 import java.util.BitSet;
 import org.jspecify.annotations.Nullable;

@@ -21,6 +21,12 @@ public final class Identifiers {
                 : '"' + name.replace("\"", "\"\"") + '"';
     }
 
+    /// The text as a string constant.
+    public static String quoteLiteral(String text) {
+        String quoted = "'" + text.replace("'", "''") + "'";
+        return text.contains("\\") ? "E" + quoted.replace("\\", "\\\\") : quoted;
+    }
+
     /// Cuts a name to [#MAX_BYTES], between two characters.
     public static String truncate(String name) {
         if (name.length() * 3L <= MAX_BYTES) {

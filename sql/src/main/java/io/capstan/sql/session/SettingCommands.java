@@ -2,11 +2,11 @@ package io.capstan.sql.session;
 
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.session.setting.Setting;
 import io.capstan.sql.session.setting.Settings;
 import io.capstan.sql.syntax.Command;
 import io.capstan.sql.system.SystemSession;
-import io.capstan.sql.type.Identifiers;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -21,9 +21,13 @@ public final class StatementCorpus {
     private StatementCorpus() {}
 
     /// What real clients sent, in order and without repetitions. Skips the test if that corpus is
-    /// not beside the repository.
+    /// not beside the repository, or where `-Dcapstan.corpus` says.
     public static List<String> ofClients() {
-        Path file = Path.of("../../shared/corpora/postgres-client-statements.json");
+        Path file =
+                Path.of(
+                        System.getProperty(
+                                "capstan.corpus",
+                                "../../shared/corpora/postgres-client-statements.json"));
         assumeTrue(Files.exists(file), "skipped: there is no " + file);
         List<String> statements = new ArrayList<>();
         try (JsonParser json = new JsonFactory().createParser(ObjectReadContext.empty(), file)) {
