@@ -2,7 +2,9 @@ package io.capstan.sql.binder;
 
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.execution.Compute;
 import io.capstan.sql.execution.Scan;
+import io.capstan.sql.expression.Constant;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.SlotList;
 import io.capstan.sql.expression.SlotValue;
@@ -14,6 +16,7 @@ import io.capstan.sql.relation.VirtualTable;
 import io.capstan.sql.syntax.FromItem;
 import io.capstan.sql.syntax.QualifiedName;
 import io.capstan.sql.syntax.Query;
+import io.capstan.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -266,7 +269,17 @@ final class FromBinder {
                                             SqlException.NO_POSITION))
                             : column);
         }
-        tablesSoFar.add(new ScopeTable(alias.name(), relation, columns, wholeRow));
-        return new BoundFrom(rows.source(), Names.of(tablesSoFar.getLast()));
+        Source source = rows.source();
+        Expression presence = null;
+        if (source instanceof Source.Stored stored) {
+            presence = stored.primaryKey().stream().findFirst().orElse(null);
+        } else if (wholeRow == ScopeTable.WholeRow.RECORD_OR_NULL
+                && source instanceof Source.Derived derived) {
+            SlotValue marker = state.newColumn(alias.name(), "*", SqlType.BOOL);
+            source = derived.withOutput(new Compute.Output(Constant.TRUE, marker.slot()));
+            presence = marker;
+        }
+        tablesSoFar.add(new ScopeTable(alias.name(), relation, columns, wholeRow, presence));
+        return new BoundFrom(source, Names.of(tablesSoFar.getLast()));
     }
 }

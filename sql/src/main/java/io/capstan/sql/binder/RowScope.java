@@ -43,7 +43,8 @@ public final class RowScope {
                         alias,
                         table,
                         ScopeTable.visible(columns, values, table == null ? 0 : table.oid()),
-                        ScopeTable.WholeRow.RECORD);
+                        ScopeTable.WholeRow.RECORD,
+                        null);
         BitSet all = slots.toSet();
         values.forEach(value -> all.set(value.slot()));
         return new RowScope(state, outer, names.concat(Names.of(added)), SlotList.of(all));

@@ -46,6 +46,7 @@ record Scope(
         if (!reference.qualifier().isEmpty()) {
             ScopeTable table = table(reference.qualifier(), position);
             return find(table.columns(), reference)
+                    .or(() -> table.systemColumn(reference))
                     .orElseThrow(() -> NameErrors.missingColumn(this, reference));
         }
         for (Scope scope = this; scope != null; scope = scope.parent) {

@@ -8,15 +8,25 @@ import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.Logic;
 import io.capstan.sql.relation.Column;
 import io.capstan.sql.relation.Relation;
+import io.capstan.sql.relation.Table;
+import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// An item of FROM, under the name by which the query refers to it.
+///
+/// @param presence null exactly where an outer join found no row; without it, a row of nulls counts
+///   as none
 record ScopeTable(
-        String name, @Nullable Relation relation, List<NamedValue> columns, WholeRow wholeRow) {
+        String name,
+        @Nullable Relation relation,
+        List<NamedValue> columns,
+        WholeRow wholeRow,
+        @Nullable Expression presence) {
     /// What the name alone means in an expression.
     enum WholeRow {
         RECORD,
@@ -62,6 +72,20 @@ record ScopeTable(
         return relation != null && relation.name().equals(name) ? relation.schema() : null;
     }
 
+    /// `tableoid`, which is a constant because no table inherits from another.
+    Optional<NamedValue> systemColumn(Expr.ColumnRef reference) {
+        if (!reference.name().equals("tableoid")
+                || wholeRow != WholeRow.RECORD
+                || !(relation instanceof Table table)) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                new NamedValue(
+                        reference.name(),
+                        new Constant((long) table.oid(), SqlType.OID),
+                        reference.position()));
+    }
+
     Expression wholeRowAt(int position) {
         List<Expression> values =
                 columns.stream().map(column -> column.at(position).value()).toList();
@@ -75,7 +99,7 @@ record ScopeTable(
             case RECORD -> row;
             case RECORD_OR_NULL ->
                     new Conditional.Case(
-                            List.of(new Logic.Is(row, null, false)),
+                            List.of(new Logic.Is(presence == null ? row : presence, null, false)),
                             List.of(new Constant(null, type)),
                             row,
                             type);

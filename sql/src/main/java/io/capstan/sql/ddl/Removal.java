@@ -153,7 +153,7 @@ final class Removal {
                     && identity.sequenceOid() == sequence.oid())
                 throw required(describe(sequence), describe(table, column));
             if (column.defaultValue() instanceof ColumnDefault.Value value
-                    && value.sequenceOid() == sequence.oid()) {
+                    && new SequenceCalls(edit).calls(value, sequence)) {
                 dependents.add(
                         new Dependent(
                                 "default value for " + describe(table, column),

@@ -117,11 +117,8 @@ record Renames(SchemaEdit edit) {
 
     private void updateSequenceNames(TableDefinition table) {
         for (TableColumn column : table.columns()) {
-            if (!(column.defaultValue() instanceof ColumnDefault.Value value)
-                    || value.sequenceOid() == 0) continue;
-            ColumnDefault current =
-                    TableExpressions.nextValueOf(
-                            edit.catalog().sequence(value.sequenceOid()), edit.catalog());
+            if (!(column.defaultValue() instanceof ColumnDefault.Value value)) continue;
+            ColumnDefault current = new SequenceCalls(edit).withCurrentNames(value);
             if (!current.equals(value))
                 edit.put(edit.table(table.oid()).with(column.withDefault(current)));
         }

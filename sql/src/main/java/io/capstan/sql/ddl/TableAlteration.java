@@ -8,11 +8,17 @@ import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.syntax.AlterAction;
 import io.capstan.sql.syntax.Ddl;
+import io.capstan.sql.syntax.Expr;
+import io.capstan.sql.syntax.Exprs;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/// ALTER TABLE. The actions take effect in the order in which they are written.
+/// ALTER TABLE. The actions take effect in the order in which they are written, except that
+/// constraints are dropped first and added last.
 ///
 /// @param table the definition before one action
 record TableAlteration(SchemaEdit edit, TableDefinition table) {
@@ -20,10 +26,41 @@ record TableAlteration(SchemaEdit edit, TableDefinition table) {
         if (edit.relation(alter.name(), alter.ifExists()).isEmpty()) return;
         TableDefinition table = edit.requireTable(alter.name());
         edit.requireNoDeferredChecks(table, "ALTER TABLE");
-        for (AlterAction action : alter.actions()) {
+        refuseChainedConversions(alter.actions());
+        for (AlterAction action :
+                alter.actions().stream()
+                        .sorted(Comparator.comparingInt(TableAlteration::rank))
+                        .toList()) {
             new TableAlteration(edit, edit.table(table.oid())).apply(action);
             new StorageUpdate(edit).run();
         }
+    }
+
+    private static int rank(AlterAction action) {
+        if (action instanceof AlterAction.DropConstraint) return -1;
+        return action instanceof AlterAction.AddConstraint
+                        || action instanceof AlterAction.ValidateConstraint
+                ? 1
+                : 0;
+    }
+
+    /// In PostgreSQL every USING sees the original row. Here it would see the converted values.
+    private static void refuseChainedConversions(List<AlterAction> actions) {
+        Set<String> converted = new TreeSet<>();
+        for (AlterAction action : actions) {
+            if (!(action instanceof AlterAction.SetType change)) continue;
+            if (change.using() != null)
+                Exprs.forEach(change.using(), part -> refuseIfAmong(converted, part));
+            converted.add(change.column());
+        }
+    }
+
+    private static void refuseIfAmong(Set<String> converted, Expr part) {
+        if (part instanceof Expr.ColumnRef column && converted.contains(column.name()))
+            throw SqlException.unsupported(
+                            "USING with a column whose type the statement has already changed")
+                    .withHint("Change that column last.")
+                    .at(column.position());
     }
 
     private void apply(AlterAction action) {

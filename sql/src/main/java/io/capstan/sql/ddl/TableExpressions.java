@@ -73,7 +73,8 @@ final class TableExpressions {
         if (value instanceof Expr.NullLiteral) return ColumnDefault.NONE;
         return calledSequence(value)
                 .map(sequence -> nextValueOf(sequence, edit.catalog()))
-                .orElseGet(() -> new ColumnDefault.Value(store(bound), 0));
+                .orElseGet(() ->
+                        new ColumnDefault.Value(new SequenceCalls(edit).qualify(store(bound)), 0));
     }
 
     static ColumnDefault nextValueOf(SequenceDefinition sequence, Catalog catalog) {

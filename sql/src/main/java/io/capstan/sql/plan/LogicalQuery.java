@@ -9,6 +9,7 @@ import io.capstan.sql.execution.WindowAggregate;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.relation.RowLock;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// What one SELECT computes, without saying how. The components apply in their order.
@@ -47,6 +48,22 @@ public record LogicalQuery(
 
     /// FOR UPDATE or FOR SHARE of one table.
     public record TableLock(Source.Stored table, RowLock lock) {}
+
+    public LogicalQuery withOutput(Compute.Output output) {
+        List<Compute.Output> all = Stream.concat(outputs.stream(), Stream.of(output)).toList();
+        return new LogicalQuery(
+                from,
+                where,
+                grouping,
+                windows,
+                setCalls,
+                all,
+                order,
+                distinct,
+                locks,
+                limit,
+                isVolatile);
+    }
 
     public boolean onlyFiltersAndJoins() {
         return acceptsConditions()

@@ -1,5 +1,6 @@
 package io.capstan.sql.plan;
 
+import io.capstan.sql.execution.Compute;
 import io.capstan.sql.execution.Operator;
 import io.capstan.sql.execution.Scan;
 import io.capstan.sql.expression.Expression;
@@ -35,7 +36,13 @@ public sealed interface Source {
 
     /// A subquery or view. An output that is a plain column keeps its slot, so a condition on it
     /// can move into the query unchanged.
-    record Derived(LogicalQuery query, BitSet slots, BitSet dependencies) implements Source {}
+    record Derived(LogicalQuery query, BitSet slots, BitSet dependencies) implements Source {
+        public Derived withOutput(Compute.Output output) {
+            var written = (BitSet) slots.clone();
+            written.set(output.slot());
+            return new Derived(query.withOutput(output), written, dependencies);
+        }
+    }
 
     /// Something that can be read in only one way, such as VALUES, a function or a UNION.
     record Fixed(Operator operator, double rows, BitSet slots, BitSet dependencies)

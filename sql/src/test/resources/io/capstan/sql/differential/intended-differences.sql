@@ -68,3 +68,9 @@ CREATE TABLE u (id int); INSERT INTO u VALUES (1) ON CONFLICT (missing) DO NOTHI
 
 -- To a query, an index is not a relation.
 CREATE TABLE v (id int PRIMARY KEY); TABLE v_pkey -- 42P01
+
+-- Each change of type rewrites the table by itself, so the second could not see the original row.
+CREATE TABLE w (a int, b int); ALTER TABLE w ALTER a TYPE int8 USING b, ALTER b TYPE int8 USING a -- 0A000
+
+-- On the outer side of a join, a row of only NULLs from a function or materialized query counts as no row.
+WITH b AS MATERIALIZED (SELECT NULL::int) SELECT count(b) FROM (SELECT) a LEFT JOIN b ON true -- [[0]]
