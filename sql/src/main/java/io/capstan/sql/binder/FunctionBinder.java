@@ -31,6 +31,10 @@ record FunctionBinder(ExpressionBinder binder) {
     private static final List<String> FUNCTION_SCHEMAS =
             List.of("pg_catalog", "information_schema");
 
+    /// Built in here, but dumps name them in the schema of their extension.
+    private static final List<String> EXTENSION_FUNCTIONS =
+            List.of("public.uuid_generate_v4", "public.gen_random_uuid");
+
     Expression sessionValue(Expr.SessionValue value) {
         String name =
                 switch (value.kind()) {
@@ -66,7 +70,9 @@ record FunctionBinder(ExpressionBinder binder) {
         Expression filter = binder.in(Clause.FILTER).condition(call.filter());
         String schema = call.name().schema();
         String name =
-                schema == null || FUNCTION_SCHEMAS.contains(schema)
+                schema == null
+                                || FUNCTION_SCHEMAS.contains(schema)
+                                || EXTENSION_FUNCTIONS.contains(call.name().toString())
                         ? call.name().name()
                         : call.name().toString();
         Optional<Expression> cast = asCast(name, operands);

@@ -12,6 +12,7 @@ import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.syntax.ColumnDefinition;
+import io.capstan.sql.syntax.SequenceOption;
 import io.capstan.sql.syntax.SourceExpr;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -76,6 +77,23 @@ record ColumnAlteration(SchemaEdit edit, TableDefinition table, TableColumn colu
         if (!(column.defaultValue() instanceof ColumnDefault.None))
             throw error(state, "already has a default value");
         new NewColumns(edit, table.oid()).addIdentity(column, identity);
+    }
+
+    void restartIdentity(SequenceOption restart) {
+        edit.put(
+                new SequenceChanges(edit)
+                        .withRestartAndOwner(
+                                edit.catalog().sequence(identitySequenceOid()), List.of(restart)));
+    }
+
+    void setGenerated(boolean always) {
+        replace(column.withDefault(new ColumnDefault.Identity(identitySequenceOid(), always)));
+    }
+
+    private int identitySequenceOid() {
+        if (column.defaultValue() instanceof ColumnDefault.Identity identity)
+            return identity.sequenceOid();
+        throw error(SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE, "is not an identity column");
     }
 
     void dropIdentity(boolean ifExists) {

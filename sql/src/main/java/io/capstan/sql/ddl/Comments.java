@@ -48,19 +48,28 @@ record Comments(SchemaEdit edit) {
         replace(relation.oid(), column.number(), comment.text());
     }
 
+    void set(Ddl.CommentOnConstraint comment) {
+        TableDefinition table = edit.requireTable(comment.table());
+        Integer oid = table.constraintOids().get(comment.constraint());
+        if (oid == null) throw Constraints.undefined(table, comment.constraint());
+        replace(oid, 0, comment.text());
+    }
+
     /// Removes the comments on objects that were dropped.
     void removeOrphans() {
         Catalog catalog = edit.catalog();
-        Set<Integer> indexes = new TreeSet<>();
-        catalog.tables()
-                .forEach(table -> table.allIndexes().forEach(index -> indexes.add(index.oid())));
+        Set<Integer> parts = new TreeSet<>();
+        for (TableDefinition table : catalog.tables()) {
+            table.allIndexes().forEach(index -> parts.add(index.oid()));
+            parts.addAll(table.constraintOids().values());
+        }
         for (ObjectComment comment : catalog.comments()) {
             CatalogEntry object = catalog.entry(comment.objectOid()).orElse(null);
             boolean columnDropped =
                     comment.column() != 0
                             && object instanceof TableDefinition table
                             && table.position(comment.column()) < 0;
-            if (columnDropped || (object == null && !indexes.contains(comment.objectOid())))
+            if (columnDropped || (object == null && !parts.contains(comment.objectOid())))
                 edit.remove(comment.oid());
         }
     }

@@ -25,7 +25,7 @@ public final class DdlStatements {
             case Ddl.Rename rename -> "ALTER " + rename.kind();
             case Ddl.Drop drop -> "DROP " + drop.kind();
             case Ddl.Truncate _ -> "TRUNCATE TABLE";
-            case Ddl.Comment _, Ddl.CommentOnColumn _ -> "COMMENT";
+            case Ddl.Comment _, Ddl.CommentOnColumn _, Ddl.CommentOnConstraint _ -> "COMMENT";
         };
     }
 
@@ -54,6 +54,7 @@ public final class DdlStatements {
             case Ddl.Drop drop -> new DropStatement(edit, drop).run();
             case Ddl.Truncate truncate -> new Truncation(edit).run(truncate);
             case Ddl.Comment comment -> new Comments(edit).set(comment);
+            case Ddl.CommentOnConstraint comment -> new Comments(edit).set(comment);
             case Ddl.CommentOnColumn comment -> new Comments(edit).set(comment);
         }
         new StorageUpdate(edit).run();

@@ -8,8 +8,10 @@ import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.syntax.Ddl;
+import io.capstan.sql.syntax.QualifiedName;
 import io.capstan.sql.syntax.SequenceOption;
 import io.capstan.sql.type.SqlType;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -30,11 +32,22 @@ record SequenceChanges(SchemaEdit edit) {
                         List.of(column.name()),
                         "seq",
                         candidate -> edit.isNameTaken(table.schemaOid(), candidate));
+        List<SequenceOption> others = new ArrayList<>();
+        for (SequenceOption option : options) {
+            if (option instanceof SequenceOption.Named named) name = claim(table, named.name());
+            else others.add(option);
+        }
         SequenceDefinition sequence =
-                define(table.schemaOid(), name, column.type(), options)
+                define(table.schemaOid(), name, column.type(), others)
                         .withOwner(new SequenceDefinition.Owner(table.oid(), column.number()));
         edit.put(sequence);
         return sequence;
+    }
+
+    private String claim(TableDefinition table, QualifiedName name) {
+        if (name.schema() != null) requireSameSchema(table, edit.schemaFor(name));
+        edit.claimName(table.schemaOid(), name.name(), false);
+        return name.name();
     }
 
     void alter(Ddl.AlterSequence alter) {
@@ -62,8 +75,7 @@ record SequenceChanges(SchemaEdit edit) {
                 written);
     }
 
-    private SequenceDefinition withRestartAndOwner(
-            SequenceDefinition old, List<SequenceOption> options) {
+    SequenceDefinition withRestartAndOwner(SequenceDefinition old, List<SequenceOption> options) {
         SequenceDefinition sequence = old;
         for (SequenceOption option : options) {
             if (option instanceof SequenceOption.OwnedBy ownedBy)
@@ -89,11 +101,15 @@ record SequenceChanges(SchemaEdit edit) {
         }
         if (ownedBy.table() == null || ownedBy.column() == null) return null;
         TableDefinition table = edit.requireTable(ownedBy.table());
-        if (table.schemaOid() != sequence.schemaOid())
+        requireSameSchema(table, sequence.schemaOid());
+        return new SequenceDefinition.Owner(
+                table.oid(), SchemaEdit.requireColumn(table, ownedBy.column()).number());
+    }
+
+    private static void requireSameSchema(TableDefinition table, int schemaOid) {
+        if (table.schemaOid() != schemaOid)
             throw new SqlException(
                     SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
                     "sequence must be in same schema as table it is linked to");
-        return new SequenceDefinition.Owner(
-                table.oid(), SchemaEdit.requireColumn(table, ownedBy.column()).number());
     }
 }

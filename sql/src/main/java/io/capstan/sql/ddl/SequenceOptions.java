@@ -56,6 +56,9 @@ final class SequenceOptions {
                 case SequenceOption.Start given -> start = given.value();
                 case SequenceOption.Cache given -> cache = given.value();
                 case SequenceOption.Cycle given -> cycle = given.enabled();
+                case SequenceOption.Named _ ->
+                        throw new SqlException(
+                                SqlState.SYNTAX_ERROR, "invalid sequence option SEQUENCE NAME");
                 case SequenceOption.Restart _, SequenceOption.OwnedBy _ -> {}
             }
         }

@@ -74,6 +74,9 @@ record TableAlteration(SchemaEdit edit, TableDefinition table) {
                     new TypeChange(edit, table, SchemaEdit.requireColumn(table, set.column()))
                             .run(TypeResolver.resolve(set.type()), set.using());
             case AlterAction.AddIdentity add -> column(add.column()).addIdentity(add.identity());
+            case AlterAction.RestartIdentity restart ->
+                    column(restart.column()).restartIdentity(restart.restart());
+            case AlterAction.SetGenerated set -> column(set.column()).setGenerated(set.always());
             case AlterAction.DropIdentity drop ->
                     column(drop.column()).dropIdentity(drop.ifExists());
             case AlterAction.AddConstraint add ->

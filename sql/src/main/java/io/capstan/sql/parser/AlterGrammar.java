@@ -22,6 +22,9 @@ final class AlterGrammar {
         if (in.accept("rename", "to")) {
             return new Ddl.Rename(kind, name, ifExists, NameGrammar.name(in));
         }
+        if (in.accept("owner", "to")) {
+            return NoEffectGrammar.owner(in, kind);
+        }
         return switch (kind) {
             case TABLE ->
                     new Ddl.AlterTable(
@@ -122,7 +125,15 @@ final class AlterGrammar {
             throw in.unsupported("ALTER COLUMN by number");
         }
         String column = NameGrammar.name(in);
-        in.refuseAny("ALTER COLUMN ...", "options", "reset", "restart");
+        in.refuseAny("ALTER COLUMN ...", "options", "reset");
+        if (in.at("restart")) {
+            return identityChange(
+                    in, new AlterAction.RestartIdentity(column, SequenceGrammar.option(in)));
+        }
+        if (in.accept("set", "generated")) {
+            return identityChange(
+                    in, new AlterAction.SetGenerated(column, ColumnClauses.alwaysOrByDefault(in)));
+        }
         return switch (in.expectAny("set", "drop", "add", "type")) {
             case "set" -> setProperty(in, column);
             case "drop" -> dropProperty(in, column);
@@ -131,6 +142,11 @@ final class AlterGrammar {
                             column, ColumnClauses.identity(in, ColumnClauses.generatedAlways(in)));
             default -> setType(in, column);
         };
+    }
+
+    private static AlterAction identityChange(Tokens in, AlterAction change) {
+        in.refuseAny("a change of an identity column followed by", "set", "restart");
+        return change;
     }
 
     private static AlterAction setProperty(Tokens in, String column) {
@@ -147,7 +163,6 @@ final class AlterGrammar {
                 "cache",
                 "compression",
                 "cycle",
-                "generated",
                 "increment",
                 "maxvalue",
                 "minvalue",

@@ -49,11 +49,16 @@ final class ColumnClauses {
     /// Reads `GENERATED {ALWAYS | BY DEFAULT} AS` and tells whether it was ALWAYS.
     static boolean generatedAlways(Tokens in) {
         in.expect("generated");
+        boolean always = alwaysOrByDefault(in);
+        in.expect("as");
+        return always;
+    }
+
+    static boolean alwaysOrByDefault(Tokens in) {
         boolean always = in.accept("always");
         if (!always) {
             in.expect("by", "default");
         }
-        in.expect("as");
         return always;
     }
 

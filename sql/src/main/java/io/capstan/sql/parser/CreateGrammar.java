@@ -19,6 +19,9 @@ final class CreateGrammar {
 
     static Statement create(Tokens in) {
         in.expect("create");
+        if (in.accept("extension")) {
+            return NoEffectGrammar.createExtension(in);
+        }
         boolean orReplace = in.acceptPhrase("or", "replace");
         Persistence persistence = persistence(in);
         ObjectGrammar.refuseOtherKinds(in, "CREATE");

@@ -16,10 +16,9 @@ final class CursorGrammar {
                 in.expectAny("insensitive", "asensitive");
             }
         }
-        in.refuse("with", "DECLARE ... WITH HOLD");
-        in.acceptPhrase("without", "hold");
+        boolean held = !in.acceptPhrase("without", "hold") && in.acceptPhrase("with", "hold");
         in.expect("for");
-        return new Command.DeclareCursor(name, QueryGrammar.query(in));
+        return new Command.DeclareCursor(name, QueryGrammar.query(in), held);
     }
 
     static Statement fetch(Tokens in) {

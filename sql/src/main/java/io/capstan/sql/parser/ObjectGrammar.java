@@ -42,6 +42,15 @@ final class ObjectGrammar {
 
     static Statement comment(Tokens in) {
         in.expect("comment", "on");
+        if (in.accept("extension")) {
+            return NoEffectGrammar.commentOnExtension(in);
+        }
+        if (in.accept("constraint")) {
+            String constraint = NameGrammar.name(in);
+            in.expect("on");
+            return new Ddl.CommentOnConstraint(
+                    NameGrammar.qualified(in), constraint, commentText(in));
+        }
         if (!in.accept("column")) {
             ObjectKind kind = kind(in, "COMMENT ON");
             return new Ddl.Comment(kind, name(in, kind), commentText(in));
@@ -136,7 +145,7 @@ final class ObjectGrammar {
         return !in.accept("restrict") && in.accept("cascade");
     }
 
-    private static @Nullable String commentText(Tokens in) {
+    static @Nullable String commentText(Tokens in) {
         in.expect("is");
         return in.accept("null") ? null : LiteralGrammar.string(in);
     }

@@ -24,8 +24,10 @@ final class SequenceGrammar {
         return List.copyOf(options);
     }
 
-    private static SequenceOption option(Tokens in) {
-        in.refuse("sequence", "SEQUENCE NAME");
+    static SequenceOption option(Tokens in) {
+        if (in.acceptPhrase("sequence", "name")) {
+            return new SequenceOption.Named(NameGrammar.qualified(in));
+        }
         return switch (in.expectAny(
                 "as",
                 "increment",

@@ -91,7 +91,9 @@ final class SettingGrammar {
     }
 
     private static List<String> timeZone(Tokens in) {
-        in.refuse("interval", "SET TIME ZONE INTERVAL");
+        if (in.accept("interval")) {
+            return List.of(offsetZone(in));
+        }
         if (in.acceptAny("default", "local")) {
             return List.of();
         }
@@ -99,6 +101,16 @@ final class SettingGrammar {
             throw in.syntaxError();
         }
         return List.of(LiteralGrammar.settingValue(in));
+    }
+
+    /// `'+05:30' HOUR TO MINUTE` as a POSIX zone, which counts westwards.
+    private static String offsetZone(Tokens in) {
+        if (!in.current().value().matches("[+-]\\d\\d:\\d\\d")) {
+            throw in.unsupported("SET TIME ZONE INTERVAL other than '+HH:MM'");
+        }
+        String offset = LiteralGrammar.string(in).replace(":00", "");
+        in.acceptPhrase("hour", "to", "minute");
+        return "<" + offset + ">" + (offset.startsWith("-") ? "+" : "-") + offset.substring(1);
     }
 
     private static @Nullable String nameOrAll(Tokens in) {

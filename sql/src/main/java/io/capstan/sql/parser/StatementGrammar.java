@@ -32,6 +32,10 @@ final class StatementGrammar {
             case "analyze", "analyse" -> CommandGrammar.analyze(in);
             case "declare" -> CursorGrammar.declare(in);
             case "fetch", "move" -> CursorGrammar.fetch(in);
+            case "unlisten" -> {
+                in.next();
+                yield NoEffectGrammar.unlisten(in);
+            }
             case "close" -> CursorGrammar.close(in);
             case "call",
                     "checkpoint",
@@ -47,8 +51,7 @@ final class StatementGrammar {
                     "refresh",
                     "reindex",
                     "revoke",
-                    "security",
-                    "unlisten" ->
+                    "security" ->
                     throw in.unsupported(in.syntax().toUpperCase(Locale.ROOT));
             default -> DmlGrammar.queryOrDml(in);
         };

@@ -11,6 +11,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// The results of a transaction that have unread rows: suspended portals and declared cursors.
@@ -21,10 +23,11 @@ final class Cursors {
     /// With more open cursors, DECLARE fails with 54000.
     private static final int MAX_DECLARED = 1000;
 
-    private record Declared(List<ResultColumn> columns, StatementResult rows) {}
+    private record Declared(List<ResultColumn> columns, StatementResult rows, boolean held) {}
 
     private final Map<String, Declared> declared = new LinkedHashMap<>();
     private final List<StatementResult> detached = new ArrayList<>();
+    private final Set<String> declaredInTransaction = new TreeSet<>();
     private @Nullable StatementResult running;
 
     void setRunning(StatementResult result) {
@@ -60,21 +63,34 @@ final class Cursors {
         running = null;
     }
 
-    void endTransaction() {
+    /// Only a cursor WITH HOLD outlasts the commit of its transaction.
+    void endTransaction(boolean committed) {
         abandonRunning();
-        declared.clear();
+        for (String name : declaredInTransaction)
+            if (!committed || !find(name).held()) declared.remove(name);
+        declaredInTransaction.clear();
         detached.clear();
     }
 
-    void declare(String name, List<ResultColumn> columns, StatementResult rows) {
+    /// Computes all rows of a cursor WITH HOLD. All cursors together stay within the limit.
+    void hold(StatementResult rows, long limitBytes) {
+        rows.bufferAll(
+                limitBytes
+                        - declared.values().stream()
+                                .mapToLong(cursor -> cursor.rows().bufferedBytes())
+                                .sum());
+    }
+
+    void declare(String name, List<ResultColumn> columns, StatementResult rows, boolean held) {
         if (declared.containsKey(name))
             throw SqlErrors.of(SqlState.DUPLICATE_CURSOR, "cursor \"%s\" already exists", name);
         if (declared.size() == MAX_DECLARED)
             throw SqlErrors.of(
                     SqlState.PROGRAM_LIMIT_EXCEEDED,
-                    "a transaction can have at most %s cursors",
+                    "a session can have at most %s cursors",
                     MAX_DECLARED);
-        declared.put(name, new Declared(columns, rows));
+        declared.put(name, new Declared(columns, rows, held));
+        declaredInTransaction.add(name);
     }
 
     List<ResultColumn> columns(String name) {
@@ -102,6 +118,7 @@ final class Cursors {
         for (String closed : name == null ? List.copyOf(declared.keySet()) : List.of(name)) {
             find(closed).rows().close();
             declared.remove(closed);
+            declaredInTransaction.remove(closed);
         }
     }
 

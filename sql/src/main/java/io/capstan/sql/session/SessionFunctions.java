@@ -25,6 +25,7 @@ final class SessionFunctions {
                 SystemFunctions.register(registry);
                 registerIdentity(registry.stable());
                 registerSettings(registry);
+                registry.alias("uuid_generate_v4", "gen_random_uuid");
                 AdvisoryLockFunctions.register(registry.volatileResult());
                 registerSequences(registry.volatileResult());
                 registry.volatileResult().scalar("pg_sleep(float8) void", SessionFunctions::sleep);

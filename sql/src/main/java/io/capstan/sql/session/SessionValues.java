@@ -41,6 +41,11 @@ final class SessionValues implements FunctionContext, SystemSession {
     }
 
     @Override
+    public boolean printsIsoIntervals() {
+        return context.settings().parsed().isoIntervals();
+    }
+
+    @Override
     public long transactionUnixMicros() {
         return context.state().startMicros();
     }

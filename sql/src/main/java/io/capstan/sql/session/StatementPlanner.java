@@ -4,6 +4,7 @@ import io.capstan.sql.binder.ModificationBinder;
 import io.capstan.sql.binder.StatementBinder;
 import io.capstan.sql.ddl.DdlStatements;
 import io.capstan.sql.dml.DmlPlan;
+import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.syntax.Command;
 import io.capstan.sql.syntax.Ddl;
@@ -67,7 +68,7 @@ record StatementPlanner(Session session, @Nullable List<SqlType> parameterTypes)
                     action("VACUUM", () -> new Maintenance(context).vacuum(vacuum));
             case Command.Analyze analyze ->
                     action("ANALYZE", () -> new Maintenance(context).analyze(analyze));
-            case Command.DeclareCursor declare -> declare(declare.name(), rowPlan(declare.query()));
+            case Command.DeclareCursor declare -> declare(declare, rowPlan(declare.query()));
             case Command.Fetch fetch ->
                     new Plan.Described(
                             fetch.move()
@@ -79,6 +80,12 @@ record StatementPlanner(Session session, @Nullable List<SqlType> parameterTypes)
                     action(
                             name == null ? "CLOSE CURSOR ALL" : "CLOSE CURSOR",
                             () -> cursors.close(name));
+            case Command.WithoutEffect(String tag, String reason) ->
+                    action(
+                            tag,
+                            () ->
+                                    context.settings()
+                                            .notice(Notice.of(tag + " has no effect: " + reason)));
             case Command.Unsupported(String feature, int position) ->
                     throw SqlException.unsupported(feature).at(position);
         };
@@ -119,15 +126,20 @@ record StatementPlanner(Session session, @Nullable List<SqlType> parameterTypes)
         throw SqlException.unsupported("EXPLAIN of this kind of statement");
     }
 
-    private Plan declare(String name, RowPlan query) {
-        TransactionState state = session.context().state();
+    private Plan declare(Command.DeclareCursor cursor, RowPlan query) {
+        SessionContext context = session.context();
+        Cursors cursors = context.state().cursors();
         return new Plan.Described(
                 Optional.empty(),
                 Optional.of(query),
                 parameters -> {
-                    if (!state.isInBlock()) throw TransactionCommands.needsBlock("DECLARE CURSOR");
-                    state.cursors()
-                            .declare(name, query.columns().orElseThrow(), query.run(parameters));
+                    if (!cursor.held() && !context.state().isInBlock())
+                        throw TransactionCommands.needsBlock("DECLARE CURSOR");
+                    StatementResult rows = query.run(parameters);
+                    if (cursor.held()) cursors.hold(rows, context.memoryLimitBytes());
+                    context.forbidRepetition();
+                    cursors.declare(
+                            cursor.name(), query.columns().orElseThrow(), rows, cursor.held());
                     return StatementResult.of("DECLARE CURSOR");
                 });
     }
@@ -138,6 +150,7 @@ record StatementPlanner(Session session, @Nullable List<SqlType> parameterTypes)
             case ALL -> {
                 context.state().requireNoBlock("DISCARD ALL");
                 context.settings().resetAll();
+                context.state().cursors().close(null);
                 context.state().advisoryLocks().unlockAll(AdvisoryLocks.Scope.SESSION);
                 context.sequences().forget();
                 session.preparedStatements().clear();

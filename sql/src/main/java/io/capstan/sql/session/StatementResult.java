@@ -74,8 +74,8 @@ final class StatementResult {
                                 "The unread rows of a result need more than"
                                         + " capstan.statement_memory.")
                         .withHint(
-                                "Read a large result to its end before the transaction's next"
-                                        + " statement.");
+                                "Read a large result within its transaction, before the next"
+                                    + " statement.");
             }
         }
     }

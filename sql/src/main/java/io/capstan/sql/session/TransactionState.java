@@ -206,7 +206,7 @@ final class TransactionState {
         startMicros = null;
         deferredChecks = new DeferredChecks();
         savepoints.clear();
-        cursors.endTransaction();
+        cursors.endTransaction(committed);
         advisoryLocks.unlockAll(AdvisoryLocks.Scope.TRANSACTION);
         settings.endTransaction(committed);
     }

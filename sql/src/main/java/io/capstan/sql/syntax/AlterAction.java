@@ -26,6 +26,12 @@ public sealed interface AlterAction {
     /// ADD GENERATED ... AS IDENTITY.
     record AddIdentity(String column, ColumnDefinition.Identity identity) implements AlterAction {}
 
+    /// RESTART of an identity column.
+    record RestartIdentity(String column, SequenceOption restart) implements AlterAction {}
+
+    /// SET GENERATED ALWAYS, or BY DEFAULT.
+    record SetGenerated(String column, boolean always) implements AlterAction {}
+
     /// DROP IDENTITY.
     record DropIdentity(String column, boolean ifExists) implements AlterAction {}
 

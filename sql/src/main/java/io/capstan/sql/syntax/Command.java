@@ -46,8 +46,8 @@ public sealed interface Command extends Statement {
     /// ANALYZE.
     record Analyze(List<QualifiedName> tables, List<Option> options) implements Command {}
 
-    /// DECLARE of a cursor that moves forwards and ends with its transaction.
-    record DeclareCursor(String name, Query query) implements Command {}
+    /// DECLARE of a cursor that moves forwards. Unless it is `held`, it ends with its transaction.
+    record DeclareCursor(String name, Query query, boolean held) implements Command {}
 
     /// FETCH or MOVE forwards. The count is positive; ALL is `Long.MAX_VALUE`.
     record Fetch(String cursor, long count, boolean move) implements Command {}
@@ -58,6 +58,10 @@ public sealed interface Command extends Statement {
     /// A statement that uses a feature of PostgreSQL which Capstan lacks. It fails with 0A000 when
     /// its turn comes, so the statements before it in the same text still run.
     record Unsupported(String feature, int position) implements Command {}
+
+    /// A statement that dumps and frameworks send as a matter of course, and that has nothing to
+    /// change here. The client gets the reason as a notice.
+    record WithoutEffect(String tag, String reason) implements Command {}
 
     /// What DISCARD removes.
     enum DiscardTarget {

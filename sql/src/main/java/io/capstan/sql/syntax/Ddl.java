@@ -87,6 +87,10 @@ public sealed interface Ddl extends Statement {
     record CommentOnColumn(QualifiedName table, String column, @Nullable String text)
             implements Ddl {}
 
+    /// COMMENT ON CONSTRAINT.
+    record CommentOnConstraint(QualifiedName table, String constraint, @Nullable String text)
+            implements Ddl {}
+
     /// The kinds of objects that have a name of their own.
     enum ObjectKind {
         TABLE,

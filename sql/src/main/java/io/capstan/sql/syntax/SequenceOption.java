@@ -22,6 +22,9 @@ public sealed interface SequenceOption {
     /// RESTART; null restarts at the start value.
     record Restart(@Nullable Long value) implements SequenceOption {}
 
+    /// SEQUENCE NAME, for an identity column.
+    record Named(QualifiedName name) implements SequenceOption {}
+
     /// CACHE.
     record Cache(long value) implements SequenceOption {}
 

@@ -29,6 +29,7 @@ final class ServerFunctions {
                 a -> a.text(0).matches("(?i)utf-?8") ? ServerTables.UTF8 : -1L);
         registry.scalar("getdatabaseencoding() name", _ -> "UTF8");
         registry.scalar("pg_tablespace_location(oid) text", _ -> "");
+        registry.scalar("pg_is_in_recovery() bool", _ -> false);
         registry.scalar("pg_my_temp_schema() oid", _ -> 0L);
         registry.scalar("pg_is_other_temp_schema(oid) bool", _ -> false);
         registry.scalar("pg_size_pretty(int8) text", a -> prettySize(a.int8(0)));

@@ -100,7 +100,7 @@ public final class Casts {
         return new Conversion(
                 ASSIGNMENT,
                 false,
-                hasImmutableText(from),
+                hasImmutableText(from) && from.kind() != TypeKind.INTERVAL,
                 (value, session) -> asText(to, TextFormat.format(from, value, session)));
     }
 

@@ -40,7 +40,10 @@ public final class TextFormat {
             case TIME -> DateTimeText.time((Long) value);
             case TIMESTAMP -> DateTimeText.timestamp((Long) value, null);
             case TIMESTAMPTZ -> DateTimeText.timestamp((Long) value, context.timeZone());
-            case INTERVAL -> DateTimeText.interval((Interval) value);
+            case INTERVAL ->
+                    context.printsIsoIntervals()
+                            ? DateTimeText.isoInterval((Interval) value)
+                            : DateTimeText.interval((Interval) value);
             case JSONB -> JsonText.format((Json) value);
             case REGCLASS, REGTYPE, REGPROC, REGNAMESPACE, REGROLE ->
                     objectName(type.kind(), (Long) value, context);

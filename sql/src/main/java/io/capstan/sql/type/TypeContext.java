@@ -39,6 +39,11 @@ public interface TypeContext {
 
     long transactionUnixMicros();
 
+    /// Whether `IntervalStyle` is `iso_8601`.
+    default boolean printsIsoIntervals() {
+        return false;
+    }
+
     /// The text of a `regclass`, `regproc`, `regnamespace` or `regrole`: the object's name, or the
     /// number if there is no such object.
     String objectName(TypeKind kind, long oid);

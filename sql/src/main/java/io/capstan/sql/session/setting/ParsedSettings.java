@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// limit.
 public record ParsedSettings(
         ZoneId timeZone,
+        boolean isoIntervals,
         List<String> searchPath,
         @Nullable Consistency level,
         long statementMemoryBytes,
@@ -28,6 +29,7 @@ public record ParsedSettings(
                 setting -> Units.MILLISECONDS.parse(setting, values.apply(setting));
         return new ParsedSettings(
                 TimeZones.parse(values.apply(Setting.TIME_ZONE)),
+                values.apply(Setting.INTERVAL_STYLE).equals("iso_8601"),
                 schemas(
                         values.apply(Setting.SEARCH_PATH),
                         values.apply(Setting.SESSION_AUTHORIZATION)),

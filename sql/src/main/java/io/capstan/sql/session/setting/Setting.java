@@ -84,7 +84,8 @@ public enum Setting {
             "How long a client may be silent outside a transaction block."),
     IN_HOT_STANDBY("in_hot_standby", "off", READ_ONLY, "Every node accepts writes."),
     INTEGER_DATETIMES("integer_datetimes", "on", READ_ONLY, "Times are counts of microseconds."),
-    INTERVAL_STYLE("IntervalStyle", "postgres", fixed("postgres"), "How intervals are printed."),
+    INTERVAL_STYLE(
+            "IntervalStyle", "postgres", SettingType.INTERVAL_STYLE, "How intervals are printed."),
     IS_SUPERUSER("is_superuser", "on", READ_ONLY, "Every user may do everything."),
     JIT("jit", "off", SettingType.FIXED_BOOLEAN, "Queries are not compiled."),
     LC_COLLATE("lc_collate", "C", READ_ONLY, "Text is ordered by its bytes."),

@@ -27,6 +27,11 @@ interface SettingType {
                     value.equalsIgnoreCase("sql_ascii")
                             ? "SQL_ASCII"
                             : fixed("'?(utf[-_]?8|unicode)'?").normalize(setting, value);
+    SettingType INTERVAL_STYLE =
+            (setting, value) ->
+                    value.equalsIgnoreCase("iso_8601")
+                            ? "iso_8601"
+                            : fixed("postgres").normalize(setting, value);
     SettingType CONSISTENCY = (_, value) -> level(value).map(Consistency::toString).orElse("");
 
     SettingType READ_ONLY =

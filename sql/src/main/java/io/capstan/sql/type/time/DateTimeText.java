@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Prints dates and times in `DateStyle` ISO and intervals in `IntervalStyle` postgres.
+/// Prints dates and times in `DateStyle` ISO and intervals in `IntervalStyle` postgres or iso_8601.
 public final class DateTimeText {
     private DateTimeText() {}
 
@@ -57,6 +57,27 @@ public final class DateTimeText {
         if (interval.micros() != 0 || parts.isEmpty())
             addPart(parts, (interval.micros() < 0 ? "-" : "") + time(interval.micros()));
         return String.join(" ", parts);
+    }
+
+    public static String isoInterval(Interval interval) {
+        long micros = interval.micros();
+        String date =
+                isoPart(interval.months() / 12, 0, 'Y')
+                        + isoPart(interval.months() % 12, 0, 'M')
+                        + isoPart(interval.days(), 0, 'D');
+        if (micros == 0) return date.isEmpty() ? "PT0S" : "P" + date;
+        return "P"
+                + date
+                + "T"
+                + isoPart(micros / HOUR_MICROS, 0, 'H')
+                + isoPart(micros / MINUTE_MICROS % 60, 0, 'M')
+                + isoPart(micros % MINUTE_MICROS, 6, 'S');
+    }
+
+    private static String isoPart(long digits, int scale, char unit) {
+        return digits == 0
+                ? ""
+                : BigDecimal.valueOf(digits, scale).stripTrailingZeros().toPlainString() + unit;
     }
 
     private static void addCount(List<String> parts, int count, String unit) {
