@@ -1,5 +1,6 @@
 package io.capstan.sql.binder;
 
+import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.expression.Composite;
@@ -123,12 +124,7 @@ record CompositeBinder(ExpressionBinder binder) {
             return jsonPath(container, steps);
         }
         if (!container.type().hasElements()) {
-            throw new SqlException(
-                            SqlState.DATATYPE_MISMATCH,
-                            "cannot subscript type "
-                                    + container.type().displayName()
-                                    + " because it does not support subscripting")
-                    .at(container.position());
+            throw cannotSubscript(container.type()).at(container.position());
         }
         List<Expression> lower = new ArrayList<>();
         List<Expression> upper = new ArrayList<>();
@@ -149,7 +145,7 @@ record CompositeBinder(ExpressionBinder binder) {
                 : new Composite.Element(container.value(), upper);
     }
 
-    private Expression subscript(@Nullable Expr expr, long ifAbsent) {
+    Expression subscript(@Nullable Expr expr, long ifAbsent) {
         if (expr == null) {
             return new Constant(ifAbsent, SqlType.INT4);
         }
@@ -178,5 +174,12 @@ record CompositeBinder(ExpressionBinder binder) {
                                     .operator("->", result, binder.operand(subscript.index())));
         }
         return result.value();
+    }
+
+    static SqlException cannotSubscript(SqlType type) {
+        return SqlErrors.of(
+                SqlState.DATATYPE_MISMATCH,
+                "cannot subscript type %s because it does not support subscripting",
+                type.displayName());
     }
 }

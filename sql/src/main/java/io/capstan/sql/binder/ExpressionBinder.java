@@ -122,6 +122,8 @@ record ExpressionBinder(BindingState state, Scope scope, Clause clause, SelectCa
             case Expr.Not not -> new Logic.Not(condition("NOT", not.operand()));
             case Expr.Is test -> is(test);
             case Expr.Cast cast -> cast(cast);
+            case Expr.NamedArgument _ ->
+                    throw SqlException.unsupported("a named argument of this function");
             case Expr.Collate collate -> collate(collate);
             case Expr.Binary binary -> new ComparisonBinder(this).binary(binary);
             case Expr.IsDistinct test -> new ComparisonBinder(this).isDistinct(test);

@@ -66,7 +66,7 @@ record FunctionBinder(ExpressionBinder binder) {
     }
 
     Expression bind(Expr.FunctionCall call) {
-        List<Operand> operands = binder.operands(call.arguments());
+        List<Operand> operands = binder.operands(NamedArguments.inOrder(call));
         Expression filter = binder.in(Clause.FILTER).condition(call.filter());
         String schema = call.name().schema();
         String name =

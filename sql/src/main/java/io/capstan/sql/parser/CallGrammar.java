@@ -69,10 +69,13 @@ final class CallGrammar {
 
     private static Expr argument(Tokens in) {
         in.refuse("variadic", "VARIADIC");
-        Expr argument = ExpressionGrammar.expression(in);
-        if (argument instanceof Expr.ColumnRef && in.atAny("=>", ":=")) {
-            throw new UnsupportedSyntaxException("a named argument", argument.position());
+        if (!in.current().isTypeOrFunctionName()
+                || !List.of("=>", ":=").contains(in.following().syntax())) {
+            return ExpressionGrammar.expression(in);
         }
-        return argument;
+        Token name = in.next();
+        in.next();
+        return new Expr.NamedArgument(
+                name.value(), ExpressionGrammar.expression(in), name.position());
     }
 }

@@ -145,6 +145,9 @@ public sealed interface Expr {
         }
     }
 
+    /// `name => value`, as an argument of a call.
+    record NamedArgument(String name, Expr value, int position) implements Expr {}
+
     /// One branch of CASE.
     record When(Expr condition, Expr result, int position) {}
 

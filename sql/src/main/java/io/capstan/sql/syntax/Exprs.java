@@ -65,6 +65,7 @@ public final class Exprs {
             case Expr.ArrayConstructor array -> array.elements();
             case Expr.Row row -> row.fields();
             case Expr.Cast cast -> List.of(cast.operand());
+            case Expr.NamedArgument named -> List.of(named.value());
             case Expr.Collate collate -> List.of(collate.operand());
             case Expr.Conditional conditional -> conditional.arguments();
             case Expr.Case choice -> caseChildren(choice);

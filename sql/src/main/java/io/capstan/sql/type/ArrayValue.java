@@ -3,6 +3,7 @@ package io.capstan.sql.type;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
@@ -102,6 +103,35 @@ public record ArrayValue(List<Dimension> dimensions, List<@Nullable Object> elem
     public @Nullable Object get(long... subscripts) {
         int index = indexOf(subscripts);
         return index < 0 ? null : elements.get(index);
+    }
+
+    /// A copy with this element. An array of one dimension grows as needed, with NULLs in the gap.
+    public ArrayValue with(long[] subscripts, @Nullable Object element) {
+        var changed = new ArrayList<@Nullable Object>(elements);
+        if (changed.isEmpty()) {
+            changed.add(element);
+            return new ArrayValue(
+                    Arrays.stream(subscripts).mapToObj(at -> new Dimension((int) at, 1)).toList(),
+                    changed);
+        }
+        if (subscripts.length != dimensions.size())
+            throw new SqlException(
+                    SqlState.ARRAY_SUBSCRIPT_ERROR, "wrong number of array subscripts");
+        int index = indexOf(subscripts);
+        if (index < 0) return extendedTo(subscripts[0]).with(subscripts, element);
+        changed.set(index, element);
+        return new ArrayValue(dimensions, changed);
+    }
+
+    private ArrayValue extendedTo(long subscript) {
+        if (dimensions.size() > 1)
+            throw new SqlException(SqlState.ARRAY_SUBSCRIPT_ERROR, "array subscript out of range");
+        long lower = Math.min(subscript, lowerBound());
+        long upper = Math.max(subscript, dimensions.getFirst().upper());
+        ValueLimits.checkElements(upper - lower + 1);
+        var extended = new ArrayList<@Nullable Object>();
+        for (long at = lower; at <= upper; at++) extended.add(get(at));
+        return startingAt((int) lower, extended);
     }
 
     /// The part between the inclusive bounds. A `null` bound is open.

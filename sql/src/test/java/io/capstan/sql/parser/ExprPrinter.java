@@ -77,6 +77,7 @@ final class ExprPrinter {
             case Expr.ArrayConstructor e -> "array[" + all("", e.elements()) + "]";
             case Expr.Row e -> "row" + tuple(e.fields());
             case Expr.Cast e -> "cast(" + print(e.operand()) + " as " + type(e.type()) + ")";
+            case Expr.NamedArgument e -> Identifiers.quote(e.name()) + " => " + print(e.value());
             case Expr.Collate e -> infix(e.operand(), "collate", name(e.collation()));
             case Expr.Case e -> choice(e);
             case Expr.Conditional e -> e.kind() + tuple(e.arguments());

@@ -217,6 +217,9 @@ final class StatementPrinter {
     private static String assignment(Dml.Assignment assignment) {
         List<Name> names = assignment.columns();
         return (names.size() == 1 ? Identifiers.quote(names.getFirst().value()) : targets(names))
+                + assignment.subscripts().stream()
+                        .map(at -> "[" + ExprPrinter.print(at) + "]")
+                        .collect(Collectors.joining())
                 + clause(" = ", assignment.value());
     }
 

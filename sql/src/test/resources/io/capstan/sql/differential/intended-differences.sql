@@ -12,8 +12,8 @@ SELECT to_date('2020-10', 'IYYY-IW') -- 0A000
 SELECT regexp_like('a', 'a', 'b') -- 0A000
 SELECT 'a'::bytea LIKE 'a' -- 0A000
 SELECT gcd(4.0, 6) -- 0A000
-SELECT make_interval(days => 3) -- 0A000
-CREATE TABLE t (r int[]); UPDATE t SET r[2] = 1 -- 0A000
+SELECT jsonb_array_elements(from_json => '[1]') -- 0A000
+CREATE TABLE t (r int[]); UPDATE t SET r[2:2] = '{1}' -- 0A000
 SELECT percentile_cont(0.5) WITHIN GROUP (ORDER BY 1) -- 0A000
 SELECT format('%s', VARIADIC ARRAY['a']) -- 0A000
 
