@@ -34,6 +34,11 @@ abstract class PsqlAndPgbenchCases {
                         \\df
                         \\dT
                         \\du
+                        comment on constraint shop_pkey on shop is 'the key';
+                        \\dd
+                        \\do ^@
+                        \\dC date
+                        \\dLS
                         \\l
                         """);
         assertThat(output)
@@ -47,6 +52,10 @@ abstract class PsqlAndPgbenchCases {
                         "\"shop_name_key\" UNIQUE CONSTRAINT, btree (name)",
                         "\"sale_units_check\" CHECK (units > 0)",
                         "Referenced by:",
+                        "shop_pkey|table constraint|the key",
+                        "^@|text|text|boolean",
+                        "date|timestamp with time zone||yes",
+                        "internal|capstan|f",
                         "FOREIGN KEY (shop) REFERENCES shop(id)",
                         "Owned by: public.shop.id");
     }

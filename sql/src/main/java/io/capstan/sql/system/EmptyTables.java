@@ -55,6 +55,9 @@ final class EmptyTables {
               schemaname name, matviewname name, matviewowner name, tablespace name,
               hasindexes bool, ispopulated bool, definition text
 
+            pg_opfamily 2753
+              oid oid, opfmethod oid, opfname name, opfnamespace oid, opfowner oid
+
             pg_partitioned_table 3350
               partrelid oid, partstrat char, partnatts int2, partdefid oid, partattrs int2vector,
               partclass oidvector, partcollation oidvector, partexprs pg_node_tree

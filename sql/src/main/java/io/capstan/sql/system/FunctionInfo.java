@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// Anything with a row in `pg_proc`. Its oid is its place in the list of functions, so it can
-/// change from one release to the next.
+/// Anything with a row in `pg_proc` or `pg_operator`. Its oid is its place in the list of
+/// functions, so it can change from one release to the next.
 ///
 /// The list begins with the codec functions that `pg_type` refers to, which SQL cannot call.
 record FunctionInfo(
@@ -30,23 +30,35 @@ record FunctionInfo(
                     .toList();
 
     static Stream<FunctionInfo> all(CatalogObjects objects) {
+        return list(objects, false);
+    }
+
+    static Stream<FunctionInfo> operators(CatalogObjects objects) {
+        return list(objects, true);
+    }
+
+    private static Stream<FunctionInfo> list(CatalogObjects objects, boolean operators) {
         int count = CODECS.size() + objects.session().functionCatalog().definitions().size();
         return IntStream.range(FIRST_OID, FIRST_OID + count)
-                .mapToObj(oid -> find(objects, oid))
+                .mapToObj(oid -> find(objects, oid, operators))
                 .flatMap(Optional::stream);
     }
 
     static Optional<FunctionInfo> find(CatalogObjects objects, long oid) {
+        return find(objects, oid, false);
+    }
+
+    static Optional<FunctionInfo> find(CatalogObjects objects, long oid, boolean operator) {
         List<FunctionDefinition> definitions = objects.session().functionCatalog().definitions();
         if (oid < FIRST_OID || oid - FIRST_OID >= CODECS.size() + definitions.size()) {
             return Optional.empty();
         }
         int index = (int) oid - FIRST_OID;
         if (index < CODECS.size()) {
-            return Optional.of(codec(index));
+            return operator ? Optional.empty() : Optional.of(codec(index));
         }
         FunctionDefinition found = definitions.get(index - CODECS.size());
-        return found.isOperator()
+        return found.isOperator() != operator
                 ? Optional.empty()
                 : Optional.of(
                         new FunctionInfo(

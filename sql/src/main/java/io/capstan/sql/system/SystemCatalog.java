@@ -12,6 +12,7 @@ public final class SystemCatalog {
                             RelationTables.all(),
                             ConstraintTables.all(),
                             TypeTables.all(),
+                            OperatorTables.all(),
                             ServerTables.all(),
                             SummaryViews.all(),
                             EmptyTables.all(),

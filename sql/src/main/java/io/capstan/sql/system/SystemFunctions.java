@@ -89,6 +89,16 @@ public final class SystemFunctions {
                 "pg_function_is_visible(oid) bool",
                 (objects, a) -> FunctionInfo.find(objects, a.int8(0)).map(_ -> true));
         add(
+                "pg_operator_is_visible(oid) bool",
+                (objects, a) -> FunctionInfo.find(objects, a.int8(0), true).map(_ -> true));
+        add(
+                "pg_opclass_is_visible(oid) bool",
+                (_, a) ->
+                        SqlType.all().stream()
+                                .filter(type -> TypeProperties.operatorClass(type) == a.int8(0))
+                                .findFirst()
+                                .map(_ -> true));
+        add(
                 "pg_collation_is_visible(oid) bool",
                 (_, a) -> TypeTables.collation(a.int8(0)).map(_ -> true));
     }
@@ -118,7 +128,7 @@ public final class SystemFunctions {
                         "shobj_description(oid, name)")) {
             add(call + " text", (_, _) -> Optional.empty());
         }
-        for (String kind : List.of("statistics_obj", "ts_config", "conversion")) {
+        for (String kind : List.of("statistics_obj", "ts_config", "conversion", "opfamily")) {
             add("pg_" + kind + "_is_visible(oid) bool", (_, _) -> Optional.empty());
         }
         add(

@@ -1,0 +1,88 @@
+package io.capstan.sql.system;
+
+import static io.capstan.sql.system.SystemTable.inPgCatalog;
+import static io.capstan.sql.type.SqlType.CHAR;
+import static io.capstan.sql.type.SqlType.NAME;
+import static io.capstan.sql.type.SqlType.OID;
+import static io.capstan.sql.type.SqlType.REGPROC;
+
+import io.capstan.sql.type.Cast;
+import io.capstan.sql.type.CastContext;
+import io.capstan.sql.type.Casts;
+import io.capstan.sql.type.SqlType;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// The tables of `pg_catalog` about the built-in operators and casts. Neither is implemented by a
+/// function that SQL could name.
+final class OperatorTables {
+    private record CastInfo(SqlType source, SqlType target, CastContext context, Cast cast) {
+        int oid() {
+            return source.oid() << Short.SIZE | target.oid();
+        }
+    }
+
+    private OperatorTables() {}
+
+    static List<SystemTable<?>> all() {
+        return List.of(pgOperator(), pgCast());
+    }
+
+    private static SystemTable<?> pgOperator() {
+        return inPgCatalog("pg_operator", 2617, FunctionInfo::operators)
+                .column("oid", OID, FunctionInfo::oid)
+                .column("oprname", NAME, FunctionInfo::name)
+                .constant("oprnamespace", OID, Oids.PG_CATALOG)
+                .constant("oprowner", OID, Oids.OWNER)
+                .column("oprkind", CHAR, row -> isPrefix(row) ? 'l' : 'b')
+                .column("oprleft", OID, row -> isPrefix(row) ? 0 : row.parameterOids().getFirst())
+                .column("oprright", OID, row -> row.parameterOids().getLast())
+                .column("oprresult", OID, FunctionInfo::resultOid)
+                .constant("oprcode", REGPROC, 0)
+                .build();
+    }
+
+    private static boolean isPrefix(FunctionInfo operator) {
+        return operator.parameterOids().size() == 1;
+    }
+
+    private static SystemTable<?> pgCast() {
+        return inPgCatalog(
+                        "pg_cast",
+                        2605,
+                        _ ->
+                                scalarTypes()
+                                        .flatMap(source ->
+                                                scalarTypes()
+                                                        .flatMap(target ->
+                                                                cast(source, target).stream())))
+                .column("oid", OID, CastInfo::oid)
+                .column("castsource", OID, row -> row.source().oid())
+                .column("casttarget", OID, row -> row.target().oid())
+                .constant("castfunc", OID, 0)
+                .column(
+                        "castcontext",
+                        CHAR,
+                        row -> Character.toLowerCase(row.context().name().charAt(0)))
+                .column("castmethod", CHAR, row -> row.cast().keepsValue() ? 'b' : 'f')
+                .build();
+    }
+
+    private static Stream<SqlType> scalarTypes() {
+        return SqlType.all().stream().filter(type -> type.isStorable() && !type.isArray());
+    }
+
+    /// Leaves out the casts to and from text, which every type has.
+    private static Optional<CastInfo> cast(SqlType source, SqlType target) {
+        if (source.is(target) || source.isText() != target.isText()) {
+            return Optional.empty();
+        }
+        return Stream.of(CastContext.values())
+                .flatMap(context ->
+                        Casts.find(source, target, context)
+                                .map(cast -> new CastInfo(source, target, context, cast))
+                                .stream())
+                .findFirst();
+    }
+}
