@@ -1,16 +1,19 @@
 package io.capstan.sql.system;
 
+import io.capstan.sql.binder.TypeResolver;
 import io.capstan.sql.function.DeclaredType;
 import io.capstan.sql.function.FunctionDefinition;
 import io.capstan.sql.function.FunctionKind;
 import io.capstan.sql.function.Signature;
 import io.capstan.sql.function.Volatility;
 import io.capstan.sql.parser.Identifiers;
+import io.capstan.sql.parser.Parser;
 import io.capstan.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -95,6 +98,21 @@ record FunctionInfo(
 
     int resultOid() {
         return typeOid(resultType());
+    }
+
+    String nameWithTypes() {
+        return signature.parameters().stream()
+                .map(part -> typeName(part.type()))
+                .collect(Collectors.joining(",", Identifiers.quote(name()) + "(", ")"));
+    }
+
+    /// A codec's true parameters have types that do not exist here, so its name alone decides.
+    boolean takes(List<String> typeNames) {
+        return CODECS.contains(name())
+                || typeNames.stream()
+                        .map(type -> TypeResolver.resolve(Parser.parseTypeName(type)).oid())
+                        .toList()
+                        .equals(parameterOids());
     }
 
     String parametersSql() {

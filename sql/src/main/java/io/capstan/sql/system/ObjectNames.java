@@ -10,7 +10,8 @@ import io.capstan.sql.type.TypeKind;
 import java.util.List;
 import java.util.Optional;
 
-/// Converts between oids and names for `regclass`, `regnamespace`, `regproc` and `regrole`.
+/// Converts between oids and names for `regclass`, `regnamespace`, `regproc`, `regprocedure` and
+/// `regrole`.
 public final class ObjectNames {
     private ObjectNames() {}
 
@@ -23,6 +24,9 @@ public final class ObjectNames {
     /// The oid of the object with this name, which must exist.
     public static long oid(SystemSession session, TypeKind kind, String text) {
         CatalogObjects objects = CatalogObjects.of(session);
+        if (kind == TypeKind.REGPROCEDURE) {
+            return overloadOid(objects, text);
+        }
         QualifiedName name = Parser.parseQualifiedName(text);
         return findOid(objects, kind, name).orElseThrow(() -> undefined(objects, kind, name));
     }
@@ -34,6 +38,7 @@ public final class ObjectNames {
                     objects.schema(oid).map(SchemaDefinition::name).map(Identifiers::quote);
             case REGPROC ->
                     FunctionInfo.find(objects, oid).map(FunctionInfo::name).map(Identifiers::quote);
+            case REGPROCEDURE -> FunctionInfo.find(objects, oid).map(FunctionInfo::nameWithTypes);
             case REGROLE ->
                     oid == Oids.OWNER
                             ? Optional.of(Identifiers.quote(objects.session().user()))
@@ -63,6 +68,21 @@ public final class ObjectNames {
 
     static SqlException missing(SqlState state, String kind, Object name) {
         return new SqlException(state, kind + " \"" + name + "\" does not exist");
+    }
+
+    /// The function that `name(type, ...)` means.
+    private static long overloadOid(CatalogObjects objects, String text) {
+        String[] parts = text.strip().split("[()]", -1);
+        if (parts.length != 3) {
+            throw new SqlException(
+                    SqlState.INVALID_TEXT_REPRESENTATION,
+                    "expected a function name and its argument types in parentheses");
+        }
+        List<String> types = parts[1].isBlank() ? List.of() : List.of(parts[1].split(",", -1));
+        return overloads(objects, Parser.parseQualifiedName(parts[0])).stream()
+                .filter(oid -> FunctionInfo.find(objects, oid).orElseThrow().takes(types))
+                .findFirst()
+                .orElseThrow(() -> missing(SqlState.UNDEFINED_FUNCTION, "function", text));
     }
 
     private static List<Integer> overloads(CatalogObjects objects, QualifiedName name) {

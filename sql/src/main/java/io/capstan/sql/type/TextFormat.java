@@ -45,7 +45,7 @@ public final class TextFormat {
                             ? DateTimeText.isoInterval((Interval) value)
                             : DateTimeText.interval((Interval) value);
             case JSONB -> JsonText.format((Json) value);
-            case REGCLASS, REGTYPE, REGPROC, REGNAMESPACE, REGROLE ->
+            case REGCLASS, REGTYPE, REGPROC, REGPROCEDURE, REGNAMESPACE, REGROLE ->
                     objectName(type.kind(), (Long) value, context);
             case INT2VECTOR, OIDVECTOR -> CompositeText.vector((ArrayValue) value);
             case RECORD -> CompositeText.record((RecordValue) value, context);
@@ -82,7 +82,7 @@ public final class TextFormat {
             case UUID -> parseUuid(text);
             case JSON -> JsonParser.validate(text);
             case JSONB -> JsonParser.parse(text);
-            case REGCLASS, REGTYPE, REGPROC, REGNAMESPACE, REGROLE ->
+            case REGCLASS, REGTYPE, REGPROC, REGPROCEDURE, REGNAMESPACE, REGROLE ->
                     objectId(type.kind(), text, context);
             case INT2VECTOR, OIDVECTOR -> parseElements(type.element(), splitVector(text), context);
             case RECORD -> throw recordInput();

@@ -31,6 +31,7 @@ public enum TypeKind {
     REGCLASS(2205, 2210, "regclass", 4, 'N', Representation.LONG),
     REGTYPE(2206, 2211, "regtype", 4, 'N', Representation.LONG),
     REGPROC(24, 1008, "regproc", 4, 'N', Representation.LONG),
+    REGPROCEDURE(2202, 2207, "regprocedure", 4, 'N', Representation.LONG),
     REGNAMESPACE(4089, 4090, "regnamespace", 4, 'N', Representation.LONG),
     REGROLE(4096, 4097, "regrole", 4, 'N', Representation.LONG),
     INT2VECTOR(22, 0, "int2vector", -1, 'A', Representation.ARRAY),
@@ -77,6 +78,7 @@ public enum TypeKind {
         return this == REGCLASS
                 || this == REGTYPE
                 || this == REGPROC
+                || this == REGPROCEDURE
                 || this == REGNAMESPACE
                 || this == REGROLE;
     }
