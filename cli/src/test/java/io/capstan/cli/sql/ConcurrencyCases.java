@@ -92,6 +92,16 @@ abstract class ConcurrencyCases {
     }
 
     @Test
+    void aDeadlockInTheFirstStatementOfABlockIsNotReported() throws Exception {
+        run(one, "insert into t values (2, 0)");
+        run(one, "begin; update t set v = 1 where id = 2");
+        run(two, "begin");
+        Future<String> younger = blocked(two, "select v from t order by id for update");
+        run(one, "update t set v = 1 where id = 1; commit");
+        assertThat(younger.get()).isEqualTo("1,1");
+    }
+
+    @Test
     void anUpdateFollowsAChangedPrimaryKey() throws Exception {
         run(one, "begin; update t set id = 2");
         Future<String> update = blocked(two, "update t set v = 1 returning id");

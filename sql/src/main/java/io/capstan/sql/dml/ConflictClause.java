@@ -9,6 +9,7 @@ import io.capstan.sql.expression.Execution;
 import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.syntax.Dml;
+import io.capstan.sql.table.transaction.RowStore;
 import io.capstan.sql.table.write.RowChange;
 import io.capstan.sql.table.write.TableWriter;
 import io.capstan.sql.table.write.WritableTable;
@@ -58,15 +59,14 @@ final class ConflictClause {
             Execution execution,
             TableWriter writer,
             AffectedRows affected) {
-        var context = (WriteContext) execution.context();
+        RowStore snapshot = ((WriteContext) execution.context()).transaction().rows(table);
         List<@Nullable Object[]> rows =
-                set != null
-                        ? batch
-                        : writer.withoutVisibleDuplicates(
-                                batch, arbiters, context.transaction().rows(table));
-        writer.lockKeysOf(rows);
+                set != null ? batch : writer.withoutVisibleDuplicates(batch, arbiters, snapshot);
+        writer.lockKeysOf(
+                rows, set == null ? List.of() : writer.visibleDuplicates(rows, arbiters, snapshot));
         for (@Nullable Object[] row : rows) {
-            @Nullable Object[] existing = writer.findDuplicate(row, arbiters);
+            if (set == null && writer.hasDuplicate(row, arbiters)) continue;
+            @Nullable Object[] existing = set == null ? null : writer.findDuplicate(row, arbiters);
             @Nullable Object[] result =
                     existing == null ? row : resolve(existing, row, execution, writer);
             if (result == null) continue;

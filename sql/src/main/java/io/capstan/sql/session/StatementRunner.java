@@ -14,6 +14,7 @@ import java.util.function.Supplier;
 /// | --- | --- |
 /// | outdated catalog, fenced table, vanished row | the statement |
 /// | conflict in the first statement outside a block | the transaction |
+/// | deadlock in the first statement of a block | the transaction |
 /// | any other | nothing |
 final class StatementRunner {
     /// After this many attempts, the client gets the conflict.
@@ -107,7 +108,9 @@ final class StatementRunner {
                 state.deferredChecks().rollbackTo(checks);
                 if (failure.kind() == KvException.Kind.EXPECTATION_FAILED)
                     recover(transaction, before, first);
-                else if (first && !state.isInBlock()) state.abandonStore();
+                else if (first
+                        && (!state.isInBlock() || failure.kind() == KvException.Kind.DEADLOCK))
+                    state.abandonStore();
                 else throw failure;
             }
             if (attempt >= ATTEMPTS_WITHOUT_PAUSE)

@@ -57,6 +57,17 @@ class ConcurrentWritersTest {
     }
 
     @Test
+    void anUpsertThatWaitsForARowLetsItsHolderDeleteIt() {
+        one.execute("begin; select from p where id = 1 for update");
+        var upsert =
+                two.blockedOutcome(
+                        "insert into p values (4, 1, 7) on conflict (u) do update set n = 9");
+        one.execute("delete from p where id = 1; commit");
+        assertThat(upsert.join()).isEqualTo("INSERT 0 1");
+        assertThat(one.rows("select * from p where u = 1")).containsExactly("4|1|7");
+    }
+
+    @Test
     void aNewChildDoesNotBlockUpdatesOfItsParent() {
         one.execute("begin; insert into c values (1)");
         two.execute("set lock_timeout = 10; insert into c values (1); update p set n = 1");

@@ -2,6 +2,7 @@ package io.capstan.sql.table.write;
 
 import io.capstan.core.Bytes;
 import io.capstan.sql.schema.IndexDefinition;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -23,5 +24,14 @@ record KeyedRow(@Nullable Object[] values, Bytes key, List<BoundIndex.Entry> ent
                 return entry.key();
         }
         return null;
+    }
+
+    List<Bytes> uniqueKeysIn(List<IndexDefinition> indexes) {
+        List<Bytes> keys = new ArrayList<>();
+        for (IndexDefinition index : indexes) {
+            Bytes unique = uniqueKeyIn(index);
+            if (unique != null) keys.add(unique);
+        }
+        return keys;
     }
 }

@@ -58,7 +58,7 @@ public final class TableBuilder {
                         .toList();
         List<KeyedRow> rows = new ArrayList<>();
         for (@Nullable Object[] row : batch) rows.add(rules.keyed(row));
-        buffer.lock(uniqueKeys(rows, unique));
+        buffer.lock(rows.stream().flatMap(row -> row.uniqueKeysIn(unique).stream()).toList());
         for (KeyedRow row : rows) {
             for (IndexDefinition index : unique) requireUnique(row, index, buffer);
             if (writesRows) buffer.write(row.key(), rules.encode(row.values()));
@@ -68,17 +68,6 @@ public final class TableBuilder {
             }
         }
         buffer.flush();
-    }
-
-    private static List<Bytes> uniqueKeys(List<KeyedRow> rows, List<IndexDefinition> indexes) {
-        List<Bytes> keys = new ArrayList<>();
-        for (KeyedRow row : rows) {
-            for (IndexDefinition index : indexes) {
-                Bytes key = row.uniqueKeyIn(index);
-                if (key != null) keys.add(key);
-            }
-        }
-        return keys;
     }
 
     private void requireUnique(KeyedRow row, IndexDefinition index, WriteBuffer buffer) {

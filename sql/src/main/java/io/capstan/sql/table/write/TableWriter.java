@@ -66,12 +66,34 @@ public final class TableWriter {
         buffer.endBatch();
     }
 
-    /// Locks the unique keys of rows that may be inserted one by one.
-    public void lockKeysOf(List<@Nullable Object[]> rows) {
-        List<Bytes> uniqueKeys = new ArrayList<>();
+    /// The keys of the rows that have, in the snapshot, a new row's values in a secondary index.
+    public List<Bytes> visibleDuplicates(
+            List<@Nullable Object[]> rows, List<IndexDefinition> indexes, RowStore snapshot) {
+        List<IndexDefinition> secondary =
+                indexes.stream().filter(index -> !index.isPrimary()).toList();
+        List<Bytes> entries = new ArrayList<>();
+        for (@Nullable Object[] row : rows)
+            entries.addAll(rules.keyed(row).uniqueKeysIn(secondary));
+        List<Bytes> rowKeys = new ArrayList<>();
+        for (Bytes found : snapshot.getAll(entries))
+            if (found != null) rowKeys.add(stored.rowKey(found));
+        return rowKeys;
+    }
+
+    /// Locks the unique keys of rows that may be inserted one by one, and the rows that may be
+    /// updated instead. Rows sort before their index entries, and UPDATE and DELETE lock in that
+    /// order too, so they do not deadlock with this.
+    public void lockKeysOf(List<@Nullable Object[]> rows, List<Bytes> duplicates) {
+        List<Bytes> uniqueKeys = new ArrayList<>(duplicates);
         for (@Nullable Object[] row : rows)
             addKeysToLock(new KeyedChange(null, rules.keyed(row)), uniqueKeys);
         buffer.lock(uniqueKeys);
+    }
+
+    /// Whether a row has this row's key in one of these indexes. That row is not locked for this.
+    public boolean hasDuplicate(@Nullable Object[] row, List<IndexDefinition> indexes) {
+        return rules.keyed(row).uniqueKeysIn(indexes).stream()
+                .anyMatch(key -> buffer.current(key) != null);
     }
 
     /// Validates a new row. Returns, locked, the row that has its key in one of these indexes.
@@ -103,10 +125,8 @@ public final class TableWriter {
         List<Integer> rowOfKey = new ArrayList<>();
         for (int i = 0; i < rows.size(); i++) {
             rules.validate(rows.get(i));
-            KeyedRow keyed = rules.keyed(rows.get(i));
-            for (IndexDefinition index : indexes) {
-                Bytes key = keyed.uniqueKeyIn(index);
-                if (key == null || buffer.isWritten(key)) continue;
+            for (Bytes key : rules.keyed(rows.get(i)).uniqueKeysIn(indexes)) {
+                if (buffer.isWritten(key)) continue;
                 keys.add(key);
                 rowOfKey.add(i);
             }
