@@ -33,6 +33,7 @@ public final class FormatFunctions {
         registry.stable()
                 .forTypes("text, anynonarray", "anynonarray, text")
                 .scalar("||(T) text", a -> castToText(a, 0) + castToText(a, 1));
+        registry.scalar("hashtext(text) int4", a -> TextHash.of(a.text(0)));
         registry.scalar("quote_ident(text) text", a -> Identifiers.quote(a.text(0)));
         registry.stable()
                 .scalar("quote_literal(any) text", a -> Identifiers.quoteLiteral(castToText(a, 0)));
