@@ -113,10 +113,17 @@ record TypeChange(SchemaEdit edit, TableDefinition table, TableColumn column) {
                             new SequenceOptions(sequence.options())
                                     .changeType(changed.type())
                                     .apply(List.of())));
-        } else if (changed.defaultValue() instanceof ColumnDefault.Value
-                && Casts.find(column.type(), changed.type(), CastContext.ASSIGNMENT).isEmpty()) {
+        } else if (changed.defaultValue() instanceof ColumnDefault.Value value
+                && Casts.find(typeOf(value), changed.type(), CastContext.ASSIGNMENT).isEmpty()) {
             throw notCastable("default for column", changed.type());
         }
+    }
+
+    private SqlType typeOf(ColumnDefault.Value value) {
+        return new TableExpressions(edit, table)
+                .scope()
+                .value(Parser.parseExpression(value.expression().sql()), Clause.COLUMN_DEFAULT)
+                .type();
     }
 
     /// With the new type, an expression may mean another function, or none.
