@@ -69,7 +69,7 @@ abstract class ConcurrencyCases {
         run(
                 one,
                 "create schema race; create table t (id int primary key, v int); create table log"
-                    + " (v int)");
+                        + " (v int)");
         run(one, "insert into t values (1, 0)");
     }
 
@@ -143,7 +143,7 @@ abstract class ConcurrencyCases {
         run(
                 one,
                 "begin; set lock_timeout = '2s'; truncate t; select from t where id = 5 for"
-                    + " update");
+                        + " update");
         run(one, "insert into t select generate_series(1, 4100); commit");
         assertThat(run(two, "select (count(*), (select max(id) from t)) from t"))
                 .isEqualTo("(4100,4100)");
@@ -178,7 +178,7 @@ abstract class ConcurrencyCases {
         run(
                 one,
                 "create table gone as select 'dropped row'; create table hashed (id int) with"
-                    + " (shards = 1)");
+                        + " (shards = 1)");
         String keyspace = "sql.capstan.table_" + run(one, "select 'hashed'::regclass::oid");
         try (CapstanClient client = cluster.javaClient()) {
             assertThat(countStored(client, "dropped row")).isOne();
@@ -197,7 +197,7 @@ abstract class ConcurrencyCases {
         run(
                 one,
                 "create table c (id int primary key, p int references p on delete cascade on update"
-                    + " cascade, v int); create index by_v on c (v)");
+                        + " cascade, v int); create index by_v on c (v)");
         inParallel(4, ConcurrencyCases::writeAtRandom);
     }
 

@@ -45,10 +45,10 @@ final class NoEffectGrammar {
                 switch (in.current().value()) {
                     case "pgcrypto" ->
                             "gen_random_uuid() is built in, and the rest of pgcrypto is not"
-                                + " supported";
+                                    + " supported";
                     case "uuid-ossp" ->
                             "uuid_generate_v4() is built in, and the rest of uuid-ossp is not"
-                                + " supported";
+                                    + " supported";
                     case "plpgsql" -> "functions and DO are not supported";
                     default -> throw in.unsupported(verb + " EXTENSION");
                 };

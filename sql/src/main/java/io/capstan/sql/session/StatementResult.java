@@ -75,7 +75,7 @@ final class StatementResult {
                                         + " capstan.statement_memory.")
                         .withHint(
                                 "Read a large result within its transaction, before the next"
-                                    + " statement.");
+                                        + " statement.");
             }
         }
     }

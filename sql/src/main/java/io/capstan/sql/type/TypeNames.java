@@ -17,9 +17,9 @@ public final class TypeNames {
     private static final Pattern UNSUPPORTED =
             Pattern.compile(
                     "timetz|bit|varbit|money|xml|inet|cidr|macaddr8?|point|line|lseg|box|path|polygon|circle"
-                        + "|tsvector|tsquery|jsonpath|pg_lsn|tid|cid|xid8|refcursor"
-                        + "|reg(oper|operator|config|dictionary|collation)"
-                        + "|(int4|int8|num|ts|tstz|date)(multi)?range");
+                            + "|tsvector|tsquery|jsonpath|pg_lsn|tid|cid|xid8|refcursor"
+                            + "|reg(oper|operator|config|dictionary|collation)"
+                            + "|(int4|int8|num|ts|tstz|date)(multi)?range");
 
     private static final int MAX_SPELLING_LENGTH = 200;
     private static final Pattern MODIFIERS =

@@ -158,7 +158,7 @@ public final class AdvisoryLocks {
             throw SqlErrors.of(
                             SqlState.DEADLOCK_DETECTED,
                             "possible deadlock: waited %s s for an advisory lock while holding"
-                                + " other locks",
+                                    + " other locks",
                             MAX_WAIT_WITH_LOCKS_SECONDS)
                     .withHint("Take the advisory lock first.");
         }
