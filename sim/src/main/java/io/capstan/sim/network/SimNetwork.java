@@ -202,6 +202,10 @@ public final class SimNetwork {
         link(from, to).baseDelayNanos += nanos;
     }
 
+    public void delayUntilHealed(int from, int to, long nanos) {
+        link(from, to).extraDelayNanos = nanos;
+    }
+
     /// Frames sent from one place to another from now on arrive at `untilNanos` at the earliest.
     public void delayArrivalsUntil(int from, int to, long untilNanos) {
         SimLink link = link(from, to);

@@ -24,18 +24,24 @@ final class ClientSteps {
 
     private final ScenarioWorld world;
     private final ShardView shard;
+    private final ScenarioLoad load;
     private final OperationLog operationLog = new OperationLog();
     private final Map<String, Optional<Outcome>> background = new TreeMap<>();
 
     ClientSteps(ScenarioWorld world, ShardView shard) {
         this.world = world;
         this.shard = shard;
+        load = new ScenarioLoad(world.world().nodes().size(), this::submit);
+    }
+
+    void load(CommandArguments words) {
+        load.run(words, world::pass);
     }
 
     String request(String verb, CommandArguments words) {
         ScenarioRequest request = ScenarioRequest.of(verb, words);
         List<Outcome> answer = new ArrayList<>();
-        submit(request, answer::add);
+        submit(request.process(), request, answer::add);
         world.world().runUntil(() -> !answer.isEmpty(), request.timeout().toNanos() + GRACE_NANOS);
         return answer.isEmpty() ? "no answer" : request.format(answer.getFirst());
     }
@@ -44,11 +50,10 @@ final class ClientSteps {
         String name = words.next("a name");
         ScenarioRequest request = ScenarioRequest.of(words.next("a verb"), words);
         background.put(name, Optional.empty());
-        submit(request, outcome -> background.put(name, Optional.of(outcome)));
+        submit(request.process(), request, outcome -> background.put(name, Optional.of(outcome)));
     }
 
-    private void submit(ScenarioRequest request, Consumer<Outcome> then) {
-        String who = request.session().isEmpty() ? "client" + request.node() : request.session();
+    private void submit(String who, ScenarioRequest request, Consumer<Outcome> then) {
         operationLog.invoked(who, request, world.world().now());
         ClientRequest errand =
                 new ClientRequest(

@@ -4,10 +4,14 @@ import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.Durations;
 import io.capstan.core.consistency.LevelChoice;
 import io.capstan.core.consistency.ParseResult;
+import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.policy.PolicyOptions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /// The arguments of one command. Options stand at the end, as `name=value` or `word value`; reading
 /// one removes it.
@@ -50,6 +54,16 @@ public final class CommandArguments {
         return option(name).map(Integer::valueOf).orElse(usual);
     }
 
+    /// Removes the table options. The table has one shard unless they say otherwise.
+    public TablePolicy policy(int usualReplicas) {
+        Map<String, String> options = new TreeMap<>();
+        options.put("replicas", Integer.toString(usualReplicas));
+        options.put("shards", "1");
+        for (String key : PolicyOptions.names())
+            option(key).ifPresent(value -> options.put(key, value));
+        return PolicyOptions.parse(options).orElseThrow();
+    }
+
     /// Removes this word and returns whether it was there.
     boolean takeFlag(String word) {
         return rest.remove(word);
@@ -89,7 +103,7 @@ public final class CommandArguments {
         return valid(Durations.parse(text));
     }
 
-    static Consistency level(String text) {
+    public static Consistency level(String text) {
         return valid(LevelChoice.parseLevel(text));
     }
 

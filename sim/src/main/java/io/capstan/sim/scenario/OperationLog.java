@@ -34,7 +34,7 @@ import java.util.TreeSet;
 
 /// The operations of a scenario's clients, which can be checked against any level, whichever level
 /// they used.
-final class OperationLog {
+public final class OperationLog {
     private final List<LogEvent> events = new ArrayList<>();
 
     /// One event; `version` is zero if it has none.
@@ -47,7 +47,7 @@ final class OperationLog {
             HybridTime version,
             long nanos) {}
 
-    void invoked(String who, ScenarioRequest request, long nanos) {
+    public void invoked(String who, ScenarioRequest request, long nanos) {
         events.add(
                 new LogEvent(
                         who,
@@ -59,7 +59,7 @@ final class OperationLog {
                         nanos));
     }
 
-    void completed(String who, ScenarioRequest request, Outcome outcome, long nanos) {
+    public void completed(String who, ScenarioRequest request, Outcome outcome, long nanos) {
         Optional<String> found = request.value();
         HybridTime version = HybridTime.ZERO;
         EventType type = EventType.FAIL;
@@ -75,7 +75,7 @@ final class OperationLog {
     }
 
     /// Checks whether all operations so far satisfy the level. Returns `holds` or an explanation.
-    List<String> checkLevel(Consistency level) {
+    public List<String> checkLevel(Consistency level) {
         CheckReport report =
                 switch (level) {
                     case Consistency.Linearizable _ ->

@@ -4,14 +4,11 @@ import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
-import io.capstan.core.policy.PolicyOptions;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Outcome;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the commands of a scenario in one world without random faults, with one table `kv` of one
@@ -25,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// | `median N get K LEVEL as S at nX` | shows the median latency of N reads, each after a write of the same session |
 /// | `begin NAME put …`, `await NAME` | sends a request without waiting; waits for its result |
 /// | `partition {…} \| {…}`, `one-way {…} {…}`, `heal` | cuts nodes (and `client`) off from each other; ends all network faults |
+/// | `load T LEVEL`, `slow nX nY T` | runs a [ScenarioLoad]; delays one link in both directions until `heal` |
 /// | `apart T`, `skew S T` | adds a delay between all nodes; sets the clock offset of a session before its first request |
 /// | `pass T`, `crash nX`, `restart nX`, `pause nX T`, `drift nX PPM` | lets time pass; crashes, restarts or pauses a node, or lets its clock drift |
 /// | `elect nX`, `transfer nX` | transfers leadership to a node, with or without waiting until it leads |
@@ -95,6 +93,9 @@ final class ScenarioInterpreter {
             case "begin" -> cluster().clients.startInBackground(words);
             case "partition" -> cluster().world.partition(words.groups());
             case "one-way" -> cluster().world.oneWay(words.groups());
+            case "load" -> cluster().clients.load(words);
+            case "slow" ->
+                    cluster().world.slow(words.next("a node"), words.next("a node"), words.nanos());
             case "heal" -> cluster().world.heal();
             case "apart" -> cluster().world.addNodeDelay(words.nanos());
             case "skew" ->
@@ -119,7 +120,7 @@ final class ScenarioInterpreter {
 
     private List<String> createCluster(CommandArguments words) {
         int nodes = Integer.parseInt(words.next("a number of nodes"));
-        TablePolicy policy = policy(Math.min(3, nodes), words);
+        TablePolicy policy = words.policy(Math.min(3, nodes));
         RunningCluster founded = RunningCluster.of(ScenarioWorld.create(nodes, words));
         cluster = founded;
         words.option("without").ifPresent(founded.world::crashAfterBootstrap);
@@ -136,15 +137,5 @@ final class ScenarioInterpreter {
                 made instanceof Outcome.Done && serves
                         ? nodes + " nodes, table kv on " + founded.shard.memberNodes()
                         : "no table: " + ScenarioRequest.formatOutcome(made));
-    }
-
-    /// The table has one shard unless the arguments say otherwise.
-    private static TablePolicy policy(int replicas, CommandArguments words) {
-        Map<String, String> options = new TreeMap<>();
-        options.put("replicas", Integer.toString(replicas));
-        options.put("shards", "1");
-        for (String key : PolicyOptions.names())
-            words.option(key).ifPresent(value -> options.put(key, value));
-        return PolicyOptions.parse(options).orElseThrow();
     }
 }

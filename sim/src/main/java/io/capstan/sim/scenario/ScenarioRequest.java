@@ -90,6 +90,11 @@ public record ScenarioRequest(
         return value.equals("-") ? Optional.empty() : Optional.of(Bytes.utf8(value));
     }
 
+    /// Who sends it, in a history.
+    public String process() {
+        return session.isEmpty() ? "client" + node : session;
+    }
+
     /// The result, with the nodes that answered if the command asked for them.
     String format(Outcome outcome) {
         if (!showsReplicas || !(outcome instanceof Outcome.Done done))

@@ -171,6 +171,11 @@ final class ScenarioWorld {
                     world.network().addDelay(one.place(), other.place(), nanos);
     }
 
+    void slow(String one, String other, long nanos) {
+        world.network().delayUntilHealed(node(one).place(), node(other).place(), nanos);
+        world.network().delayUntilHealed(node(other).place(), node(one).place(), nanos);
+    }
+
     void partition(List<List<String>> groups) {
         for (int one = 0; one < groups.size(); one++) {
             for (int other = 0; other < groups.size(); other++) {
