@@ -1,5 +1,6 @@
 package io.capstan.verify.live;
 
+import io.capstan.core.policy.PolicyOptions;
 import io.capstan.sim.scenario.CommandArguments;
 import io.capstan.sim.scenario.Scenario;
 import io.capstan.sim.scenario.TranscriptStep;
@@ -12,6 +13,7 @@ import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Runs a scenario of the simulator on live nodes: the same file with the same expected output.
 ///
@@ -30,6 +32,9 @@ public final class LiveScenario {
                     "await",
                     "partition",
                     "one-way",
+                    "slow",
+                    "load",
+                    "judge",
                     "heal",
                     "pass",
                     "crash",
@@ -39,7 +44,8 @@ public final class LiveScenario {
                     "leader",
                     "agree");
 
-    private static final List<String> SETTINGS = List.of("seed", "replicas");
+    private static final List<String> SETTINGS =
+            Stream.concat(Stream.of("seed"), PolicyOptions.names().stream()).toList();
 
     private static final Pattern MEMBERS = Pattern.compile("(?m)(table kv on )(n\\d+(?: n\\d+)*)$");
     private static final Pattern REFUSED = Pattern.compile("(?m)^refused CAP-\\d+$");

@@ -4,12 +4,11 @@ import io.capstan.client.ClientOptions;
 import io.capstan.client.RequestResult;
 import io.capstan.client.net.Address;
 import io.capstan.client.net.CapstanClient;
-import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.Outcome;
-import io.capstan.core.shard.Partitioning;
 import io.capstan.sim.scenario.CommandArguments;
+import io.capstan.sim.scenario.ScenarioLoad;
 import io.capstan.sim.scenario.ScenarioRequest;
 import io.capstan.verify.plan.LinkDirection;
 import io.capstan.verify.plan.LinkFault;
@@ -24,6 +23,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -42,9 +42,10 @@ final class LiveScenarioRunner implements AutoCloseable {
     private final CountDownLatch ended = new CountDownLatch(1);
     private final Map<String, CapstanClient> sessions = new TreeMap<>();
     private final Map<String, CompletableFuture<RequestResult>> begun = new TreeMap<>();
+    private final LiveOperationLog operations = new LiveOperationLog();
     private @Nullable RunningCluster play;
 
-    private record RunningCluster(LiveCluster cluster, TableId table) {}
+    private record RunningCluster(LiveCluster cluster, TableId table, ScenarioLoad load) {}
 
     LiveScenarioRunner(NodeCommandLine launch, Path folder) {
         this.launch = launch;
@@ -63,6 +64,7 @@ final class LiveScenarioRunner implements AutoCloseable {
 
     /// Runs a command and returns its output.
     List<String> perform(String command) throws InterruptedException {
+        operations.pass(0);
         CommandArguments words = new CommandArguments(command);
         String verb = words.next("a verb");
         return switch (verb) {
@@ -71,6 +73,7 @@ final class LiveScenarioRunner implements AutoCloseable {
                     List.of(answer(submit(ScenarioRequest.of(verb, words))));
             case "await" -> List.of(answer(begunAs(words.next("a name"))));
             case "elect" -> List.of(elect(words.next("a node")));
+            case "judge" -> operations.judge(CommandArguments.level(words.next("a level")));
             case "leader" -> List.of(leadership());
             case "agree" -> List.of(awaitCaughtUp());
             default -> runAction(verb, words);
@@ -86,6 +89,9 @@ final class LiveScenarioRunner implements AutoCloseable {
             }
             case "partition" -> partition(words.groups());
             case "one-way" -> oneWay(words.groups());
+            case "slow" ->
+                    slow(number(words.next("a node")), number(words.next("a node")), words.nanos());
+            case "load" -> play().load.run(words, operations::pass);
             case "heal" -> cluster().proxies().healAll();
             case "pass" -> pass(words.nanos() / 1_000_000);
             case "crash" -> cluster().node(number(words.next("a node"))).kill();
@@ -98,7 +104,8 @@ final class LiveScenarioRunner implements AutoCloseable {
 
     private String createCluster(CommandArguments words) throws InterruptedException {
         int nodes = Integer.parseInt(words.next("a number of nodes"));
-        int replicas = words.number("replicas", Math.min(3, nodes));
+        TablePolicy policy = words.policy(Math.min(3, nodes));
+        int replicas = policy.replicas();
         if (replicas < nodes)
             throw new IllegalArgumentException(
                     "which "
@@ -109,26 +116,20 @@ final class LiveScenarioRunner implements AutoCloseable {
                             + " replicas="
                             + nodes);
         LiveCluster cluster = new LiveCluster(launch, folder, nodes, true);
-        play = new RunningCluster(cluster, new TableId(0));
+        ScenarioLoad load =
+                new ScenarioLoad(
+                        nodes,
+                        (process, request, then) -> {
+                            var _ = submit(process, request, then);
+                        });
+        play = new RunningCluster(cluster, new TableId(0), load);
         cluster.startAll();
-        play = new RunningCluster(cluster, VerifyRun.table(cluster, TABLE, policy(replicas)));
+        play = new RunningCluster(cluster, VerifyRun.table(cluster, TABLE, policy), load);
         return nodes
                 + " nodes, table kv on "
                 + IntStream.rangeClosed(1, nodes)
                         .mapToObj(n -> "n" + n)
                         .collect(Collectors.joining(" "));
-    }
-
-    private static TablePolicy policy(int replicas) {
-        TablePolicy usual = TablePolicy.DEFAULT;
-        return new TablePolicy(
-                usual.replication(),
-                replicas,
-                1,
-                Partitioning.HASH,
-                usual.versionAge(),
-                Consistency.LINEARIZABLE,
-                Optional.empty());
     }
 
     /// The number in a node's name; 0 for `client`.
@@ -140,13 +141,26 @@ final class LiveScenarioRunner implements AutoCloseable {
 
     // Requests
 
-    private CompletableFuture<RequestResult> submit(ScenarioRequest readOptions) {
-        if (!readOptions.session().isEmpty())
+    private CompletableFuture<RequestResult> submit(ScenarioRequest request) {
+        return submit(request.process(), request, _ -> {});
+    }
+
+    private CompletableFuture<RequestResult> submit(
+            String process, ScenarioRequest request, Consumer<Outcome> then) {
+        if (!request.session().isEmpty())
             throw new IllegalArgumentException(
                     "only the simulator supports sessions that change nodes");
-        return session(readOptions.node(), readOptions.timeout())
-                .submit(play().table, readOptions.level(), readOptions.operation())
-                .toCompletableFuture();
+        CapstanClient client = session(request.node(), request.timeout());
+        return operations.record(
+                process,
+                request,
+                () ->
+                        client.submit(
+                                play().table,
+                                request.level(),
+                                request.replies(),
+                                request.operation()),
+                then);
     }
 
     private CapstanClient session(String at, Duration patience) {
@@ -194,8 +208,14 @@ final class LiveScenarioRunner implements AutoCloseable {
         cluster().proxies().set(cuts, new LinkFault.Stall());
     }
 
+    private void slow(int one, int other, long nanos) {
+        List<LinkDirection> both =
+                List.of(new LinkDirection(one, other), new LinkDirection(other, one));
+        cluster().proxies().set(both, new LinkFault.Delay(Math.toIntExact(nanos / 1_000_000)));
+    }
+
     private void pass(long millis) throws InterruptedException {
-        var _ = ended.await(millis, TimeUnit.MILLISECONDS);
+        operations.pass(millis * 1_000_000);
     }
 
     private void restart(int node) throws InterruptedException {
