@@ -10,6 +10,7 @@ import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.DefaultHttpResponse;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -17,6 +18,7 @@ import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpMessage;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpObjectAggregator;
+import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
@@ -45,8 +47,12 @@ final class AdminConnection extends SimpleChannelInboundHandler<FullHttpRequest>
         IDLE,
         /// Receiving a request.
         RECEIVING,
-        /// Answering the request.
+        /// Waiting for the handler, which has its own deadline.
+        HANDLING,
+        /// Sending the response.
         RESPONDING,
+        /// Sending events until either side closes.
+        STREAMING,
         /// Closing; no further responses.
         CLOSING
     }
@@ -80,23 +86,36 @@ final class AdminConnection extends SimpleChannelInboundHandler<FullHttpRequest>
 
     /// Assembles a request; refuses one whose body is too large.
     HttpObjectAggregator requestAggregator() {
-        return new HttpObjectAggregator(AdminLimits.MAX_BODY_BYTES) {
+        return new HttpObjectAggregator(AdminLimits.MAX_CONSOLE_BODY_BYTES) {
+            @Override
+            protected boolean isContentLengthInvalid(HttpMessage request, int ofAnyPath) {
+                return super.isContentLengthInvalid(request, maxBodyBytes(request));
+            }
+
             @Override
             protected void handleOversizedMessage(
                     ChannelHandlerContext context, HttpMessage request) {
-                refuse(
-                        AdminResponse.TOO_LARGE,
-                        RefusalReason.OVERSIZE,
-                        "the request has more than "
-                                + AdminLimits.MAX_BODY_BYTES
-                                + " bytes in its body");
+                refuseLargeBody(request);
             }
         };
     }
 
+    private static int maxBodyBytes(HttpMessage message) {
+        return message instanceof HttpRequest request && ConsoleHandler.serves(request.uri())
+                ? AdminLimits.MAX_CONSOLE_BODY_BYTES
+                : AdminLimits.MAX_BODY_BYTES;
+    }
+
+    private void refuseLargeBody(HttpMessage request) {
+        refuse(
+                AdminResponse.TOO_LARGE,
+                RefusalReason.OVERSIZE,
+                "the request has more than " + maxBodyBytes(request) + " bytes in its body");
+    }
+
     /// How long the connection has waited for a request; 0 while one is being answered.
     long idleNanos(long now) {
-        return state == State.RESPONDING || state == State.CLOSING ? 0 : now - stateSinceNanos;
+        return state == State.IDLE || state == State.RECEIVING ? now - stateSinceNanos : 0;
     }
 
     /// Refuses or closes the connection if a timeout has passed.
@@ -121,7 +140,7 @@ final class AdminConnection extends SimpleChannelInboundHandler<FullHttpRequest>
                         "the client does not read its response");
                 closeNow();
             }
-            case CLOSING -> {}
+            case HANDLING, STREAMING, CLOSING -> {}
         }
     }
 
@@ -141,18 +160,19 @@ final class AdminConnection extends SimpleChannelInboundHandler<FullHttpRequest>
 
     @Override
     protected void channelRead0(ChannelHandlerContext context, FullHttpRequest request) {
-        if (state == State.CLOSING) return;
+        if (state == State.CLOSING || state == State.STREAMING) return;
         if (request.decoderResult().isFailure()) {
             refuseMalformed(request.decoderResult().cause());
             return;
         }
+        if (request.content().readableBytes() > maxBodyBytes(request)) {
+            refuseLargeBody(request);
+            return;
+        }
         hasSentRequest = true;
-        state = State.RESPONDING;
+        state = State.HANDLING;
         channel.config().setAutoRead(false);
-        stateSinceNanos = System.nanoTime();
-        String[] parts = request.uri().split("\\?", 2);
-        AdminQuery asked =
-                new AdminQuery(request.method().name(), parts[0], parts.length > 1 ? parts[1] : "");
+        AdminQuery asked = AdminQuery.of(request);
         boolean headOnly = request.method().equals(HttpMethod.HEAD);
         boolean stays = HttpUtil.isKeepAlive(request);
         handlers.handle(asked)
@@ -190,6 +210,11 @@ final class AdminConnection extends SimpleChannelInboundHandler<FullHttpRequest>
 
     private void respond(AdminResponse page, boolean headOnly, boolean stays) {
         if (state == State.CLOSING) return;
+        if (page.subscriber().isPresent() && !headOnly) {
+            page.subscriber().get().accept(beginStream(page));
+            return;
+        }
+        state = State.RESPONDING;
         stateSinceNanos = System.nanoTime();
         channel.writeAndFlush(response(page, headOnly, stays))
                 .addListener(sent -> {
@@ -197,6 +222,18 @@ final class AdminConnection extends SimpleChannelInboundHandler<FullHttpRequest>
                     else if (!stays) closeAfterLinger();
                     else awaitNextRequest();
                 });
+    }
+
+    private EventStream beginStream(AdminResponse page) {
+        state = State.STREAMING;
+        var head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
+        head.headers().set(HttpHeaderNames.CONTENT_TYPE, page.type());
+        page.headers().forEach(head.headers()::set);
+        HttpUtil.setTransferEncodingChunked(head, true);
+        var _ = channel.writeAndFlush(head);
+        // Only a channel that reads notices that the client has left.
+        channel.config().setAutoRead(true);
+        return new EventStream(channel);
     }
 
     private void awaitNextRequest() {
@@ -219,6 +256,7 @@ final class AdminConnection extends SimpleChannelInboundHandler<FullHttpRequest>
                 .set(HttpHeaderNames.DATE, httpDate(Instant.now()));
         if (page.status() == AdminResponse.WRONG_METHOD)
             response.headers().set(HttpHeaderNames.ALLOW, "GET, HEAD");
+        page.headers().forEach(response.headers()::set);
         if (!stays) response.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
         return response;
     }

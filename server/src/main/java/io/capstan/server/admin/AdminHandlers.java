@@ -36,6 +36,7 @@ final class AdminHandlers {
     private final PeerReports peers = new PeerReports();
     private CompletableFuture<AdminResponse> pendingSafety =
             CompletableFuture.failedFuture(new NotRequestedYet());
+    private volatile ConsoleHandler console = what -> completed(notFound(what));
     private volatile boolean started;
     private volatile boolean stopping;
 
@@ -59,8 +60,13 @@ final class AdminHandlers {
         stopping = true;
     }
 
-    /// The returned stage never fails.
+    void mountConsole(ConsoleHandler handler) {
+        console = handler;
+    }
+
+    /// The returned stage fails only because of a defect.
     CompletionStage<AdminResponse> handle(AdminQuery what) {
+        if (ConsoleHandler.serves(what.path())) return console.handle(what);
         return switch (what.path()) {
             case "/livez" -> respond(what, () -> AdminResponse.text("ok\n"));
             case "/metrics" ->

@@ -32,6 +32,7 @@ import java.util.function.Supplier;
 /// - `/safe-to-stop`: 200 if every shard would go on serving without this node ([StopSafety]).
 /// - `/status`: the node's status as JSON.
 /// - `/metrics`: the node's metrics for Prometheus.
+/// - `/console`: the web console, if one is mounted.
 /// - `/traces/ID`: the spans that this node recorded for a trace, as JSON; 404 if there are none. A
 ///   `POST` with `?span=..&start_us=..&took_us=..` adds the latency that the client measured.
 ///
@@ -153,6 +154,10 @@ public final class AdminHttp implements AutoCloseable {
         for (AdminConnection one : activeConnections.toArray(new AdminConnection[0]))
             one.checkTimeout(now);
         scheduleTimeoutCheck(loop);
+    }
+
+    public void mountConsole(ConsoleHandler handler) {
+        handlers.mountConsole(handler);
     }
 
     /// Until this call `/readyz` answers 503.

@@ -25,6 +25,9 @@ public record AdminLimits(
     static final int MAX_HEADER_BYTES = 8 << 10;
     static final int MAX_BODY_BYTES = 4 << 10;
 
+    /// The limit of a body for the console, which receives rows and SQL scripts.
+    static final int MAX_CONSOLE_BODY_BYTES = 256 << 10;
+
     /// A connection counts as idle only after this long.
     static final Duration MIN_IDLE = Duration.ofSeconds(1);
 

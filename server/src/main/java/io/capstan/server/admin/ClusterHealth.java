@@ -6,12 +6,15 @@ import io.capstan.core.shard.Member;
 import io.capstan.core.shard.ShardDescriptor;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /// Decides which replicas of a shard keep up, from what the nodes report about themselves and each
 /// other. `capstan status`, `capstan doctor` and `/safe-to-stop` all ask it, so that they never
@@ -29,11 +32,26 @@ public final class ClusterHealth {
     private static final String DISK_NORMAL = "normal";
 
     private final SortedMap<String, NodeReport> reports = new TreeMap<>();
+    private final Map<NodeAndShard, List<NodeReport.ReplicaReport>> replicas = new HashMap<>();
     private final boolean trustsPeers;
+
+    private record NodeAndShard(String node, long shard) {}
 
     private ClusterHealth(Collection<NodeReport> reports, boolean trustsPeers) {
         for (NodeReport report : reports) this.reports.put(report.id(), report);
+        for (NodeReport report : this.reports.values())
+            for (NodeReport.ReplicaReport replica : report.replicas())
+                replicas.computeIfAbsent(
+                                new NodeAndShard(report.id(), replica.shard()),
+                                _ -> new ArrayList<>())
+                        .add(replica);
         this.trustsPeers = trustsPeers;
+    }
+
+    private Stream<NodeReport.ReplicaReport> replicas(NodeReport node, ShardDescriptor shard) {
+        return replicas
+                .getOrDefault(new NodeAndShard(node.id(), shard.shard().value()), List.of())
+                .stream();
     }
 
     /// A node without a report does not work.
@@ -75,8 +93,7 @@ public final class ClusterHealth {
             return trustsPeers && isHeardByAll(node) ? "" : "nothing is heard from it";
         if (!report.stopped().isEmpty()) return "it has stopped: " + report.stopped();
         if (isDiskFull(report)) return "its disk is " + report.disk();
-        return report.replicas().stream()
-                .filter(replica -> replica.shard() == shard.shard().value())
+        return replicas(report, shard)
                 .findFirst()
                 .map(ClusterHealth::problem)
                 .orElse("it has no replica that runs");
@@ -102,8 +119,8 @@ public final class ClusterHealth {
     /// How many committed entries the node lacks according to the shard's leader.
     private long lag(ShardDescriptor shard, NodeId node) {
         return reports.values().stream()
-                .flatMap(report -> report.replicas().stream())
-                .filter(replica -> replica.shard() == shard.shard().value() && replica.leads())
+                .flatMap(report -> replicas(report, shard))
+                .filter(NodeReport.ReplicaReport::leads)
                 .mapToLong(leader -> leader.lags().getOrDefault(node.toString(), 0L))
                 .max()
                 .orElse(0);

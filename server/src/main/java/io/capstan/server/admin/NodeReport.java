@@ -106,7 +106,11 @@ public record NodeReport(
 
     /// Ignores unknown fields. Throws [JacksonException] if the text is not JSON.
     public static NodeReport parse(String json) {
-        Map<String, Object> top = fields(json);
+        return of(fields(json));
+    }
+
+    /// The report with these [#fields].
+    public static NodeReport of(Map<String, Object> top) {
         return new NodeReport(
                 text(top, "id"),
                 text(top, "name"),

@@ -1,6 +1,8 @@
 package io.capstan.server.telemetry;
 
+import java.util.ArrayDeque;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -12,6 +14,10 @@ public final class LogEvents {
     static final int MAX_PER_WINDOW = 20;
     static final long WINDOW_NANOS = 10_000_000_000L;
 
+    /// How many events of each kind [#recent] keeps, so that many elections do not hide their
+    /// cause.
+    private static final int MAX_RECENT = 2;
+
     /// The lines of one kind in the current window.
     private static final class RateLimit {
         private long windowEndNanos = Long.MIN_VALUE;
@@ -20,6 +26,8 @@ public final class LogEvents {
     }
 
     private final System.Logger log;
+    private final Map<LogEventKind, ArrayDeque<RecentEvent>> recent =
+            new EnumMap<>(LogEventKind.class);
     private final Map<LogEventKind, RateLimit> limits = new EnumMap<>(LogEventKind.class);
     private final AtomicLong suppressed = new AtomicLong();
 
@@ -34,6 +42,7 @@ public final class LogEvents {
     void log(LogEvent event, @Nullable Throwable why) {
         LogEvent told = admit(event, System.nanoTime());
         if (told == null) return;
+        if (told.kind() != LogEventKind.REQUEST_TRACED) keep(told);
         // The event is a parameter in both cases: a logger takes parameters or an exception, not
         // both.
         if (why == null) log.log(told.kind().level(), "{0}", told);
@@ -55,6 +64,19 @@ public final class LogEvents {
                 of.suppressedLines == 0 ? event : event.with("suppressed", of.suppressedLines);
         of.suppressedLines = 0;
         return told;
+    }
+
+    private synchronized void keep(LogEvent event) {
+        ArrayDeque<RecentEvent> ofKind =
+                recent.computeIfAbsent(event.kind(), _ -> new ArrayDeque<>());
+        if (ofKind.size() == MAX_RECENT) ofKind.removeFirst();
+        ofKind.add(
+                new RecentEvent(
+                        System.currentTimeMillis(), event.kind().level().name(), event.message()));
+    }
+
+    synchronized List<RecentEvent> recent() {
+        return recent.values().stream().flatMap(ArrayDeque::stream).toList();
     }
 
     /// The number of suppressed lines.

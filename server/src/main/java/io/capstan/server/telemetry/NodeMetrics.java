@@ -74,6 +74,10 @@ public final class NodeMetrics implements AutoCloseable {
         new UptimeMetrics().bindTo(registry);
     }
 
+    public RequestTotals requestTotals() {
+        return RequestTotals.of(registry);
+    }
+
     private void registerHostMetrics() {
         hostCounter(Metric.TURNS, HostMetrics::turns);
         hostCounter(Metric.FRAMES, "direction", "in", HostMetrics::framesIn);

@@ -65,6 +65,11 @@ public final class Telemetry implements RefusalListener, AutoCloseable {
         return metrics.join();
     }
 
+    /// The last events of each kind in the log.
+    public List<RecentEvent> recentEvents() {
+        return log.recent();
+    }
+
     /// Where the host publishes its status.
     public LatestStatus latestStatus() {
         return latestStatus;
