@@ -43,7 +43,6 @@ import io.capstan.server.telemetry.NodeMetrics;
 import io.capstan.server.telemetry.Telemetry;
 import io.capstan.storage.log.NodeLog;
 import java.net.InetSocketAddress;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -74,7 +73,7 @@ public final class NodeRunner implements AutoCloseable {
     private final HostLoop loop;
     private final PeerNetwork network;
     private final DataFolder folder;
-    private final Optional<FaultyNetwork> faultyNetwork;
+    private final FaultyNetwork links;
     private final Host host;
     private final AdminHttp admin;
     private final Telemetry telemetry;
@@ -128,9 +127,8 @@ public final class NodeRunner implements AutoCloseable {
             BufferedStore store = new BufferedStore(rocks);
             register(store::writeBuffer);
             CompactionPriority.lower();
-            faultyNetwork = faultyNetwork(loops);
-            Network peers = faultyNetwork.isPresent() ? faultyNetwork.get() : network;
-            Ports ports = new Ports(peers, disk, store, clock, new SystemEntropy());
+            links = new FaultyNetwork(network, loops, settings.host().address());
+            Ports ports = new Ports(links, disk, store, clock, new SystemEntropy());
             NodeMetrics metrics = telemetry.metrics();
             metrics.registerCounter(
                     NodeMetrics.ExternalCounter.FRAMES_DROPPED, sockets, NettyNetwork::dropped);
@@ -278,17 +276,34 @@ public final class NodeRunner implements AutoCloseable {
         return resource;
     }
 
-    /// Delays or cuts links on purpose, if the system property names a file with rules. For tests.
-    private Optional<FaultyNetwork> faultyNetwork(EventLoops loops) {
-        return Optional.ofNullable(System.getProperty(FaultyNetwork.RULES_FILE_PROPERTY))
-                .map(file ->
-                        new FaultyNetwork(
-                                network, loops, settings.host().address(), Path.of(file)));
-    }
-
     private void updatePeer(NodeEntry node) {
         network.setAddress(node.id(), node.address());
-        faultyNetwork.ifPresent(links -> links.setAddress(node.id(), node.address()));
+        links.setAddress(node.id(), node.address());
+    }
+
+    public NodeSettings settings() {
+        return settings;
+    }
+
+    public Telemetry telemetry() {
+        return telemetry;
+    }
+
+    public ClusterSessions sqlSessions() {
+        return sqlSessions;
+    }
+
+    AdminHttp admin() {
+        return admin;
+    }
+
+    FaultyNetwork links() {
+        return links;
+    }
+
+    /// Blocks the node's loop between two turns.
+    void pauseUntil(CompletableFuture<Void> resumed) {
+        var _ = loop.query(host, paused -> resumed.thenApply(_ -> paused).join());
     }
 
     public NodeId id() {
@@ -347,11 +362,24 @@ public final class NodeRunner implements AutoCloseable {
     /// Stops the loop after its current turn, then releases everything in reverse order.
     @Override
     public void close() {
+        stopLoop();
+        closeResources();
+    }
+
+    /// Like [#close], which must still follow.
+    void closeExceptAdminPort() {
+        stopLoop();
+        List<AutoCloseable> kept = List.of(admin, telemetry);
+        resources.removeAll(kept);
+        closeResources();
+        resources.addAll(kept);
+    }
+
+    private void stopLoop() {
         // Sessions need the loop to roll back.
         sqlPort.ifPresent(PostgresPort::close);
-        loop.stop();
+        if (!loop.ended().isDone()) loop.stop();
         loop.ended().exceptionally(_ -> null).join();
-        closeResources();
     }
 
     private void closeResources() {

@@ -14,9 +14,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
+import org.rocksdb.Priority;
 
-/// A network whose links to other nodes are delayed or cut on purpose, as a file says. For
-/// scenarios and benchmarks on one machine, whose own network has no such faults.
+/// A network whose links to other nodes are delayed or cut on purpose, by the fault lab or as a
+/// file says. The file is for scenarios and benchmarks on one machine, whose own network has no
+/// such faults.
 ///
 /// Each line of the file is a node's address, or `*` for every node, followed by `cut` or a delay
 /// such as `20ms`. It applies to all frames to that node, and to all frames of that node; the first
@@ -28,28 +30,39 @@ public final class FaultyNetwork implements Network {
 
     private static final long RELOAD_MILLIS = 50;
 
-    private record LinkRule(String address, boolean cut, long delayNanos) {}
+    /// Drops or delays the frames to the node with this address.
+    public record LinkRule(String address, boolean cut, long delayNanos) {}
 
     private final Network network;
     private final EventLoop loop;
     private final String self;
-    private final Path file;
     private final Map<NodeId, String> addresses = new ConcurrentSkipListMap<>();
     private volatile List<LinkRule> rules = List.of();
 
     /// `self`: the node's own address; `loops`: the loops that send delayed frames.
-    public FaultyNetwork(Network network, EventLoops loops, String self, Path file) {
+    public FaultyNetwork(Network network, EventLoops loops, String self) {
         this.network = network;
         this.loop = loops.hostLoop();
         this.self = self;
-        this.file = file;
-        reload();
+        String file = System.getProperty(RULES_FILE_PROPERTY);
+        if (file != null) follow(Path.of(file), loops);
+    }
+
+    public void setRules(List<LinkRule> rules) {
+        this.rules = List.copyOf(rules);
+    }
+
+    private void follow(Path file, EventLoops loops) {
+        reload(file);
         var _ =
                 loops.transport()
                         .liveness()
                         .next()
                         .scheduleWithFixedDelay(
-                                this::reload, RELOAD_MILLIS, RELOAD_MILLIS, TimeUnit.MILLISECONDS);
+                                () -> reload(file),
+                                RELOAD_MILLIS,
+                                RELOAD_MILLIS,
+                                TimeUnit.MILLISECONDS);
     }
 
     /// Sets the address by which the rules name this node.
@@ -57,7 +70,7 @@ public final class FaultyNetwork implements Network {
         addresses.put(node, address);
     }
 
-    private void reload() {
+    private void reload(Path file) {
         try {
             rules = Files.readAllLines(file).stream().map(FaultyNetwork::parseRule).toList();
         } catch (IOException e) {
@@ -76,6 +89,10 @@ public final class FaultyNetwork implements Network {
 
     @Override
     public void send(NodeId to, Priority priority, Bytes frame) {
+        if (rules.isEmpty()) {
+            network.send(to, priority, frame);
+            return;
+        }
         String address = to.isClient() ? "" : addresses.getOrDefault(to, "");
         applyRules(address, () -> network.send(to, priority, frame));
     }
