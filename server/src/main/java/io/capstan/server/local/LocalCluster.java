@@ -10,6 +10,7 @@ import io.capstan.server.Addresses;
 import io.capstan.server.BootstrapSource;
 import io.capstan.server.NodeRunner;
 import io.capstan.server.NodeSettings;
+import io.capstan.server.RestartableNode;
 import io.capstan.server.port.EventLoops;
 import io.capstan.server.port.IoErrorText;
 import io.capstan.server.port.PortFailure;
@@ -47,7 +48,7 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     private final Transport transport = new Transport();
-    private final Map<NodeId, NodeRunner> nodes = new LinkedHashMap<>();
+    private final Map<NodeId, RestartableNode> nodes = new LinkedHashMap<>();
     private final InitialCluster initialCluster;
 
     /// Starts all nodes; they have recovered and listen when this returns. Throws a [PortFailure]
@@ -60,9 +61,14 @@ public final class LocalCluster implements AutoCloseable {
         try {
             initialCluster = clusterFile(plan).founding();
             for (NodeEntry entry : initialCluster.founders())
-                unlessRemoved(entry, () -> nodes.put(entry.id(), launch(plan, entry)));
+                unlessRemoved(
+                        entry,
+                        () ->
+                                nodes.put(
+                                        entry.id(),
+                                        new RestartableNode(() -> launch(plan, entry))));
             for (NodeEntry entry : initialCluster.founders()) {
-                NodeRunner node = nodes.get(entry.id());
+                RestartableNode node = nodes.get(entry.id());
                 if (node != null) unlessRemoved(entry, node::awaitReady);
             }
         } catch (Throwable failure) {
@@ -147,15 +153,22 @@ public final class LocalCluster implements AutoCloseable {
         return initialCluster.founders();
     }
 
+    /// The nodes that were not removed or given to [#stop], ordered by name.
+    public List<RestartableNode> nodes() {
+        return List.copyOf(nodes.values());
+    }
+
     /// The SQL addresses of the running nodes, as `HOST:PORT`, ordered by name.
     public List<String> sqlAddresses() {
-        return nodes.values().stream().map(node -> Addresses.print(node.sqlAddress())).toList();
+        return nodes.values().stream()
+                .map(node -> Addresses.print(node.runner().sqlAddress()))
+                .toList();
     }
 
     /// Stops this node cleanly while the others keep running. Does nothing if it is already
     /// stopped.
     public void stop(NodeEntry node) {
-        NodeRunner running = nodes.remove(node.id());
+        RestartableNode running = nodes.remove(node.id());
         if (running != null) running.close();
     }
 
@@ -163,14 +176,14 @@ public final class LocalCluster implements AutoCloseable {
     public CompletableFuture<Void> ended() {
         return CompletableFuture.anyOf(
                         nodes.values().stream()
-                                .map(NodeRunner::ended)
+                                .map(RestartableNode::ended)
                                 .toArray(CompletableFuture<?>[]::new))
                 .thenApply(_ -> null);
     }
 
     @Override
     public void close() {
-        nodes.values().forEach(NodeRunner::close);
+        nodes.values().forEach(RestartableNode::close);
         transport.close();
     }
 }

@@ -1,0 +1,143 @@
+package io.capstan.server;
+
+import io.capstan.node.host.NodeExcluded;
+import io.capstan.server.admin.ConsoleHandler;
+import io.capstan.server.port.FaultyNetwork;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/// A node that can be paused, stopped and started again within its process, as the fault lab does.
+/// Its owner does not notice this: [#ended] completes only when the node is closed or fails.
+///
+/// A stopped node keeps its admin port, where it learns that it should start again.
+public final class RestartableNode implements AutoCloseable {
+    /// What the node was last told to do.
+    public enum State {
+        RUNNING,
+        /// Its loop takes no turns. Its connections stay open, and its clock goes on.
+        PAUSED,
+        /// It has closed its connections and files, without handing over its leaderships.
+        STOPPED
+    }
+
+    private final Supplier<NodeRunner> launcher;
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+    private final CompletableFuture<NodeExcluded> excluded = new CompletableFuture<>();
+    private volatile NodeRunner runner;
+    private volatile State state = State.RUNNING;
+    private volatile Optional<NodeRunner> stoppedRunner = Optional.empty();
+    private CompletableFuture<Void> resumed = new CompletableFuture<>();
+    private Optional<ConsoleHandler> console = Optional.empty();
+    private List<FaultyNetwork.LinkRule> linkRules = List.of();
+
+    /// Launches the node. Call [#awaitReady] next.
+    public RestartableNode(Supplier<NodeRunner> launcher) {
+        this.launcher = launcher;
+        runner = launcher.get();
+        watch(runner);
+    }
+
+    private void watch(NodeRunner launched) {
+        var _ = launched.excluded().thenAccept(excluded::complete);
+        var _ =
+                launched.ended()
+                        .exceptionally(failure -> {
+                            ended.completeExceptionally(failure);
+                            return null;
+                        });
+    }
+
+    /// See [NodeRunner#awaitReady].
+    public void awaitReady() {
+        NodeRunner starting = runner;
+        try {
+            starting.awaitReady();
+        } catch (CancellationException loopHasEnded) {
+            if (!stoppedRunner.equals(Optional.of(starting))) throw loopHasEnded;
+        }
+    }
+
+    /// The present run of the node, or the last one if it is stopped.
+    public NodeRunner runner() {
+        return runner;
+    }
+
+    public State state() {
+        return state;
+    }
+
+    public synchronized void mountConsole(ConsoleHandler handler) {
+        console = Optional.of(handler);
+        runner.admin().mountConsole(handler);
+    }
+
+    /// Cuts or delays what this node sends to others, also after a restart.
+    public synchronized void setLinkRules(List<FaultyNetwork.LinkRule> rules) {
+        linkRules = rules;
+        runner.links().setRules(rules);
+    }
+
+    public synchronized void changeTo(State wanted) {
+        if (wanted == state || ended.isDone()) return;
+        resumed.complete(null);
+        if (state == State.STOPPED) restart();
+        state = wanted;
+        switch (wanted) {
+            case RUNNING -> {}
+            case PAUSED -> {
+                resumed = new CompletableFuture<>();
+                runner.pauseUntil(resumed);
+            }
+            case STOPPED -> {
+                stoppedRunner = Optional.of(runner);
+                runner.closeExceptAdminPort();
+            }
+        }
+    }
+
+    private void restart() {
+        endIfFails(() -> {
+            runner.close();
+            runner = launcher.get();
+            setLinkRules(linkRules);
+            console.ifPresent(this::mountConsole);
+            watch(runner);
+            Thread.startVirtualThread(() -> endIfFails(this::awaitReady));
+        });
+    }
+
+    private void endIfFails(Runnable step) {
+        try {
+            step.run();
+        } catch (RuntimeException failure) {
+            ended.completeExceptionally(failure);
+        }
+    }
+
+    /// Completes when the node is closed, exceptionally if it failed.
+    public CompletableFuture<Void> ended() {
+        return ended.copy();
+    }
+
+    /// See [NodeRunner#excluded].
+    public CompletableFuture<NodeExcluded> excluded() {
+        return excluded.copy();
+    }
+
+    /// See [NodeRunner#drain].
+    public synchronized void drain() {
+        resumed.complete(null);
+        if (state != State.STOPPED) runner.drain();
+    }
+
+    @Override
+    public synchronized void close() {
+        resumed.complete(null);
+        stoppedRunner = Optional.of(runner);
+        runner.close();
+        ended.complete(null);
+    }
+}
