@@ -203,7 +203,7 @@ public enum ErrorCode {
             1701,
             Retry.NEVER,
             "The admin port has no such page, or no data for the requested id.",
-            "Use /livez, /readyz, /safe-to-stop, /status, /metrics or /traces/ID."),
+            "Use /console, /livez, /readyz, /safe-to-stop, /status, /metrics or /traces/ID."),
     WRONG_METHOD(
             1702,
             Retry.NEVER,
@@ -224,6 +224,11 @@ public enum ErrorCode {
             Retry.SAFE,
             "The process runs, but the node in it does not respond.",
             "Wait. If the error persists, read the node's log and restart the node."),
+    CONSOLE_FORBIDDEN(
+            1706,
+            Retry.NEVER,
+            "The node's settings do not allow this request to the web console.",
+            "The message names the setting or header that would allow it."),
     TRANSACTION_CONFLICT(
             1801,
             Retry.NEVER,

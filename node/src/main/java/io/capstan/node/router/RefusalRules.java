@@ -59,6 +59,7 @@ final class RefusalRules {
                     NOT_READY,
                     NOT_SAFE_TO_STOP,
                     NODE_SILENT,
+                    CONSOLE_FORBIDDEN,
                     TRANSACTION_CONFLICT,
                     DEADLOCK,
                     ROW_LOCKED,

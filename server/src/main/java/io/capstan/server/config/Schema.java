@@ -24,6 +24,7 @@ public final class Schema {
         all.addAll(RaftSchema.ALL);
         all.addAll(HostSchema.ALL);
         all.addAll(TelemetrySchema.ALL);
+        all.addAll(ConsoleSettings.ALL);
         return List.copyOf(all);
     }
 
