@@ -3,15 +3,21 @@ package io.capstan.cli.start;
 import io.capstan.cli.common.ExitCode;
 import io.capstan.cli.common.TemporaryFolders;
 import io.capstan.cli.common.Terminal;
+import io.capstan.cli.status.ConsoleSummary;
 import io.capstan.cli.table.TableCommand;
 import io.capstan.client.ClientOptions;
 import io.capstan.client.net.Address;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
 import io.capstan.client.net.Table;
+import io.capstan.console.Console;
+import io.capstan.console.lab.SampleTables;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.server.Addresses;
 import io.capstan.server.ProgramClasses;
+import io.capstan.server.RestartableNode;
+import io.capstan.server.config.ConsoleSettings;
 import io.capstan.server.local.LocalCluster;
 import io.capstan.server.local.LocalPorts;
 import io.capstan.server.port.PortFailure;
@@ -121,8 +127,12 @@ public final class DemoCommand implements Callable<Integer> {
     }
 
     private int run(LocalCluster cluster, Path folder, Shutdown shutdown) {
+        for (RestartableNode node : cluster.nodes())
+            Console.mount(node, ConsoleSettings.DEMO, ConsoleSummary::of);
         printNodes(cluster, folder);
         awaitReady(cluster.entries());
+        String admin = Addresses.print(cluster.nodes().getFirst().runner().settings().admin());
+        terminal.out().println("Console with fault lab: http://" + admin + "/console");
         terminal.out()
                 .println(
                         "ready: "

@@ -1,4 +1,4 @@
-package io.capstan.cli.start;
+package io.capstan.console.lab;
 
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
@@ -13,9 +13,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// The sample tables of `capstan demo`: one replicated by Raft, and one that any single replica can
-/// answer.
-final class SampleTables {
+/// The sample tables of `capstan demo` and the fault lab: one replicated by Raft, and one that any
+/// single replica can answer.
+public final class SampleTables {
     private static final Map<String, Map<String, String>> OPTIONS = new LinkedHashMap<>();
 
     static {
@@ -34,13 +34,17 @@ final class SampleTables {
     private final int replicas;
 
     /// `replicas`: the number of replicas of each table.
-    SampleTables(CapstanClient client, int replicas) {
+    public SampleTables(CapstanClient client, int replicas) {
         this.client = client;
         this.replicas = replicas;
     }
 
+    static List<String> names() {
+        return List.copyOf(OPTIONS.keySet());
+    }
+
     /// Creates the missing tables, and returns all of them once every shard answers.
-    List<Table> createAndAwait() {
+    public List<Table> createAndAwait() {
         OPTIONS.forEach((name, options) -> create(name, policy(options)));
         List<Table> tables = OPTIONS.keySet().stream().map(client::table).toList();
         for (Table table : tables) table.scan(Bytes.EMPTY, Bytes.utf8(" "), _ -> {});

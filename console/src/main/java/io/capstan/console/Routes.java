@@ -1,0 +1,186 @@
+package io.capstan.console;
+
+import static io.capstan.console.access.Permission.FAULTS;
+import static io.capstan.console.access.Permission.ROWS;
+import static io.capstan.console.access.Permission.STATUS;
+
+import io.capstan.console.access.ClusterAccess;
+import io.capstan.console.access.Permission;
+import io.capstan.console.cluster.ClusterFeed;
+import io.capstan.console.cluster.ClusterSample;
+import io.capstan.console.cluster.ClusterSampler;
+import io.capstan.console.cluster.NodeFigures;
+import io.capstan.console.cluster.RoundTrips;
+import io.capstan.console.cluster.ShardPage;
+import io.capstan.console.cluster.Summary;
+import io.capstan.console.fault.FaultChange;
+import io.capstan.console.fault.NodeFaults;
+import io.capstan.console.http.EventFeed;
+import io.capstan.console.http.Json;
+import io.capstan.console.http.Refusal;
+import io.capstan.console.lab.FaultLab;
+import io.capstan.console.table.LevelComparison;
+import io.capstan.console.table.Rows;
+import io.capstan.console.table.SqlScript;
+import io.capstan.console.table.TableCard;
+import io.capstan.console.table.Traces;
+import io.capstan.node.host.NodeStatus;
+import io.capstan.server.RestartableNode;
+import io.capstan.server.admin.AdminQuery;
+import io.capstan.server.config.ConsoleSettings;
+import io.capstan.server.telemetry.Telemetry;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.Semaphore;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/// The routes below `/console/api`, and the parts that answer them. Requests with arguments are
+/// POSTs with a JSON body.
+final class Routes implements AutoCloseable {
+    /// `handler` returns a response, or a value for [Json#print].
+    record Route(String method, Permission permission, Function<AdminQuery, Object> handler) {}
+
+    private final Map<String, Route> routes = new TreeMap<>();
+    private final RestartableNode node;
+    private final boolean faultsAllowed;
+    private final ClusterAccess access;
+    private final ClusterSampler sampler;
+    private final NodeFaults faults;
+    private final EventFeed clusterFeed;
+    private final RoundTrips roundTrips = new RoundTrips();
+    private final Semaphore comparisons = new Semaphore(1);
+
+    Routes(
+            RestartableNode node,
+            ConsoleSettings settings,
+            Function<ClusterSample, Summary> summarizer) {
+        this.node = node;
+        faultsAllowed = settings.faultsAllowed();
+        access = new ClusterAccess(node);
+        sampler = new ClusterSampler(node, access);
+        faults = new NodeFaults(node, NodeFaults.HEAL_AFTER);
+        clusterFeed = new EventFeed(new ClusterFeed(sampler, summarizer));
+        addStatusRoutes();
+        addRowRoutes();
+        addLabRoutes(new FaultLab(sampler, access));
+    }
+
+    private void addStatusRoutes() {
+        routes.put("/api/events", new Route("GET", STATUS, _ -> clusterFeed.subscribe()));
+        routes.put("/api/node", new Route("GET", STATUS, _ -> figures()));
+        post(
+                "shards",
+                STATUS,
+                ShardPage.Request.class,
+                (_, body) -> ShardPage.of(sampler.current(), body));
+        post(
+                "card",
+                STATUS,
+                TableCard.Request.class,
+                (_, body) -> TableCard.of(sampler.current().table(body.table())));
+        post(
+                "trace",
+                STATUS,
+                Traces.Request.class,
+                (_, body) -> Traces.collect(access, sampler.current(), body));
+    }
+
+    private void addRowRoutes() {
+        post("rows/scan", ROWS, Rows.Scan.class, (query, body) -> rows(query).scan(body));
+        post("rows/get", ROWS, Rows.Get.class, (query, body) -> rows(query).get(body));
+        post("rows/write", ROWS, Rows.Write.class, (query, body) -> rows(query).write(body));
+        post(
+                "sql",
+                ROWS,
+                SqlScript.Request.class,
+                (query, body) -> SqlScript.run(access, query, body));
+        post("compare", ROWS, LevelComparison.Request.class, this::compare);
+    }
+
+    private void addLabRoutes(FaultLab lab) {
+        EventFeed feed = new EventFeed(lab);
+        // A POST, because watching starts clients that write.
+        routes.put("/api/lab/events", new Route("POST", FAULTS, _ -> feed.subscribe()));
+        labAction("lab/faults", query -> lab.change(Json.parse(query.body(), FaultChange.class)));
+        labAction("lab/reset", _ -> lab.reset());
+        labAction("lab/tables", _ -> lab.createTables());
+        post(
+                "lab/scenario",
+                FAULTS,
+                TableCard.Request.class,
+                (_, body) -> Map.of("text", lab.scenario(body.table())));
+        post("node/faults", FAULTS, FaultChange.class, (_, body) -> faults.apply(body));
+    }
+
+    private <B extends Record> void post(
+            String path,
+            Permission permission,
+            Class<B> body,
+            BiFunction<AdminQuery, B, Object> handler) {
+        routes.put(
+                "/api/" + path,
+                new Route(
+                        "POST",
+                        permission,
+                        query -> handler.apply(query, Json.parse(query.body(), body))));
+    }
+
+    private void labAction(String path, Consumer<AdminQuery> action) {
+        routes.put(
+                "/api/" + path,
+                new Route(
+                        "POST",
+                        FAULTS,
+                        query -> {
+                            action.accept(query);
+                            clusterFeed.publishSoon();
+                            return Map.of();
+                        }));
+    }
+
+    /// `path`: the part after `/console`.
+    Optional<Route> find(String path) {
+        return Optional.ofNullable(routes.get(path));
+    }
+
+    private Rows rows(AdminQuery query) {
+        return new Rows(access.client(query));
+    }
+
+    private NodeFigures figures() {
+        Telemetry telemetry = node.runner().telemetry();
+        List<NodeStatus.PeerStatus> peers =
+                telemetry
+                        .latestStatus()
+                        .latest()
+                        .map(latest -> latest.status().peers())
+                        .orElse(List.of());
+        return new NodeFigures(
+                telemetry.metrics().requestTotals(),
+                telemetry.recentEvents(),
+                roundTrips.to(peers),
+                faultsAllowed ? Optional.of(faults.report()) : Optional.empty());
+    }
+
+    private LevelComparison.Report compare(AdminQuery query, LevelComparison.Request request) {
+        String reader = sampler.current().node(request.reader()).entry().address();
+        if (!comparisons.tryAcquire())
+            throw Refusal.busy("another measurement is running; retry in a few seconds");
+        try {
+            return new LevelComparison(access.client(query), request.table())
+                    .measure(() -> access.connect(query, reader));
+        } finally {
+            comparisons.release();
+        }
+    }
+
+    @Override
+    public void close() {
+        faults.close();
+        access.close();
+    }
+}

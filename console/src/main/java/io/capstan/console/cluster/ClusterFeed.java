@@ -1,0 +1,110 @@
+package io.capstan.console.cluster;
+
+import io.capstan.console.http.EventFeed;
+import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.id.TableId;
+import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.server.admin.NodeReport;
+import io.capstan.server.telemetry.RequestTotals;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/// The events that every page of the console receives. They list nodes and tables but no shards, so
+/// they stay small in a large cluster.
+public final class ClusterFeed implements EventFeed.Source {
+    /// Of further problems only the number is sent.
+    private static final int MAX_PROBLEMS = 8;
+
+    /// The browser computes rates and quantiles from the request totals of two events.
+    record Event(
+            String self,
+            long timeMillis,
+            Summary summary,
+            List<Node> nodes,
+            List<TableRow> tables,
+            List<Double> latencyBoundsMillis) {}
+
+    /// `unheard`: the nodes that it suspects, or considers dead.
+    record Node(
+            String name,
+            String address,
+            boolean alive,
+            int replicas,
+            long leads,
+            List<String> unheard,
+            Optional<NodeFigures> figures) {}
+
+    /// One line of the list of tables.
+    record TableRow(String name, String replication, long shards, String level) {}
+
+    private final ClusterSampler sampler;
+    private final Function<ClusterSample, Summary> summarizer;
+
+    public ClusterFeed(ClusterSampler sampler, Function<ClusterSample, Summary> summarizer) {
+        this.sampler = sampler;
+        this.summarizer = summarizer;
+    }
+
+    @Override
+    public Object next() {
+        ClusterSample sample = sampler.current();
+        Map<TableId, Long> shards =
+                sample.shards().stream()
+                        .collect(
+                                Collectors.groupingBy(
+                                        ShardDescriptor::table, Collectors.counting()));
+        return new Event(
+                sample.self(),
+                sample.timeMillis(),
+                shortened(summarizer.apply(sample)),
+                sample.nodes().stream().map(ClusterFeed::node).toList(),
+                sample.tables().stream()
+                        .map(table -> row(table, shards.getOrDefault(table.id(), 0L)))
+                        .toList(),
+                RequestTotals.boundsMillis());
+    }
+
+    private static Summary shortened(Summary summary) {
+        int more = summary.problems().size() - MAX_PROBLEMS;
+        if (more <= 0) return summary;
+        List<String> problems = new ArrayList<>(summary.problems().subList(0, MAX_PROBLEMS));
+        problems.add("and " + more + " more: capstan status lists them all");
+        return new Summary(
+                problems, summary.faultTolerance(), summary.spareNodes(), summary.version());
+    }
+
+    private static TableRow row(TableEntry table, long shards) {
+        return new TableRow(
+                table.name(),
+                table.policy().replication(),
+                shards,
+                table.policy().consistency().toString());
+    }
+
+    private static Node node(ClusterSample.Node node) {
+        List<NodeReport.ReplicaReport> replicas =
+                node.report().map(NodeReport::replicas).orElse(List.of());
+        List<NodeReport.PeerReport> peers = node.report().map(NodeReport::peers).orElse(List.of());
+        return new Node(
+                node.name(),
+                node.entry().address(),
+                node.report().filter(report -> report.stopped().isEmpty()).isPresent(),
+                replicas.size(),
+                replicas.stream().filter(NodeReport.ReplicaReport::leads).count(),
+                peers.stream()
+                        .filter(peer -> !peer.liveness().equals("alive"))
+                        .map(NodeReport.PeerReport::name)
+                        .toList(),
+                node.figures());
+    }
+
+    @Override
+    public Duration interval() {
+        return sampler.interval();
+    }
+}

@@ -1,0 +1,60 @@
+package io.capstan.console.cluster;
+
+import io.capstan.console.fault.NodeFaults;
+import io.capstan.console.http.Refusal;
+import io.capstan.core.catalog.NodeEntry;
+import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.server.admin.NodeReport;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// What the nodes reported at about one moment, and the catalog as this node knows it.
+///
+/// `self`: the name of this node. `nodes` are ordered by name.
+public record ClusterSample(
+        String self,
+        long timeMillis,
+        List<Node> nodes,
+        List<TableEntry> tables,
+        List<ShardDescriptor> shards) {
+    /// A node, with what it answered. `replicas`: those of its `/status`, with all fields.
+    public record Node(
+            NodeEntry entry,
+            Optional<NodeReport> report,
+            List<Map<String, Object>> replicas,
+            Optional<NodeFigures> figures) {
+        public String name() {
+            return entry.name();
+        }
+
+        /// False also if it did not answer.
+        public boolean refusesFaults() {
+            return figures.isPresent() && faults().isEmpty();
+        }
+
+        public Optional<NodeFaults.Report> faults() {
+            return figures.flatMap(NodeFigures::faults);
+        }
+    }
+
+    public Node node(String name) {
+        return nodes.stream()
+                .filter(node -> node.name().equals(name))
+                .findFirst()
+                .orElseThrow(() ->
+                        Refusal.invalid(
+                                "there is no node '"
+                                        + name
+                                        + "'; the nodes are "
+                                        + nodes.stream().map(Node::name).toList()));
+    }
+
+    public TableEntry table(String name) {
+        return tables.stream()
+                .filter(table -> table.name().equals(name))
+                .findFirst()
+                .orElseThrow(() -> Refusal.notFound("this node knows no table '" + name + "'"));
+    }
+}

@@ -1,0 +1,108 @@
+package io.capstan.console.cluster;
+
+import io.capstan.core.catalog.NodeEntry;
+import io.capstan.core.catalog.TableEntry;
+import io.capstan.server.admin.ClusterHealth;
+import io.capstan.server.admin.NodeReport;
+import io.capstan.server.admin.ShardHealth;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// One page of the shards of a table, with the state of each replica. Those in most danger are
+/// first.
+public record ShardPage(int total, int pageSize, List<Shard> shards) {
+    private static final int PAGE_SIZE = 12;
+
+    private static final Pattern HOLDS = Pattern.compile("holds=\\{([^}]*)}");
+    private static final Pattern WRITER_AND_COUNT = Pattern.compile("(r\\d+/\\d+)=(\\d+)");
+
+    /// Pages are numbered from 0.
+    public record Request(String table, long page) {}
+
+    /// `spareNodes`: see [ShardHealth#spareNodes].
+    public record Shard(long id, int spareNodes, List<Replica> replicas) {}
+
+    /// `status`: as in its node's `/status`; empty if that node is silent. `problem`: why it does
+    /// not keep up, if so. `missing`: see [#missingMutations].
+    public record Replica(
+            String node, Optional<Map<String, Object>> status, String problem, long missing) {}
+
+    public static ShardPage of(ClusterSample sample, Request request) {
+        TableEntry table = sample.table(request.table());
+        ClusterHealth health =
+                ClusterHealth.of(
+                        sample.nodes().stream().flatMap(node -> node.report().stream()).toList());
+        List<ShardHealth> all =
+                sample.shards().stream()
+                        .filter(shard -> shard.table().equals(table.id()))
+                        .map(shard -> health.of(shard, Optional.of(table.policy())))
+                        .sorted(Comparator.comparingLong(ShardHealth::working))
+                        .toList();
+        long skipped = (long) Math.clamp(request.page(), 0, all.size()) * PAGE_SIZE;
+        return new ShardPage(
+                all.size(),
+                PAGE_SIZE,
+                all.stream()
+                        .skip(skipped)
+                        .limit(PAGE_SIZE)
+                        .map(shard -> shard(sample, shard))
+                        .toList());
+    }
+
+    private static Shard shard(ClusterSample sample, ShardHealth health) {
+        long id = health.shard().shard().value();
+        List<ClusterSample.Node> members =
+                sample.nodes().stream()
+                        .filter(node -> health.shard().replicaOn(node.entry().id()).isPresent())
+                        .toList();
+        List<Optional<Map<String, Object>>> statuses =
+                members.stream().map(node -> status(node, id)).toList();
+        List<Long> missing =
+                missingMutations(
+                        statuses.stream()
+                                .map(status -> NodeReport.text(status.orElse(Map.of()), "detail"))
+                                .toList());
+        List<Replica> replicas = new ArrayList<>();
+        for (int i = 0; i < members.size(); i++) {
+            NodeEntry node = members.get(i).entry();
+            replicas.add(
+                    new Replica(
+                            node.name(),
+                            statuses.get(i),
+                            health.problems().getOrDefault(node.id(), ""),
+                            missing.get(i)));
+        }
+        return new Shard(id, health.spareNodes(), replicas);
+    }
+
+    private static Optional<Map<String, Object>> status(ClusterSample.Node node, long shard) {
+        return node.replicas().stream()
+                .filter(replica -> NodeReport.number(replica, "shard") == shard)
+                .findFirst();
+    }
+
+    /// For each quorum replica, how many mutations it lacks that another one holds. Its status says
+    /// how many it holds of each writer without a gap; those after a gap count as missing.
+    static List<Long> missingMutations(List<String> details) {
+        Map<String, Long> mostByWriter = new TreeMap<>();
+        long[] held = new long[details.size()];
+        for (int i = 0; i < held.length; i++) {
+            Matcher holds = HOLDS.matcher(details.get(i));
+            Matcher entry = WRITER_AND_COUNT.matcher(holds.find() ? holds.group(1) : "");
+            while (entry.find()) {
+                long count = Long.parseLong(entry.group(2));
+                held[i] += count;
+                mostByWriter.merge(entry.group(1), count, Math::max);
+            }
+        }
+        long all = mostByWriter.values().stream().mapToLong(Long::longValue).sum();
+        return Arrays.stream(held).mapToObj(count -> all - count).toList();
+    }
+}

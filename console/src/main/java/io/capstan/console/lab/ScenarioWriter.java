@@ -1,0 +1,159 @@
+package io.capstan.console.lab;
+
+import io.capstan.console.fault.LinkSetting;
+import io.capstan.console.fault.NodeFaults;
+import io.capstan.console.lab.FaultTimeline.Phase;
+import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.consistency.Consistency;
+import io.capstan.core.policy.PolicyOptions;
+import io.capstan.server.RestartableNode.State;
+import io.capstan.sim.scenario.Scenario;
+import io.capstan.sim.scenario.TranscriptStep;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/// Writes the faults of the lab as a scenario for one table (`scenarios/README.md`).
+///
+/// The answers to single requests depend on timing, so the scenario does not list them. It expects
+/// what must hold in every run: the table's level, and that every node serves again at the end.
+final class ScenarioWriter {
+    /// Longer times without faults are shortened.
+    private static final long MAX_HEALTHY_MILLIS = 3_000;
+
+    private static final Phase HEALTHY = new Phase(0, Map.of(), List.of());
+
+    private final TableEntry table;
+    private final List<String> nodes;
+    private final List<Phase> phases;
+    private final long endMillis;
+
+    ScenarioWriter(TableEntry table, List<String> nodes, List<Phase> phases, long endMillis) {
+        this.table = table;
+        this.nodes = nodes;
+        this.phases = phases;
+        this.endMillis = endMillis;
+    }
+
+    String text() {
+        List<TranscriptStep> steps = new ArrayList<>(List.of(cluster()));
+        Phase before = HEALTHY;
+        for (int i = 0; i < phases.size(); i++) {
+            List<String> commands = changes(before, phases.get(i));
+            for (String node : nodes)
+                if (before.stateOf(node) != State.PAUSED
+                        && phases.get(i).stateOf(node) == State.PAUSED)
+                    commands.add("pause " + name(node) + " " + pauseMillis(node, i) + "ms");
+            commands.add("load " + durationMillis(i) + "ms " + level());
+            steps.add(new TranscriptStep(List.of(), commands, ""));
+            before = phases.get(i);
+        }
+        steps.add(verdict(before));
+        steps.add(recovery());
+        return TranscriptStep.print(steps);
+    }
+
+    /// Real nodes replay only tables with a replica on each node.
+    private TranscriptStep cluster() {
+        Map<String, String> options = new TreeMap<>(PolicyOptions.toOptions(table.policy()));
+        options.remove("shards");
+        options.put("replicas", Integer.toString(nodes.size()));
+        List<String> command =
+                List.of(
+                        "cluster "
+                                + nodes.size()
+                                + " "
+                                + options.entrySet().stream()
+                                        .map(Map.Entry::toString)
+                                        .collect(Collectors.joining(" ")));
+        List<String> comments =
+                List.of(
+                        "# Faults from the lab, on a table like "
+                                + table.name()
+                                + " with one shard and a replica on each node.",
+                        "# The nodes were "
+                                + String.join(", ", nodes)
+                                + ". Replay this file with one of:",
+                        "#   capstan sim --scenario FILE",
+                        "#   capstan verify --scenario FILE");
+        // Only the simulator knows in which order it lists the replicas.
+        return new TranscriptStep(
+                comments, command, String.join("\n", Scenario.run(command).getFirst().lines()));
+    }
+
+    private List<String> changes(Phase before, Phase after) {
+        List<String> commands = new ArrayList<>();
+        boolean heals = !after.links().containsAll(before.links());
+        if (heals) commands.add("heal");
+        for (LinkSetting link : after.links())
+            if (heals || !before.links().contains(link)) commands.add(command(link));
+        for (String node : nodes) {
+            boolean stopped = after.stateOf(node) == State.STOPPED;
+            if (stopped != (before.stateOf(node) == State.STOPPED))
+                commands.add((stopped ? "crash " : "restart ") + name(node));
+        }
+        return commands;
+    }
+
+    private String command(LinkSetting link) {
+        return link.cut()
+                ? "partition {" + name(link.from()) + "} | {" + name(link.to()) + "}"
+                : "slow "
+                        + name(link.from())
+                        + " "
+                        + name(link.to())
+                        + " "
+                        + link.delayMillis()
+                        + "ms";
+    }
+
+    private TranscriptStep verdict(Phase last) {
+        List<String> commands = changes(last, HEALTHY);
+        commands.add("load 2s " + level());
+        commands.add("judge " + level());
+        return new TranscriptStep(
+                List.of(
+                        "# The table kept its level. Name another one after 'judge' to check that instead."),
+                commands,
+                "holds");
+    }
+
+    private TranscriptStep recovery() {
+        String read = table.policy().quorum().isPresent() ? level() + " from all" : "linearizable";
+        List<String> commands = new ArrayList<>(List.of("put healed yes for 30s"));
+        for (String node : nodes)
+            commands.add("get healed " + read + " at " + name(node) + " for 30s");
+        return new TranscriptStep(
+                List.of("# Every node serves again."),
+                commands,
+                "ok" + "\nyes".repeat(nodes.size()));
+    }
+
+    private long pauseMillis(String node, int firstPhase) {
+        return IntStream.range(firstPhase, phases.size())
+                .takeWhile(i -> phases.get(i).stateOf(node) == State.PAUSED)
+                .mapToLong(this::durationMillis)
+                .sum();
+    }
+
+    /// Faults end by themselves, even if nobody was watching to record it.
+    private long durationMillis(int index) {
+        Phase phase = phases.get(index);
+        long end = index + 1 < phases.size() ? phases.get(index + 1).startMillis() : endMillis;
+        return Math.clamp(
+                end - phase.startMillis(),
+                1,
+                phase.isHealthy() ? MAX_HEALTHY_MILLIS : NodeFaults.HEAL_AFTER.toMillis());
+    }
+
+    private Consistency level() {
+        return table.policy().consistency();
+    }
+
+    private String name(String node) {
+        return "n" + (nodes.indexOf(node) + 1);
+    }
+}

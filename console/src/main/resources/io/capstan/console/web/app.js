@@ -1,0 +1,63 @@
+// The frame of every page: navigation, theme, and the stream of the cluster's state.
+import { render } from './lib/preact.js';
+import { useEffect, useMemo, useRef } from './lib/hooks.js';
+import { useAnswer, useEvents, useProperty } from './api.js';
+import { addLoad } from './overview/load.js';
+import { Badge, Button, Failure, html } from './ui.js';
+
+/**
+ * @typedef {{name: string, address: string, alive: boolean, replicas: number, leads: number, unheard: string[],
+ *   figures: ?{requests: object, events: object[], roundTrips: {to: string, micros: number}[], faults: ?object}}} Node
+ * @typedef {{name: string, replication: string, shards: number, level: string}} Table
+ * @typedef {{self: string, timeMillis: number, summary: object, nodes: Node[], tables: Table[],
+ *   latencyBoundsMillis: number[]}} Cluster
+ * @typedef {{cluster: Cluster, load: import('./overview/load.js').Load[], table?: Table}} PageProps
+ */
+
+/** Each page is the default export of page.js in the folder of its name. */
+const TITLES = { overview: 'Overview', cluster: 'Cluster', lab: 'Fault lab', consistency: 'Consistency', tables: 'Tables', sql: 'SQL' };
+
+function App() {
+  const [path, query] = useProperty(window, 'hashchange', () => location.hash).slice('#/'.length).split('?');
+  const page = Object.hasOwn(TITLES, path) ? path : 'overview';
+  const module = useAnswer(() => import(`./${page}/page.js`), [page]);
+  const { value: cluster, error } = useEvents('events');
+  const history = useRef({ points: [] });
+  const load = useMemo(() => cluster && addLoad(history.current, cluster), [cluster?.timeMillis]);
+  const table = cluster?.tables.find(each => each.name === new URLSearchParams(query).get('table')) ?? cluster?.tables[0];
+  useEffect(() => void (document.title = `${TITLES[page]} · Capstan`), [page]);
+  return html`
+    <header>
+      <span class="row"><img src="/console/icon.svg" alt="" width="26" height="26" /><b>Capstan</b></span>
+      <nav aria-label="Pages">
+        ${Object.entries(TITLES).map(([name, title]) => html`
+          <a href="#/${name}" aria-current=${name === page && 'page'}>${title}</a>`)}
+      </nav>
+      <span class="row end">
+        ${page !== 'lab' && html`<${ActiveFaults} nodes=${cluster?.nodes ?? []} />`}
+        ${cluster && html`<${Badge} tone=${error ? 'bad' : 'ok'}>${error ? 'lost' : 'live from'} ${cluster.self}<//>`}
+        <${Button} onClick=${switchTheme}>Theme<//>
+      </span>
+    </header>
+    <main>
+      <${Failure} error=${error ? `This page is not up to date: ${error}.` : module.error} />
+      ${cluster && module.value
+        ? html`<${module.value.default} cluster=${cluster} load=${load} table=${table} />`
+        : html`<p class="muted">Asking the nodes…</p>`}
+    </main>`;
+}
+
+/** @param {{nodes: Node[]}} props */
+function ActiveFaults({ nodes }) {
+  const millis = Math.max(0, ...nodes.map(node => node.figures?.faults?.healsInMillis ?? 0));
+  return millis > 0 && html`<a class="badge warn" href="#/lab">Faults heal in ${Math.ceil(millis / 1000)} s</a>`;
+}
+
+function switchTheme() {
+  const { dataset } = document.documentElement;
+  const dark = dataset.theme ? dataset.theme === 'dark' : matchMedia('(prefers-color-scheme: dark)').matches;
+  dataset.theme = localStorage.theme = dark ? 'light' : 'dark';
+}
+
+document.documentElement.dataset.theme = localStorage.theme ?? '';
+render(html`<${App} />`, document.body);

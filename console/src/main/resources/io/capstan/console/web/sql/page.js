@@ -1,0 +1,41 @@
+// Runs SQL, and shows its results and its trace.
+import { post, useTask } from '../api.js';
+import { Request } from '../tables/request.js';
+import { Button, Card, Failure, Grid, Heading, count, duration, html, plural, submitting } from '../ui.js';
+
+/** The script outlasts a visit to another page. */
+let draft = '';
+
+/** @param {?string} value */
+export const cell = value => value ?? html`<i class="muted">NULL</i>`;
+
+/** @param {import('../app.js').PageProps} props */
+export default function Sql({ cluster }) {
+  const [{ value: answer, error, busy }, start] = useTask();
+  const databases = new Set(['capstan', ...cluster.tables.flatMap(table => table.name.match(/^sql\.([^.]+)$/)?.[1] ?? [])]);
+  const onKeyDown = event => event.key === 'Enter' && (event.ctrlKey || event.metaKey) && event.target.form.requestSubmit();
+  return html`
+    <${Heading} title="SQL">Each run has a session of its own. Its statements form one transaction, unless they say otherwise.<//>
+    <form class="card" onSubmit=${submitting(form => busy || start(() => post('sql', form)))}>
+      <label class="field">Statements<textarea name="sql" rows="7" required spellcheck=${false} placeholder="SELECT version();"
+        value=${draft} onInput=${event => (draft = event.target.value)} onKeyDown=${onKeyDown} /></label>
+      <div class="row">
+        <${Button} type="submit" class="primary" off=${busy}>${busy ? 'Running…' : 'Run'}<//>
+        <small role="status">${answer && !busy ? `Took ${duration(answer.tookMillis)}` : 'or press Ctrl+Enter'}</small>
+        <label class="end">Database<select name="database">${[...databases].map(name => html`<option>${name}</option>`)}</select></label>
+      </div>
+    </form>
+    <${Failure} error=${error ?? answer?.error} />
+    ${answer && html`
+      ${answer.error && answer.results.length > 0 && html`
+        <p>These statements ran before the error. What they had not committed was rolled back.</p>`}
+      ${answer.notices.map(notice => html`<pre>${notice}</pre>`)}
+      ${answer.results.map(result => html`<${Result} ...${result} />`)}
+      <${Request} name="run" answer=${answer} />`}`;
+}
+
+const Result = ({ tag, columns, rows, count: all }) => html`
+  <${Card} title=${tag} note=${rows.length < all && `the first ${count(rows.length)} of ${plural(all, 'row')}`}>
+    ${columns.length > 0 && html`
+      <${Grid} label="Result" kind="data" columns=${columns} rows=${rows.map(row => row.map(cell))} empty="No rows." />`}
+  <//>`;

@@ -1,0 +1,101 @@
+// Browses and edits the tables of a SQL database, with ordinary statements.
+import { useState } from '../lib/hooks.js';
+import { post, useAnswer } from '../api.js';
+import { cell } from '../sql/page.js';
+import { Button, Card, Choice, Failure, Grid, Pager, html, submitting, unseen } from '../ui.js';
+import { RowEditor } from './editor.js';
+import { Request } from './request.js';
+
+const PAGE_ROWS = 25;
+
+// Backslashes need no escape: standard_conforming_strings is always on.
+const literal = text => (text === null ? 'NULL' : `'${text.replaceAll("'", "''")}'`);
+const identifier = name => `"${name.replaceAll('"', '""')}"`;
+const equals = ([column, value]) => `${identifier(column)} = ${literal(value)}`;
+
+const TABLES = `SELECT quote_ident(schemaname) || '.' || quote_ident(tablename) FROM pg_tables
+  WHERE schemaname NOT IN ('pg_catalog', 'information_schema') ORDER BY 1`;
+
+const primaryKey = table => `SELECT a.attname FROM pg_constraint c
+  JOIN pg_attribute a ON a.attrelid = c.conrelid AND a.attnum = ANY (c.conkey)
+  WHERE c.contype = 'p' AND c.conrelid = ${literal(table)}::regclass ORDER BY array_position(c.conkey, a.attnum)`;
+
+/** @param {{database: string}} props */
+export function SqlTables({ database }) {
+  async function run(sql) {
+    const answer = await post('sql', { database, sql });
+    if (answer.error) throw new Error(answer.error);
+    return { ...answer, ...answer.results[0] };
+  }
+  const { value, error } = useAnswer(() => run(TABLES), []);
+  const [chosen, choose] = useState();
+  const tables = value?.rows.flat() ?? [];
+  const table = chosen ?? tables[0];
+  return html`
+    <${Failure} error=${error} />
+    ${table && html`
+      <${Choice} label="Table of the database ${database}" value=${table} options=${tables} onChange=${choose} />
+      <${Rows} key=${table} table=${table} run=${run} />`}`;
+}
+
+async function readPage(run, table, { column, text, page }) {
+  const key = (await run(primaryKey(table))).rows.flat();
+  const filter = text ? `WHERE strpos(lower(${identifier(column)}::text), lower(${literal(text)})) > 0` : '';
+  const order = key.length ? `ORDER BY ${key.map(identifier)}` : '';
+  return { key, ...(await run(`SELECT * FROM ${table} ${filter} ${order} LIMIT ${PAGE_ROWS + 1} OFFSET ${page * PAGE_ROWS}`)) };
+}
+
+function Rows({ table, run }) {
+  const [view, setView] = useState({ page: 0 });
+  const [editing, edit] = useState();
+  const { value: found, error, busy } = useAnswer(() => readPage(run, table, view), [view]);
+  if (!found) return html`<${Failure} error=${error} />`;
+  const row = values => [
+    ...values.map(cell),
+    found.key.length > 0 && html`<${Button} class="link" aria-label="Edit ${values[0]}" onClick=${() => edit({ values })}>Edit<//>`,
+  ];
+  return html`
+    <${Card} title="Rows" note=${busy ? 'reading…' : !found.key.length && 'editing needs a primary key'}
+      actions=${html`<${Button} class="primary" onClick=${() => edit({})}>Add row<//>`}>
+      <form class="row" onSubmit=${submitting(form => setView({ ...form, page: 0 }))}>
+        <label>Column<select name="column">${found.columns.map(name => html`<option value=${name}>${name}</option>`)}</select></label>
+        <label>contains<input name="text" /></label>
+        <button>Filter</button>
+      </form>
+      <${Grid} label="Rows" kind="data" columns=${[...found.columns, unseen('Actions')]}
+        rows=${found.rows.slice(0, PAGE_ROWS).map(row)} empty="No rows." />
+      ${found.rows.length < Math.min(found.count, PAGE_ROWS) && html`<p>The other rows of this page are too large to show.</p>`}
+      <${Pager} page=${view.page} hasMore=${found.count > PAGE_ROWS} onChange=${page => setView({ ...view, page, write: null })} />
+    <//>
+    <${Request} name=${view.write ? 'write' : 'query'} answer=${view.write ?? found} />
+    ${editing && html`
+      <${Editor} table=${table} columns=${found.columns} keyColumns=${found.key} values=${editing.values} run=${run}
+        onDone=${write => setView({ ...view, write })} onClose=${() => edit()} />`}`;
+}
+
+/** Writes only the fields that were touched, so that the others keep their values or get their defaults. */
+function Editor({ table, columns, keyColumns, values, run, ...handlers }) {
+  const [changes, setChanges] = useState(new Map());
+  async function changeRow(statement) {
+    const answer = await run(`${statement} WHERE ${keyColumns.map(name => equals([name, values[columns.indexOf(name)]])).join(' AND ')}`);
+    if (answer.tag.endsWith(' 0')) throw new Error('The row does not exist any more.');
+    return answer;
+  }
+  async function save() {
+    if (values) return changes.size ? changeRow(`UPDATE ${table} SET ${[...changes].map(equals)}`) : null;
+    const given = `(${[...changes.keys()].map(identifier)}) VALUES (${[...changes.values()].map(literal)})`;
+    return run(`INSERT INTO ${table} ${changes.size ? given : 'DEFAULT VALUES'}`);
+  }
+  function field(name, i) {
+    const value = changes.has(name) ? changes.get(name) : values?.[i];
+    const set = next => setChanges(new Map(changes).set(name, next));
+    return html`
+      <div class="nullable">
+        <label class="field">${name}<textarea rows="1" value=${value ?? ''} onInput=${event => set(event.target.value)}
+          placeholder=${value === undefined ? 'default' : ''} /></label>
+        <${Button} aria-label="NULL for ${name}" aria-pressed=${value === null} onClick=${() => set(value === null ? '' : null)}>NULL<//>
+      </div>`;
+  }
+  return html`
+    <${RowEditor} save=${save} remove=${values && (() => changeRow(`DELETE FROM ${table}`))} ...${handlers}>${columns.map(field)}<//>`;
+}

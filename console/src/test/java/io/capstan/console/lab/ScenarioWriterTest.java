@@ -1,0 +1,73 @@
+package io.capstan.console.lab;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.capstan.console.fault.LinkSetting;
+import io.capstan.console.lab.FaultTimeline.Phase;
+import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.id.TableId;
+import io.capstan.server.RestartableNode.State;
+import io.capstan.sim.scenario.CommandArguments;
+import io.capstan.sim.scenario.Scenario;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/// Saved scenarios in the simulator. `scripts/live/fault-lab.sh` replays them on real nodes.
+class ScenarioWriterTest {
+    private static final List<LinkSetting> ISOLATED =
+            List.of(new LinkSetting("a", "b", true, 0), new LinkSetting("a", "c", true, 0));
+
+    private static String scenario(String options, Phase... phases) {
+        TableEntry table =
+                new TableEntry(new TableId(2), "t", new CommandArguments(options).policy(3));
+        return new ScenarioWriter(table, List.of("a", "b", "c"), List.of(phases), 8_000).text();
+    }
+
+    private static final String AVAILABLE =
+            "replication=quorum read_quorum=one write_quorum=one conflict=lww";
+
+    @Test
+    void everyKindOfFaultReplaysOnBothKindsOfTable() {
+        for (String options : List.of("replication=raft", AVAILABLE)) {
+            String text =
+                    scenario(
+                            options,
+                            new Phase(0, Map.of(), ISOLATED),
+                            new Phase(2_000, Map.of("b", State.PAUSED), ISOLATED),
+                            new Phase(
+                                    3_000,
+                                    Map.of("b", State.PAUSED),
+                                    List.of(new LinkSetting("a", "c", false, 150))),
+                            new Phase(5_000, Map.of("b", State.STOPPED), List.of()));
+            assertThat(text)
+                    .containsSubsequence(
+                            "partition {n1} | {n3}",
+                            "pause n2 3000ms",
+                            "heal",
+                            "slow n1 n3 150ms",
+                            "crash n2",
+                            "restart n2");
+            assertThat(Scenario.play(text).differences()).isEmpty();
+        }
+    }
+
+    @Test
+    void theReplayedFaultsCauseTheStaleReads() {
+        assertThat(judgedWithABound(List.of())).contains("\nholds");
+        assertThat(judgedWithABound(ISOLATED)).contains("violated");
+        assertThat(
+                        judgedWithABound(
+                                List.of(
+                                        new LinkSetting("a", "b", false, 2_000),
+                                        new LinkSetting("a", "c", false, 2_000))))
+                .contains("violated");
+    }
+
+    private static String judgedWithABound(List<LinkSetting> links) {
+        return Scenario.play(
+                        scenario(AVAILABLE, new Phase(0, Map.of(), links))
+                                .replace("judge eventual", "judge bounded(1s)"))
+                .actual();
+    }
+}
