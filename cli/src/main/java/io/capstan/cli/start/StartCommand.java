@@ -6,16 +6,20 @@ import io.capstan.cli.common.ExitCode;
 import io.capstan.cli.common.Terminal;
 import io.capstan.cli.config.ConfigCommand;
 import io.capstan.cli.config.ConfigFlags;
+import io.capstan.cli.status.ConsoleSummary;
 import io.capstan.client.net.Address;
+import io.capstan.console.Console;
 import io.capstan.core.Invariant;
 import io.capstan.node.host.NodeExcluded;
 import io.capstan.server.Addresses;
 import io.capstan.server.NodeRunner;
 import io.capstan.server.NodeSettings;
 import io.capstan.server.ProgramClasses;
+import io.capstan.server.RestartableNode;
 import io.capstan.server.config.ConfigError;
 import io.capstan.server.config.ConfigResult;
 import io.capstan.server.config.Configuration;
+import io.capstan.server.config.ConsoleSettings;
 import io.capstan.server.config.NodeSettingsFactory;
 import io.capstan.server.port.PortFailure;
 import io.capstan.server.port.StoreReopenRequired;
@@ -127,12 +131,13 @@ public final class StartCommand implements Callable<Integer> {
                     NodeSettingsFactory.create(configuration, disk == DiskKind.HELD, dialOverrides);
             AsyncLogHandler.install(settings.logFormat(), settings.host().name());
             Transport transport = new Transport();
-            NodeRunner node = start(settings, transport, shutdown);
-            printReady(settings, node);
+            ConsoleSettings console = ConsoleSettings.of(configuration);
+            RestartableNode node = start(settings, console, transport, shutdown);
+            printReady(settings, node.runner());
             ProgramClasses.loadInBackground();
             while (mustRestart(node, shutdown)) {
                 node.close();
-                node = start(settings, transport, shutdown);
+                node = start(settings, console, transport, shutdown);
             }
             return ExitCode.OK;
         } catch (CompletionException failure) {
@@ -143,8 +148,14 @@ public final class StartCommand implements Callable<Integer> {
         }
     }
 
-    private NodeRunner start(NodeSettings settings, Transport transport, Shutdown shutdown) {
-        NodeRunner node = NodeRunner.launch(settings, transport, trustData);
+    private RestartableNode start(
+            NodeSettings settings,
+            ConsoleSettings console,
+            Transport transport,
+            Shutdown shutdown) {
+        RestartableNode node =
+                new RestartableNode(() -> NodeRunner.launch(settings, transport, trustData));
+        Console.mount(node, console, ConsoleSummary::of);
         node.awaitReady();
         shutdown.setAction(() -> {
             node.drain();
@@ -154,7 +165,7 @@ public final class StartCommand implements Callable<Integer> {
     }
 
     /// Waits until the node ends. Returns whether it must be started again in this process.
-    private static boolean mustRestart(NodeRunner node, Shutdown shutdown) {
+    private static boolean mustRestart(RestartableNode node, Shutdown shutdown) {
         try {
             CompletableFuture.anyOf(node.ended(), node.excluded()).join();
             if (node.excluded().isDone()) {
