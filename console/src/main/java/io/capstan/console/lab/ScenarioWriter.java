@@ -40,6 +40,9 @@ final class ScenarioWriter {
 
     String text() {
         List<TranscriptStep> steps = new ArrayList<>(List.of(cluster()));
+        // The lab's tables were in use before its first fault.
+        if (!phases.getFirst().isHealthy())
+            steps.add(new TranscriptStep(List.of(), List.of("load 1s " + level()), ""));
         Phase before = HEALTHY;
         for (int i = 0; i < phases.size(); i++) {
             List<String> commands = changes(before, phases.get(i));

@@ -39,7 +39,16 @@ class ScenarioWriterTest {
                                     3_000,
                                     Map.of("b", State.PAUSED),
                                     List.of(new LinkSetting("a", "c", false, 150))),
-                            new Phase(5_000, Map.of("b", State.STOPPED), List.of()));
+                            new Phase(
+                                    5_000,
+                                    Map.of(
+                                            "a",
+                                            State.STOPPED,
+                                            "b",
+                                            State.STOPPED,
+                                            "c",
+                                            State.STOPPED),
+                                    List.of()));
             assertThat(text)
                     .containsSubsequence(
                             "partition {n1} | {n3}",

@@ -11,12 +11,16 @@ import io.capstan.sim.world.SimNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// The replicas of the scenario's one shard, seen from outside, across all nodes.
 final class ShardView {
     private static final long SECOND = 1_000_000_000L;
 
     private final ScenarioWorld world;
+
+    /// Kept, so that clients can go on while no replica is up.
+    private @Nullable TableId table;
 
     ShardView(ScenarioWorld world) {
         this.world = world;
@@ -42,7 +46,8 @@ final class ShardView {
     }
 
     TableId table() {
-        return descriptor().table();
+        if (table == null || !replicas().isEmpty()) table = descriptor().table();
+        return table;
     }
 
     ReplicaId replicaOn(String name) {
