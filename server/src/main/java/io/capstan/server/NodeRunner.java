@@ -6,7 +6,6 @@ import io.capstan.core.format.ClusterVersion;
 import io.capstan.core.format.SupportedVersions;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.port.Disk;
-import io.capstan.core.port.Network;
 import io.capstan.node.actor.HostObserver;
 import io.capstan.node.catalog.JoinCheck;
 import io.capstan.node.catalog.RemovedNodeNotice;

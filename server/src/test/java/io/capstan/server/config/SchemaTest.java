@@ -85,7 +85,7 @@ class SchemaTest {
     }
 
     private static void checkHasEffect(Setting<?> setting) {
-        NodeSettings usual = NodeSettingsFactory.create(accepted("name = n1"), false, Map.of());
+        List<Object> usual = settings(accepted("name = n1"));
         for (String sample : SAMPLES) {
             boolean another = setting.equals(NodeSchema.NAME);
             List<String> lines =
@@ -95,11 +95,15 @@ class SchemaTest {
             ConfigResult verdict = ConfigLoader.read("node.conf", String.join("\n", lines));
             if (!(verdict instanceof ConfigResult.Accepted(Configuration configuration))) continue;
             if (configuration.text(setting).equals(usualText(setting))) continue;
-            assertThat(NodeSettingsFactory.create(configuration, false, Map.of()))
-                    .isNotEqualTo(usual);
+            assertThat(settings(configuration)).isNotEqualTo(usual);
             return;
         }
         throw new AssertionError("no sample is taken by " + setting.key());
+    }
+
+    private static List<Object> settings(Configuration given) {
+        return List.of(
+                NodeSettingsFactory.create(given, false, Map.of()), ConsoleSettings.of(given));
     }
 
     private static Optional<String> usualText(Setting<?> setting) {
