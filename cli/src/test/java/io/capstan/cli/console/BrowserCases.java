@@ -140,7 +140,7 @@ abstract class BrowserCases {
         browser.awaitText("demo, linearizable: holds");
         browser.enter("Slow");
         browser.enter("Slow n2 to n3");
-        browser.enter("Repair n3 to n2, now +300 ms");
+        browser.enter("Repair n3 to n2, now +400 ms");
         browser.enter("Stop n1");
         browser.enter("Restart n1");
         browser.awaitText("No faults");

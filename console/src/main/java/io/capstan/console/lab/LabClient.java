@@ -38,6 +38,8 @@ final class LabClient {
         this.history = history;
         lane = new Lane(nodes.get(index));
         process = index + 1L;
+        // The clients write in turns, so that a read soon follows each write.
+        operations = index;
     }
 
     Lane lane() {

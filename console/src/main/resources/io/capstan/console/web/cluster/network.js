@@ -49,7 +49,7 @@ export function Network({ nodes, hint, onCross }) {
   return html`
     <svg class="network ${onCross ? 'drawable' : ''}" viewBox="0 0 ${WIDTH} ${HEIGHT}" role="img" ...${onCross && handlers}
       aria-label="The nodes and their links. The grid of links has the same information.">
-      ${links.map(([from, to]) => html`<${Link} from=${from} to=${to} labelled=${nodes.length <= MAX_LABELLED_NODES} />`)}
+      ${links.map(([from, to]) => html`<${Link} from=${from} to=${to} nodes=${nodes.length} />`)}
       ${hint && nodes.length === 3 && html`
         <g class="hint plain"><path d="M80 70Q184 140 288 70" /><text x="68" y="56">draw here</text></g>`}
       ${places.map(place => html`<${Circle} ...${place} scale=${Math.min(1, 7 / nodes.length)} />`)}
@@ -57,13 +57,14 @@ export function Network({ nodes, hint, onCross }) {
     </svg>`;
 }
 
-function Link({ from, to, labelled }) {
+function Link({ from, to, nodes }) {
+  const along = nodes === 4 ? 0.38 : 0.5; // the diagonals of four nodes have the same middle
   const { tone, label } = linkState(from.node, to.node);
   return html`
     <g class=${tone}>
       <line x1=${from.x} y1=${from.y} x2=${to.x} y2=${to.y} />
-      ${labelled && html`
-        <g transform="translate(${(from.x + to.x) / 2} ${(from.y + to.y) / 2})">
+      ${nodes <= MAX_LABELLED_NODES && html`
+        <g transform="translate(${from.x + along * (to.x - from.x)} ${from.y + along * (to.y - from.y)})">
           <rect x="-30" y="-10" width="60" height="20" rx="10" /><text>${label}</text>
         </g>`}
     </g>`;

@@ -5,7 +5,7 @@ import { Button, Card, Grid, Notice, html } from '../ui.js';
 
 const TOOLS = {
   Cut: { cut: true, delayMillis: 0 },
-  Slow: { cut: false, delayMillis: 150 },
+  Slow: { cut: false, delayMillis: 200 },
   Repair: { cut: false, delayMillis: 0 },
 };
 
