@@ -8,10 +8,10 @@ import io.capstan.core.wire.WireWriter;
 public final class StorageKeys {
     public static final int PREFIX_BYTES = Integer.BYTES;
 
-    static final Bytes CATALOG_VERSION = internal('v');
-    static final Bytes CATALOG_ENTRIES = internal('e');
-    static final Bytes NEXT_ID = internal('i');
-    static final Bytes GARBAGE = internal('g');
+    public static final Bytes CATALOG_VERSION = internal('v');
+    public static final Bytes CATALOG_ENTRIES = internal('e');
+    public static final Bytes NEXT_ID = internal('i');
+    public static final Bytes GARBAGE = internal('g');
     private static final Bytes TABLE_VERSIONS = internal('t');
     private static final Bytes SEQUENCE_COUNTERS = internal('s');
 
