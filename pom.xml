@@ -22,6 +22,7 @@
     <module>client</module>
     <module>sql</module>
     <module>gateway</module>
+    <module>backup</module>
     <module>checker</module>
     <module>sim</module>
     <module>server</module>
@@ -58,6 +59,8 @@
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <pgjdbc.version>42.7.14</pgjdbc.version>
     <jline.version>4.5.0</jline.version>
+    <awssdk.version>2.59.7</awssdk.version>
+    <slf4j.version>2.0.18</slf4j.version>
     <hikari.version>7.1.0</hikari.version>
     <hibernate.version>7.1.0.Final</hibernate.version>
     <jmh.version>1.37</jmh.version>
@@ -79,6 +82,7 @@
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-client</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-sql</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-gateway</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.capstan</groupId><artifactId>capstan-backup</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-checker</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-sim</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-server</artifactId><version>${project.version}</version></dependency>
@@ -96,6 +100,7 @@
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
       <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><version>${pgjdbc.version}</version></dependency>
       <dependency><groupId>org.jline</groupId><artifactId>jline</artifactId><version>${jline.version}</version></dependency>
+      <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>${slf4j.version}</version></dependency>
       <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><version>${assertj.version}</version></dependency>
       <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><version>${archunit.version}</version></dependency>
     </dependencies>

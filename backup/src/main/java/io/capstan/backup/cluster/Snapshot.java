@@ -1,0 +1,190 @@
+package io.capstan.backup.cluster;
+
+import io.capstan.backup.BackupException;
+import io.capstan.backup.row.RowCursor;
+import io.capstan.client.net.CapstanClient;
+import io.capstan.client.net.CapstanException;
+import io.capstan.client.net.Transaction;
+import io.capstan.core.Bytes;
+import io.capstan.core.catalog.CatalogKeys;
+import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.consistency.Consistency;
+import io.capstan.core.consistency.Durations;
+import io.capstan.core.format.Feature;
+import io.capstan.core.id.TableId;
+import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Outcome;
+import io.capstan.core.request.TransactionQuery;
+import io.capstan.core.request.TransactionResult;
+import io.capstan.core.shard.KeyRange;
+import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.core.time.HybridTime;
+import io.capstan.core.transaction.ReadTarget;
+import io.capstan.core.transaction.ReadTime;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/// Some tables of a cluster as of one timestamp. Quorum tables keep no old versions, so their
+/// current rows are read.
+///
+/// If a shard has dropped the versions of that time, reading goes on with newer ones, and the
+/// snapshot is no longer [consistent][#inconsistency]. With a time that the user chose, it fails.
+public final class Snapshot {
+    private final CapstanClient client;
+    private final List<TableEntry> tables;
+    private final boolean hasTransactions;
+    private final boolean isTimeChosen;
+    private final HybridTime time;
+    private Optional<String> inconsistency = Optional.empty();
+
+    /// Takes a snapshot as of `at`, or else one that includes everything acknowledged so far.
+    public Snapshot(CapstanClient client, TableSelection selection, Optional<Instant> at) {
+        this.client = client;
+        tables = selectedTables(client, selection);
+        hasTransactions = hasTransactions(client);
+        isTimeChosen = at.isPresent();
+        HybridTime now = hasTransactions ? newestTime() : clusterTime(client);
+        time = at.map(chosen -> checked(chosen, now)).orElse(now);
+        if (!tables.equals(selectedTables(client, selection)))
+            inconsistency = Optional.of("a table was created, altered or dropped");
+    }
+
+    /// Those first that lose their old versions first.
+    private static List<TableEntry> selectedTables(CapstanClient client, TableSelection selection) {
+        List<TableEntry> all =
+                client.tables().stream()
+                        .filter(table -> !table.id().equals(TableId.SYSTEM))
+                        .sorted(
+                                Comparator.comparing(Snapshot::isQuorum)
+                                        .thenComparing(table -> table.policy().versionAge()))
+                        .toList();
+        return selection.select(all, TableEntry::name, "the cluster");
+    }
+
+    private static boolean isQuorum(TableEntry table) {
+        return table.policy().quorum().isPresent();
+    }
+
+    /// Asks the catalog, because nodes of the first release do not answer requests they do not
+    /// know.
+    private static boolean hasTransactions(CapstanClient client) {
+        return client.systemTable()
+                .get(CatalogKeys.CLUSTER_VERSION)
+                .filter(row -> row.value().longAt(0) >= Feature.TRANSACTIONS.since())
+                .isPresent();
+    }
+
+    private static HybridTime clusterTime(CapstanClient client) {
+        try (Transaction empty = client.begin()) {
+            return HybridTime.ofMillis(empty.id().startMillis());
+        }
+    }
+
+    /// Asks every shard, because its clock may be ahead of the others.
+    private HybridTime newestTime() {
+        Set<TableId> ids =
+                tables.stream()
+                        .filter(table -> !isQuorum(table))
+                        .map(TableEntry::id)
+                        .collect(Collectors.toSet());
+        HybridTime newest = clusterTime(client);
+        for (ShardDescriptor shard : client.shards())
+            if (ids.contains(shard.table()))
+                newest =
+                        HybridTime.max(
+                                newest,
+                                read(
+                                                shard.table(),
+                                                shard.range().from(),
+                                                1,
+                                                ReadTime.atLeast(HybridTime.ZERO))
+                                        .stamp());
+        return newest;
+    }
+
+    private HybridTime checked(Instant at, HybridTime now) {
+        if (!hasTransactions)
+            throw new BackupException("--at needs cluster version 4; run `capstan upgrade finish`");
+        Instant present = Instant.ofEpochMilli(now.millis());
+        if (at.isAfter(present))
+            throw new BackupException("%s is in the future; name a time before %s", at, present);
+        return HybridTime.ofMillis(Math.max(1, at.toEpochMilli()) + 1).previous();
+    }
+
+    public HybridTime time() {
+        return time;
+    }
+
+    public List<TableEntry> tables() {
+        return tables;
+    }
+
+    /// Whether the table is read as of [#time].
+    public boolean isPointInTime(TableEntry table) {
+        return hasTransactions && !isQuorum(table);
+    }
+
+    /// Why the rows read so far may have only a part of some transaction.
+    public Optional<String> inconsistency() {
+        return hasTransactions || !hasTransactions(client)
+                ? inconsistency
+                : Optional.of("the cluster's version was raised");
+    }
+
+    public RowCursor read(TableEntry table) {
+        return isPointInTime(table)
+                ? new TableCursor(table.policy(), start -> page(table, start))
+                : new CurrentRows(client.table(table.name())).read();
+    }
+
+    private CapstanClient.Page page(TableEntry table, Bytes start) {
+        if (inconsistency.isPresent()) return page(table, start, ReadTime.atLeast(time));
+        try {
+            return page(table, start, ReadTime.exactly(time));
+        } catch (CapstanException e) {
+            if (!e.code().equals(Optional.of(ErrorCode.LEVEL_UNAVAILABLE))) throw e;
+            String why =
+                    "table "
+                            + table.name()
+                            + " no longer has the versions of "
+                            + Instant.ofEpochMilli(time.millis())
+                            + " (version_age="
+                            + Durations.format(table.policy().versionAge())
+                            + ")";
+            if (isTimeChosen)
+                throw new BackupException("%s; name a later time, or restore a backup", why);
+            inconsistency = Optional.of(why);
+            return page(table, start);
+        }
+    }
+
+    private CapstanClient.Page page(TableEntry table, Bytes start, ReadTime at) {
+        var found =
+                (TransactionResult.RowsRead)
+                        read(table.id(), start, TableCursor.PAGE_ROWS, at).result();
+        return new CapstanClient.Page(
+                found.rows(), found.page().orElseThrow().routingKeys().until());
+    }
+
+    /// Not a `Transaction`, which ends after an hour and cannot be given a time.
+    private Outcome.Done read(TableId table, Bytes start, int limit, ReadTime at) {
+        var query =
+                new TransactionQuery.Read(
+                        new ReadTarget.Page(KeyRange.ALL, start, limit), at, Optional.empty());
+        return Calls.read(() ->
+                switch (Calls.await(client.submit(table, Consistency.LINEARIZABLE, query))
+                        .outcome()) {
+                    case Outcome.Done done -> done;
+                    case Outcome.Refused refused ->
+                            throw CapstanException.refused(refused.code(), refused.message());
+                    case Outcome.Unknown _, Outcome.Redirected _ ->
+                            throw CapstanException.refused(
+                                    ErrorCode.NO_ANSWER,
+                                    "a read got no answer; check `capstan status`");
+                });
+    }
+}

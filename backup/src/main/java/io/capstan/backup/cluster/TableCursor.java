@@ -1,0 +1,59 @@
+package io.capstan.backup.cluster;
+
+import io.capstan.backup.row.RowCursor;
+import io.capstan.backup.row.SavedRow;
+import io.capstan.client.net.CapstanClient;
+import io.capstan.core.Bytes;
+import io.capstan.core.consistency.QuorumPolicy;
+import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.request.Row;
+import io.capstan.core.shard.Partitioning;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Reads a whole table, one page at a time.
+final class TableCursor implements RowCursor {
+    /// Small enough not to hold up the other requests of a node.
+    static final int PAGE_ROWS = 1024;
+
+    private final Partitioning partitioning;
+    private final Duration ttl;
+    private final Function<Bytes, CapstanClient.Page> pages;
+    private final Deque<Row> rows = new ArrayDeque<>();
+
+    /// Null after the last page.
+    private @Nullable Bytes continuation = Bytes.EMPTY;
+
+    TableCursor(TablePolicy policy, Function<Bytes, CapstanClient.Page> pages) {
+        partitioning = policy.partitioning();
+        ttl = policy.quorum().map(QuorumPolicy::ttl).orElse(Duration.ZERO);
+        this.pages = pages;
+    }
+
+    @Override
+    public @Nullable SavedRow next() {
+        while (rows.isEmpty()) {
+            if (continuation == null) return null;
+            CapstanClient.Page page = pages.apply(continuation);
+            rows.addAll(page.rows());
+            continuation = page.more().isEmpty() ? null : page.more();
+        }
+        Bytes key = rows.getFirst().key();
+        List<SavedRow.Value> values = new ArrayList<>(1);
+        while (!rows.isEmpty() && rows.getFirst().key().equals(key))
+            values.add(value(rows.removeFirst()));
+        return new SavedRow(partitioning.routingKey(key), values);
+    }
+
+    /// The table's ttl becomes the value's own expiry, so that a restore does not prolong its life.
+    private SavedRow.Value value(Row row) {
+        boolean usesTtl = !row.expires() && !ttl.isZero();
+        return new SavedRow.Value(
+                row.value(), usesTtl ? row.version().plusMillis(ttl.toMillis()) : row.expiry());
+    }
+}

@@ -1,0 +1,36 @@
+package io.capstan.backup.cluster;
+
+import io.capstan.backup.BackupException;
+import java.util.List;
+import java.util.function.Function;
+
+/// The tables that a user named; all if there are no names. `sql.NAME` stands for all tables of
+/// that SQL database, which are useless without each other.
+public record TableSelection(List<String> names) {
+    public static final TableSelection ALL = new TableSelection(List.of());
+
+    /// The name by which users select this table.
+    public static String nameFor(String table) {
+        return table.replaceFirst("^(sql\\.[^.]+)\\..*", "$1");
+    }
+
+    /// Refuses a name that selects nothing. `place` says for that message where the tables are.
+    public <T> List<T> select(List<T> tables, Function<T, String> nameOf, String place) {
+        List<String> known =
+                tables.stream()
+                        .map(nameOf)
+                        .map(TableSelection::nameFor)
+                        .distinct()
+                        .sorted()
+                        .toList();
+        for (String name : names)
+            if (!known.contains(name))
+                throw new BackupException(
+                        "%s has no table '%s'; choose from %s. SQL tables go with their database,"
+                                + " sql.NAME",
+                        place, name, known);
+        return tables.stream()
+                .filter(table -> names.isEmpty() || names.contains(nameFor(nameOf.apply(table))))
+                .toList();
+    }
+}

@@ -1,0 +1,97 @@
+package io.capstan.backup.cluster;
+
+import io.capstan.backup.row.SavedRow;
+import io.capstan.client.Requests;
+import io.capstan.client.net.CapstanClient;
+import io.capstan.client.net.Table;
+import io.capstan.core.Bytes;
+import io.capstan.core.consistency.QuorumPolicy;
+import io.capstan.core.request.Expiry;
+import io.capstan.core.request.Mutation;
+import io.capstan.core.request.Outcome;
+import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.core.time.HybridTime;
+import io.capstan.core.version.ConflictRule;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/// Writes sorted rows to a table, in batches that each stay within a shard.
+public final class TableWriter {
+    /// A batch is sent when it reaches either size.
+    private static final int BATCH_ROWS = 256;
+
+    private static final int BATCH_BYTES = 256 << 10;
+
+    /// With so many requests in flight, the writer waits for the oldest.
+    private static final int MAX_IN_FLIGHT = 16;
+
+    private final Table table;
+    private final CurrentRows currentRows;
+    private final boolean keepsSiblings;
+    private final int batchRows;
+    private final NavigableSet<Bytes> shardStarts = new TreeSet<>();
+    private final List<Mutation> batch = new ArrayList<>();
+    private final Deque<CompletionStage<Outcome.Done>> inFlight = new ArrayDeque<>();
+    private @Nullable Bytes batchShard;
+    private int batchBytes;
+
+    public TableWriter(CapstanClient client, Table table) {
+        this.table = table;
+        currentRows = new CurrentRows(table);
+        Optional<QuorumPolicy> quorum = table.policy().quorum();
+        keepsSiblings =
+                quorum.filter(policy -> policy.conflict() == ConflictRule.SIBLINGS).isPresent();
+        batchRows =
+                keepsSiblings || quorum.filter(QuorumPolicy::conditional).isPresent()
+                        ? 1
+                        : BATCH_ROWS;
+        for (ShardDescriptor shard : client.shards())
+            if (shard.table().equals(table.id())) shardStarts.add(shard.range().from());
+    }
+
+    public void replace(SavedRow current, SavedRow wanted) {
+        Bytes shard = shardStarts.floor(wanted.routingKey());
+        if (!Objects.equals(shard, batchShard)) send();
+        batchShard = shard;
+        // A copy, because a slice would keep its whole page in memory.
+        Bytes key = Bytes.wrap(table.policy().partitioning().key(wanted.routingKey()).toArray());
+        Bytes context =
+                keepsSiblings && !current.isDeleted() ? currentRows.context(key) : Bytes.EMPTY;
+        if (wanted.isDeleted()) add(new Mutation.Delete(key, context), 0);
+        for (SavedRow.Value value : wanted.values()) {
+            Expiry expiry =
+                    value.expiry().equals(HybridTime.ZERO)
+                            ? Expiry.NONE
+                            : new Expiry.At(value.expiry());
+            add(new Mutation.Put(key, value.bytes(), context, expiry), value.bytes().length());
+        }
+    }
+
+    private void add(Mutation write, int valueBytes) {
+        batch.add(write);
+        batchBytes += write.key().length() + valueBytes;
+        if (batch.size() >= batchRows || batchBytes >= BATCH_BYTES) send();
+    }
+
+    private void send() {
+        if (batch.isEmpty()) return;
+        if (inFlight.size() >= MAX_IN_FLIGHT) Calls.await(inFlight.removeFirst());
+        inFlight.add(table.command(Requests.operation(List.of(), List.copyOf(batch))));
+        batch.clear();
+        batchBytes = 0;
+    }
+
+    /// Returns when all rows are acknowledged.
+    public void flush() {
+        send();
+        while (!inFlight.isEmpty()) Calls.await(inFlight.removeFirst());
+    }
+}

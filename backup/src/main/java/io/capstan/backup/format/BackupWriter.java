@@ -1,0 +1,95 @@
+package io.capstan.backup.format;
+
+import io.capstan.backup.BackupException;
+import io.capstan.backup.row.SavedRow;
+import io.capstan.backup.store.Target;
+import io.capstan.core.Bytes;
+import io.capstan.core.shard.Partitioning;
+import io.capstan.core.time.HybridTime;
+import io.capstan.core.wire.WireWriter;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.zip.Deflater;
+import java.util.zip.DeflaterOutputStream;
+
+/// Writes the files of one new backup. If it is closed before [#commit], it deletes them.
+///
+/// A data file is a zlib stream of rows: the key, the number of values, and each value with its
+/// expiry.
+public final class BackupWriter implements AutoCloseable {
+    /// A file ends with the row that reaches this size, before compression.
+    private static final int FILE_BYTES = 4 << 20;
+
+    private final Target target;
+    private final String id;
+    private final WireWriter rows = new WireWriter();
+    private final List<DataFile> layer = new ArrayList<>();
+    private final List<String> uncommitted = new ArrayList<>();
+
+    public BackupWriter(Target target, HybridTime start) {
+        this.target = target;
+        id = Backups.newId(start);
+    }
+
+    /// Adds a row to the current layer.
+    public void add(SavedRow row, Partitioning partitioning) {
+        rows.bytes(partitioning.key(row.routingKey())).varint(row.values().size());
+        for (SavedRow.Value value : row.values())
+            rows.bytes(value.bytes()).varint(value.expiry().value());
+        if (rows.size() >= FILE_BYTES) endFile();
+    }
+
+    /// Returns the files of the current layer, and begins the next.
+    public List<DataFile> endLayer() {
+        if (rows.size() > 0) endFile();
+        List<DataFile> files = List.copyOf(layer);
+        layer.clear();
+        return files;
+    }
+
+    private void endFile() {
+        byte[] content = compress(rows.view(0));
+        rows.clear();
+        DataFile file =
+                new DataFile(
+                        id, uncommitted.size() + 1, content.length, Sha256.of(Bytes.wrap(content)));
+        write(file.name(), content);
+        layer.add(file);
+    }
+
+    private static byte[] compress(Bytes content) {
+        var compressed = new ByteArrayOutputStream();
+        try (var deflater = new Deflater(Deflater.BEST_SPEED);
+                var out = new DeflaterOutputStream(compressed, deflater)) {
+            out.write(content.toArray());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return compressed.toByteArray();
+    }
+
+    public Manifest commit(HybridTime time, List<SavedTable> tables) {
+        Manifest manifest = new Manifest(id, time, tables);
+        byte[] content = ManifestFile.encode(manifest);
+        if (content.length > Backups.MAX_MANIFEST_BYTES)
+            throw new BackupException("the backup has too many files; save fewer tables at a time");
+        for (String name : Backups.manifestNames(id)) write(name, content);
+        uncommitted.clear();
+        return manifest;
+    }
+
+    /// A write that fails may still have created the file.
+    private void write(String name, byte[] content) {
+        uncommitted.add(name);
+        target.write(name, content);
+    }
+
+    /// Deletes the newest file first, so that no manifest outlives its data.
+    @Override
+    public void close() {
+        uncommitted.reversed().forEach(target::delete);
+    }
+}

@@ -1,0 +1,107 @@
+package io.capstan.backup.format;
+
+import io.capstan.backup.BackupException;
+import io.capstan.backup.store.Target;
+import io.capstan.core.time.HybridTime;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// Finds the backups in a target. Their ids begin with their start in UTC, so they sort by age.
+public record Backups(Target target) {
+    /// Stands for the id of the newest complete backup.
+    public static final String LATEST = "latest";
+
+    /// Enough for four million data files; a larger backup fails.
+    static final int MAX_MANIFEST_BYTES = 256 << 20;
+
+    private static final Pattern ID = Pattern.compile("\\d{8}-\\d{6}\\.\\d{3}-[0-9a-f]{4}");
+    private static final DateTimeFormatter ID_TIME =
+            DateTimeFormatter.ofPattern("uuuuMMdd-HHmmss.SSS-", Locale.ROOT)
+                    .withZone(ZoneOffset.UTC);
+
+    /// The folder of a backup: its manifest if a copy is intact, and what is wrong with the copies.
+    public record Folder(String id, Optional<Manifest> manifest, List<String> damage) {
+        /// Whether the backup is still running or was interrupted.
+        public boolean isIncomplete() {
+            return manifest.isEmpty() && damage.isEmpty();
+        }
+
+        public Manifest requireManifest() {
+            return manifest.orElseThrow(() ->
+                    new BackupException(
+                            "%s; use another backup",
+                            isIncomplete()
+                                    ? id + " is incomplete: it is still running or was interrupted"
+                                    : String.join("; ", damage)));
+        }
+    }
+
+    static String newId(HybridTime start) {
+        return ID_TIME.format(Instant.ofEpochMilli(start.millis()))
+                + HexFormat.of().toHexDigits((short) ThreadLocalRandom.current().nextInt());
+    }
+
+    static boolean isId(String text) {
+        return ID.matcher(text).matches();
+    }
+
+    static List<String> manifestNames(String id) {
+        return List.of(id + "/manifest", id + "/manifest.copy");
+    }
+
+    /// All backups, oldest first.
+    public Stream<Folder> list() {
+        return ids().stream().map(this::open);
+    }
+
+    /// The backup with this id, or [#LATEST].
+    public Folder find(String id) {
+        if (id.equals(LATEST))
+            return ids().reversed().stream()
+                    .map(this::open)
+                    .filter(folder -> !folder.isIncomplete())
+                    .findFirst()
+                    .orElseThrow(() ->
+                            new BackupException(
+                                    "%s has no complete backup; name the target that `backup"
+                                            + " create` got, or create a full backup there",
+                                    target));
+        if (ids().contains(id)) return open(id);
+        throw new BackupException(
+                "%s has no backup %s; `capstan backup list` shows the ids", target, id);
+    }
+
+    private List<String> ids() {
+        return target.folders().stream().filter(Backups::isId).sorted().toList();
+    }
+
+    private Folder open(String id) {
+        Optional<Manifest> manifest = Optional.empty();
+        List<String> damage = new ArrayList<>();
+        boolean anyExists = false;
+        for (String name : manifestNames(id)) {
+            Optional<byte[]> content = target.read(name, MAX_MANIFEST_BYTES);
+            anyExists |= content.isPresent();
+            try {
+                manifest =
+                        Optional.of(
+                                ManifestFile.decode(
+                                        name,
+                                        content.orElseThrow(() ->
+                                                new DamagedFileException(name, "it is missing"))));
+            } catch (DamagedFileException e) {
+                damage.add(String.valueOf(e.getMessage()));
+            }
+        }
+        return new Folder(id, manifest, anyExists ? damage : List.of());
+    }
+}

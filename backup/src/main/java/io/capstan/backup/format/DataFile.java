@@ -1,0 +1,38 @@
+package io.capstan.backup.format;
+
+import io.capstan.backup.store.Target;
+import io.capstan.core.Bytes;
+import java.util.Locale;
+import java.util.Optional;
+
+/// What a manifest knows of one file of rows.
+///
+/// @param backup the id of the backup in whose folder it is
+public record DataFile(String backup, int number, int sizeBytes, Bytes checksum) {
+    public String name() {
+        return String.format(Locale.ROOT, "%s/%06d.rows", backup, number);
+    }
+
+    /// The verified content.
+    byte[] read(Target target) {
+        byte[] content =
+                target.read(name(), sizeBytes + 1)
+                        .orElseThrow(() -> new DamagedFileException(name(), "it is missing"));
+        if (content.length < sizeBytes)
+            throw new DamagedFileException(
+                    name(), "it is truncated to " + content.length + " of " + sizeBytes + " bytes");
+        if (!Sha256.of(Bytes.wrap(content)).equals(checksum))
+            throw new DamagedFileException(name(), "its checksum is wrong");
+        return content;
+    }
+
+    /// Reads the file, and says what is wrong with it.
+    public Optional<String> findDamage(Target target) {
+        try {
+            var _ = read(target);
+            return Optional.empty();
+        } catch (DamagedFileException e) {
+            return Optional.ofNullable(e.getMessage());
+        }
+    }
+}

@@ -1,0 +1,41 @@
+package io.capstan.backup.format;
+
+import io.capstan.core.time.HybridTime;
+import java.time.Instant;
+import java.util.List;
+
+/// The content of a complete backup. It also lists the files that it shares with earlier backups,
+/// so a restore needs no other manifest.
+///
+/// @param time as of which the `raft` tables were read
+public record Manifest(String id, HybridTime time, List<SavedTable> tables) {
+    public Instant instant() {
+        return Instant.ofEpochMilli(time.millis());
+    }
+
+    public List<DataFile> files() {
+        return tables.stream().flatMap(table -> table.files().stream()).toList();
+    }
+
+    public long rows() {
+        return tables.stream().mapToLong(SavedTable::rows).sum();
+    }
+
+    /// The size of the data files in its own folder.
+    public long ownBytes() {
+        return files().stream()
+                .filter(file -> file.backup().equals(id))
+                .mapToLong(DataFile::sizeBytes)
+                .sum();
+    }
+
+    /// The other backups whose files it uses.
+    public List<String> needs() {
+        return files().stream()
+                .map(DataFile::backup)
+                .filter(other -> !other.equals(id))
+                .distinct()
+                .sorted()
+                .toList();
+    }
+}

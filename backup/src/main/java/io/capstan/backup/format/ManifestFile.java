@@ -1,0 +1,91 @@
+package io.capstan.backup.format;
+
+import io.capstan.backup.BackupException;
+import io.capstan.core.Bytes;
+import io.capstan.core.time.HybridTime;
+import io.capstan.core.wire.WireReader;
+import io.capstan.core.wire.WireWriter;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/// The bytes of a manifest. In every format they begin with `MAGIC` and the format's number, and
+/// end with the SHA-256 of all before it. The number also applies to the data files.
+final class ManifestFile {
+    private static final Bytes MAGIC = Bytes.utf8("capstan backup\n");
+    private static final int FORMAT = 1;
+
+    private ManifestFile() {}
+
+    static byte[] encode(Manifest manifest) {
+        WireWriter out = new WireWriter().raw(MAGIC).varint(FORMAT);
+        out.text(manifest.id()).i64(manifest.time().value());
+        writeList(out, manifest.tables(), table -> writeTable(out, table));
+        Bytes body = out.take();
+        return body.concat(Sha256.of(body)).toArray();
+    }
+
+    static Manifest decode(String name, byte[] content) {
+        Bytes all = Bytes.wrap(content);
+        Bytes body = all.slice(0, Math.max(0, all.length() - Sha256.BYTES));
+        if (!body.startsWith(MAGIC)
+                || !Sha256.of(body).equals(all.slice(body.length(), all.length())))
+            throw new DamagedFileException(name, "its checksum is wrong");
+        WireReader in = new WireReader(body.slice(MAGIC.length(), body.length()));
+        long format = in.varint();
+        if (format != FORMAT)
+            throw new BackupException(
+                    "%s has format %d, and this program reads formats up to %d; use a newer"
+                            + " Capstan",
+                    name, format, FORMAT);
+        Manifest manifest =
+                new Manifest(
+                        in.text(), new HybridTime(in.i64()), readList(in, () -> readTable(in)));
+        in.requireEnd();
+        if (!manifest.files().stream().map(DataFile::backup).allMatch(Backups::isId))
+            throw new DamagedFileException(name, "it names a file outside the backups");
+        return manifest;
+    }
+
+    private static void writeTable(WireWriter out, SavedTable table) {
+        out.text(table.name());
+        writeList(
+                out,
+                table.options().entrySet(),
+                option -> out.text(option.getKey()).text(option.getValue()));
+        out.varint(table.rows());
+        writeList(
+                out, table.layers(), layer -> writeList(out, layer, file -> writeFile(out, file)));
+    }
+
+    private static SavedTable readTable(WireReader in) {
+        String name = in.text();
+        Map<String, String> options = new TreeMap<>();
+        for (int left = in.count(); left > 0; left--) options.put(in.text(), in.text());
+        return new SavedTable(
+                name, options, in.varint(), readList(in, () -> readList(in, () -> readFile(in))));
+    }
+
+    private static void writeFile(WireWriter out, DataFile file) {
+        out.text(file.backup()).varint(file.number()).varint(file.sizeBytes()).raw(file.checksum());
+    }
+
+    private static DataFile readFile(WireReader in) {
+        return new DataFile(in.text(), in.varintAsInt(), in.varintAsInt(), in.raw(Sha256.BYTES));
+    }
+
+    private static <T> void writeList(WireWriter out, Collection<T> elements, Consumer<T> write) {
+        out.varint(elements.size());
+        elements.forEach(write);
+    }
+
+    private static <T> List<T> readList(WireReader in, Supplier<T> read) {
+        List<T> elements = new ArrayList<>();
+        for (int left = in.count(); left > 0; left--) elements.add(read.get());
+        return elements;
+    }
+}

@@ -1,0 +1,58 @@
+package io.capstan.backup.format;
+
+import io.capstan.backup.row.RowCursor;
+import io.capstan.backup.store.Target;
+import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.policy.PolicyOptions;
+import io.capstan.core.shard.Partitioning;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/// One table in a backup.
+///
+/// @param options its policy, as `table create` takes it
+/// @param rows how many keys have a value
+/// @param layers oldest first. A layer is a sorted run of rows, and holds the differences from the
+///   layers before it.
+public record SavedTable(
+        String name, Map<String, String> options, long rows, List<List<DataFile>> layers) {
+    public static SavedTable empty(String name, TablePolicy policy) {
+        return new SavedTable(name, PolicyOptions.toOptions(policy), 0, List.of());
+    }
+
+    public Partitioning partitioning() {
+        return "range".equals(options.get("partitioning")) ? Partitioning.RANGE : Partitioning.HASH;
+    }
+
+    public List<DataFile> files() {
+        return layers.stream().flatMap(List::stream).toList();
+    }
+
+    public SavedTable withLayers(List<List<DataFile>> others) {
+        return new SavedTable(name, options, rows, others);
+    }
+
+    /// The table after these changes, which leave it with `rowsAfter` rows.
+    public SavedTable withChanges(List<DataFile> layer, long rowsAfter) {
+        List<List<DataFile>> all = new ArrayList<>(layers);
+        if (!layer.isEmpty()) all.add(layer);
+        return new SavedTable(name, options, rowsAfter, all);
+    }
+
+    public SavedTable without(DataFile file) {
+        return withLayers(
+                layers.stream()
+                        .map(layer -> layer.stream().filter(each -> !each.equals(file)).toList())
+                        .toList());
+    }
+
+    /// The rows that have a value. The cursor holds one file of each layer in memory.
+    public RowCursor read(Target target) {
+        RowCursor merged = RowCursor.empty();
+        // Newest first, so that the rows of the large first layer pass through only one merge.
+        for (List<DataFile> layer : layers.reversed())
+            merged = new LayerReader(target, layer, partitioning()).overlaidWith(merged);
+        return merged.filter(row -> !row.isDeleted());
+    }
+}

@@ -1,0 +1,140 @@
+package io.capstan.backup.job;
+
+import io.capstan.backup.BackupException;
+import io.capstan.backup.cluster.Snapshot;
+import io.capstan.backup.cluster.SqlCatalog;
+import io.capstan.backup.cluster.TableSelection;
+import io.capstan.backup.format.BackupWriter;
+import io.capstan.backup.format.Manifest;
+import io.capstan.backup.format.SavedTable;
+import io.capstan.backup.row.RowCursor;
+import io.capstan.backup.store.Target;
+import io.capstan.client.net.CapstanClient;
+import io.capstan.client.net.CapstanException;
+import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.request.ErrorCode;
+import io.capstan.core.shard.Partitioning;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
+
+/// Creates one backup. A pass compares a snapshot with what is saved so far, and saves the
+/// differences as a new layer. A full backup starts from nothing, an incremental one from an
+/// earlier backup. So deletions are found however old they are.
+///
+/// Invariant: a backup is committed only after a pass that read one consistent snapshot. If a pass
+/// outlives its snapshot, the next one has little left to write, and is throttled only for that.
+public final class BackupJob {
+    /// The backup fails after so many inconsistent passes.
+    private static final int MAX_PASSES = 4;
+
+    /// A table with so many layers is saved in full again. This bounds the memory of readers.
+    private static final int MAX_LAYERS = 32;
+
+    private final CapstanClient client;
+    private final Target target;
+    private final Progress progress;
+    private final Map<String, SavedTable> saved = new TreeMap<>();
+    private int pass;
+
+    public BackupJob(CapstanClient client, Target target, Progress progress) {
+        this.client = client;
+        this.target = target;
+        this.progress = progress;
+    }
+
+    /// Saves the tables as of `at`, or else as of now.
+    public Manifest run(TableSelection selection, Optional<Manifest> since, Optional<Instant> at) {
+        for (SavedTable table : since.map(Manifest::tables).orElse(List.of()))
+            if (table.layers().size() < MAX_LAYERS) saved.put(table.name(), table);
+        Snapshot snapshot = new Snapshot(client, selection, at);
+        reportExceptions(snapshot, at.isPresent());
+        try (BackupWriter writer = new BackupWriter(target, snapshot.time())) {
+            for (pass = 1; ; pass++) {
+                Optional<String> problem = saveAll(snapshot, writer);
+                if (problem.isEmpty()) break;
+                if (pass == MAX_PASSES)
+                    throw new BackupException(
+                            "no consistent backup after %d passes: %s; raise --rate or version_age,"
+                                    + " or save fewer tables at a time",
+                            pass, problem.get());
+                progress.notice(problem.get() + "; catching up to a newer snapshot");
+                snapshot = new Snapshot(client, selection, at);
+            }
+            saved.keySet().retainAll(snapshot.tables().stream().map(TableEntry::name).toList());
+            if (at.isPresent()) requireSqlStorage();
+            return writer.commit(snapshot.time(), List.copyOf(saved.values()));
+        }
+    }
+
+    private void reportExceptions(Snapshot snapshot, boolean isTimeChosen) {
+        for (TableEntry table : snapshot.tables()) {
+            if (snapshot.isPointInTime(table)) continue;
+            if (table.policy().quorum().isEmpty())
+                progress.notice(
+                        table.name()
+                                + " is not saved as of one time: that needs cluster version 4");
+            else if (isTimeChosen)
+                progress.notice(
+                        table.name()
+                                + " is taken as it is now: quorum tables keep no old versions");
+        }
+    }
+
+    /// Returns why another pass is needed.
+    private Optional<String> saveAll(Snapshot snapshot, BackupWriter writer) {
+        List<TableEntry> tables = snapshot.tables();
+        for (int i = 0; i < tables.size(); i++) {
+            TableEntry table = tables.get(i);
+            progress.begin(
+                    "saving " + table.name() + ", table " + (i + 1) + " of " + tables.size(),
+                    "rows");
+            try {
+                saved.put(table.name(), save(base(table), snapshot.read(table), writer));
+            } catch (CapstanException e) {
+                if (!e.code().equals(Optional.of(ErrorCode.UNKNOWN_TABLE)))
+                    throw new BackupException(
+                            "cannot read table %s: %s; check `capstan status`, or choose other"
+                                    + " tables with --table",
+                            table.name(), e.getMessage());
+                var _ = writer.endLayer();
+                return Optional.of("table " + table.name() + " was dropped");
+            }
+        }
+        return snapshot.inconsistency();
+    }
+
+    /// Any earlier table of this name will do, if its rows are in the same order.
+    private SavedTable base(TableEntry table) {
+        SavedTable empty = SavedTable.empty(table.name(), table.policy());
+        SavedTable earlier = saved.getOrDefault(table.name(), empty);
+        return earlier.partitioning() == empty.partitioning()
+                ? empty.withLayers(earlier.layers())
+                : empty;
+    }
+
+    private SavedTable save(SavedTable base, RowCursor live, BackupWriter writer) {
+        Partitioning partitioning = base.partitioning();
+        AtomicLong rows = new AtomicLong();
+        base.read(target)
+                .compareWith(
+                        live,
+                        (before, now) -> {
+                            boolean changed = !before.equals(now);
+                            if (changed) writer.add(now, partitioning);
+                            if (changed || pass == 1) progress.throttle();
+                            if (!now.isDeleted()) rows.incrementAndGet();
+                            progress.advance();
+                        });
+        return base.withChanges(writer.endLayer(), rows.get());
+    }
+
+    private void requireSqlStorage() {
+        for (SavedTable table : saved.values())
+            if (SqlCatalog.isIn(table.name()))
+                new SqlCatalog(table.read(target), name -> name).requireStorageIn(saved.keySet());
+    }
+}

@@ -1,0 +1,55 @@
+package io.capstan.backup.job;
+
+import java.time.Duration;
+import java.util.Locale;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+
+/// How far a job is, and how fast it may go. Any thread may call [#text].
+public final class Progress {
+    /// After a stall, a job makes up for at most this much time.
+    private static final long MAX_BURST_NANOS = 100_000_000;
+
+    private final long nanosPerRow;
+    private final Consumer<String> notices;
+    private final AtomicLong done = new AtomicLong();
+    private volatile String step = "starting";
+    private volatile String unit = "rows";
+    private long dueNanos = System.nanoTime();
+
+    /// Creates the progress of a job; a rate of 0 is no limit.
+    public Progress(long rowsPerSecond, Consumer<String> notices) {
+        nanosPerRow = rowsPerSecond == 0 ? 0 : Duration.ofSeconds(1).toNanos() / rowsPerSecond;
+        this.notices = notices;
+    }
+
+    public String text() {
+        return String.format(Locale.ROOT, "%s: %,d %s", step, done.get(), unit);
+    }
+
+    void begin(String newStep, String newUnit) {
+        done.set(0);
+        step = newStep;
+        unit = newUnit;
+    }
+
+    void begin(String newStep, long total, String newUnit) {
+        begin(newStep, String.format(Locale.ROOT, "of %,d %s", total, newUnit));
+    }
+
+    void advance() {
+        done.incrementAndGet();
+    }
+
+    /// Waits until the rate allows one more row.
+    void throttle() {
+        if (nanosPerRow == 0) return;
+        dueNanos = Math.max(dueNanos, System.nanoTime() - MAX_BURST_NANOS) + nanosPerRow;
+        while (dueNanos > System.nanoTime()) LockSupport.parkNanos(dueNanos - System.nanoTime());
+    }
+
+    void notice(String text) {
+        notices.accept(text);
+    }
+}

@@ -1,0 +1,81 @@
+package io.capstan.backup.job;
+
+import io.capstan.backup.BackupException;
+import io.capstan.backup.cluster.SqlCatalog;
+import io.capstan.backup.cluster.TableSelection;
+import io.capstan.backup.format.SavedTable;
+import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.policy.PolicyCheck;
+import io.capstan.core.policy.PolicyOptions;
+import io.capstan.core.request.Outcome;
+import io.capstan.core.request.RequestLimits;
+import io.capstan.core.shard.Partitioning;
+import io.capstan.sql.table.transaction.KeyspaceNames;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/// How saved tables become tables of a cluster.
+///
+/// @param newNames by the names that select tables
+/// @param replicas for the tables that the restore creates
+/// @param shards for the hash tables that it creates
+/// @param replace whether it may overwrite and delete rows
+public record RestoreOptions(
+        Map<String, String> newNames,
+        Optional<Integer> replicas,
+        Optional<Integer> shards,
+        boolean replace) {
+    String newName(String table) {
+        String selected = TableSelection.nameFor(table);
+        return newNames.getOrDefault(selected, selected) + table.substring(selected.length());
+    }
+
+    void checkNames(List<SavedTable> tables) {
+        var _ =
+                new TableSelection(List.copyOf(newNames.keySet()))
+                        .select(tables, SavedTable::name, "this restore");
+        newNames.forEach(RestoreOptions::checkName);
+        Set<String> taken = new TreeSet<>(List.of("system"));
+        for (SavedTable table : tables)
+            if (!taken.add(newName(table.name())))
+                throw new BackupException(
+                        "two tables would be named %s; choose another name", newName(table.name()));
+    }
+
+    /// Refuses a new name that this table cannot have.
+    public static void checkName(String old, String name) {
+        Optional<Outcome.Refused> refusal = RequestLimits.nameRefusal(name);
+        if (refusal.isPresent()) throw new BackupException("%s", refusal.get().message());
+        if (SqlCatalog.isIn(old) ? !SqlCatalog.isIn(name) : KeyspaceNames.belongsToSql(name))
+            throw new BackupException(
+                    "%s cannot become %s; SQL databases, and only they, are named sql.NAME, with at"
+                            + " most 40 letters, digits, '_' and '-'",
+                    old, name);
+    }
+
+    TablePolicy newPolicy(SavedTable table, int nodes) {
+        Map<String, String> options = new TreeMap<>(table.options());
+        replicas.ifPresent(count -> options.put("replicas", count.toString()));
+        if (table.partitioning() == Partitioning.HASH)
+            shards.ifPresent(count -> options.put("shards", count.toString()));
+        TablePolicy policy =
+                switch (PolicyOptions.parse(options)) {
+                    case PolicyCheck.Accepted accepted -> accepted.policy();
+                    case PolicyCheck.Refused refused ->
+                            throw new BackupException(
+                                    "cannot create table %s: %s; change the options, or create the"
+                                            + " table first",
+                                    table.name(), refused.reason());
+                };
+        if (policy.replicas() > nodes)
+            throw new BackupException(
+                    "table %s has %d replicas, more than the cluster has nodes; add nodes, or use"
+                            + " --replicas %d",
+                    table.name(), policy.replicas(), nodes);
+        return policy;
+    }
+}

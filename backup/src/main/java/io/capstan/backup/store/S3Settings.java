@@ -1,0 +1,53 @@
+package io.capstan.backup.store;
+
+import io.capstan.backup.BackupException;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.time.Duration;
+import java.util.Map;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.AwsCredentials;
+import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
+
+/// How to reach an S3 server. Nothing has a default, so no other host is ever asked.
+///
+/// @param timeout for one attempt of one request
+public record S3Settings(
+        URI endpoint, String region, AwsCredentials credentials, Duration timeout) {
+    /// Reads the variables that AWS's own tools use.
+    public static S3Settings of(Map<String, String> variables, Duration timeout) {
+        URI endpoint = endpoint(required(variables, "AWS_ENDPOINT_URL"));
+        String region = required(variables, "AWS_REGION");
+        String key = required(variables, "AWS_ACCESS_KEY_ID");
+        String secret = required(variables, "AWS_SECRET_ACCESS_KEY");
+        String token = variables.getOrDefault("AWS_SESSION_TOKEN", "").strip();
+        return new S3Settings(
+                endpoint,
+                region,
+                token.isEmpty()
+                        ? AwsBasicCredentials.create(key, secret)
+                        : AwsSessionCredentials.create(key, secret, token),
+                timeout);
+    }
+
+    private static String required(Map<String, String> variables, String name) {
+        String value = variables.getOrDefault(name, "").strip();
+        if (value.isEmpty())
+            throw new BackupException(
+                    "an S3 target needs %s; set it in the environment or in the file of"
+                            + " --s3-config",
+                    name);
+        return value;
+    }
+
+    private static URI endpoint(String text) {
+        try {
+            URI uri = new URI(text);
+            if (text.matches("https?://[^@]+") && uri.getHost() != null) return uri;
+        } catch (URISyntaxException _) {
+            // Refused below, without the text: it may contain a password.
+        }
+        throw new BackupException(
+                "AWS_ENDPOINT_URL is invalid; write https://HOST or http://HOST:PORT");
+    }
+}

@@ -1,0 +1,130 @@
+package io.capstan.backup.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpHandler;
+import com.sun.net.httpserver.HttpServer;
+import io.capstan.backup.BackupException;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// A server on loopback that misbehaves. scripts/live/backup-s3.sh uses a real one.
+@Tag("slow")
+class S3FaultsTest {
+    private static final byte[] CONTENT = new byte[100];
+
+    private final HttpServer server;
+    private Duration timeout = Duration.ofSeconds(20);
+
+    S3FaultsTest() throws IOException {
+        server = HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
+        server.start();
+    }
+
+    @AfterEach
+    void stop() {
+        server.stop(0);
+    }
+
+    @Test
+    void aPassing503IsRetried() {
+        AtomicInteger requests = new AtomicInteger();
+        try (Target target =
+                target(exchange -> answer(exchange, requests.incrementAndGet() == 1 ? 503 : 200))) {
+            assertThat(target.read("a/b", 100)).isPresent();
+        }
+        assertThat(requests).hasValue(2);
+    }
+
+    @Test
+    void aLasting503NamesTheRemedy() {
+        assertWriteFails(exchange -> answer(exchange, 503), "answers 503", "try again later");
+    }
+
+    @Test
+    void aFullServerNamesTheRemedy() {
+        assertWriteFails(exchange -> answer(exchange, 507), "it is full", "free space");
+    }
+
+    @Test
+    void aSlowServerNamesTheTimeout() {
+        timeout = Duration.ofMillis(200);
+        assertWriteFails(_ -> {}, "within 200ms", "--s3-timeout");
+    }
+
+    @Test
+    void aTruncatedUploadFailsTheWrite() {
+        assertWriteFails(
+                exchange -> {
+                    exchange.getResponseHeaders().set("Content-Length", "50");
+                    answer(exchange, 200);
+                },
+                "truncated to 50 of 100",
+                "check the server");
+    }
+
+    @Test
+    void aTruncatedDownloadIsNotReturned() {
+        try (Target target =
+                target(exchange -> {
+                    exchange.sendResponseHeaders(200, 200);
+                    exchange.getResponseBody().write(CONTENT);
+                    exchange.getResponseBody().flush();
+                    throw new IOException("closes the connection");
+                })) {
+            assertThatThrownBy(() -> target.read("a/b", 1000))
+                    .hasMessageContainingAll("truncated", "check");
+        }
+    }
+
+    @Test
+    void noSettingHasADefault() {
+        for (String name : variables().keySet()) {
+            Map<String, String> rest = new TreeMap<>(variables());
+            rest.remove(name);
+            assertThatThrownBy(() -> S3Settings.of(rest, timeout)).hasMessageContaining(name);
+        }
+    }
+
+    private void assertWriteFails(HttpHandler handler, String cause, String remedy) {
+        try (Target target = target(handler)) {
+            assertThatThrownBy(() -> target.write("a/b", CONTENT))
+                    .isInstanceOf(BackupException.class)
+                    .hasMessageContainingAll("s3://bucket/p/a/b", cause, remedy)
+                    .hasMessageNotContaining("the-secret");
+        }
+    }
+
+    private static void answer(HttpExchange exchange, int status) throws IOException {
+        exchange.getRequestBody().readAllBytes();
+        exchange.sendResponseHeaders(status, -1);
+        exchange.close();
+    }
+
+    private Target target(HttpHandler handler) {
+        server.createContext("/", handler);
+        return new S3Target("s3://bucket/p", S3Settings.of(variables(), timeout), 2);
+    }
+
+    private Map<String, String> variables() {
+        return Map.of(
+                "AWS_ENDPOINT_URL",
+                "http://127.0.0.1:" + server.getAddress().getPort(),
+                "AWS_REGION",
+                "test",
+                "AWS_ACCESS_KEY_ID",
+                "key",
+                "AWS_SECRET_ACCESS_KEY",
+                "the-secret");
+    }
+}
