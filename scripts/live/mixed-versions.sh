@@ -21,15 +21,19 @@ if ! old=$(released_capstan $first_release); then
 fi
 "$new" --version >/dev/null
 
-# Chunk after chunk until the file `enough` is there. A row without an acknowledgement is not counted as stored.
+# Chunk after chunk until the file `enough` is there. A chunk that fails must succeed when it is sent again.
 write_on() { # TABLE
     local part
     for part in "$work/$1".part.*; do
         [ ! -e "$work/enough" ] || break
-        "$old" kv import "$part" --table "$1" --rate "$rate" --acked "$work/$1.part" --server "$servers" \
-            >>"$work/$1.import" 2>&1 || true
+        import_chunk "$1" "$part" || { echo "$part" >>"$work/repeated"; import_chunk "$1" "$part"; } ||
+            tail -n 3 "$work/$1.import" >>"$work/lasting-errors"
         cat "$work/$1.part" >>"$work/$1.acked"
     done
+}
+
+import_chunk() { # TABLE FILE
+    "$old" kv import "$2" --table "$1" --rate "$rate" --acked "$work/$1.part" --server "$servers" >>"$work/$1.import" 2>&1
 }
 
 # Ends the node as an upgrade does, and starts it with this program.
@@ -70,15 +74,16 @@ for table in words carts; do
     writers+=${writers:+ }$!
 done
 
+"$new" backup create "$work/backups" --server "$servers" || fail "the old cluster cannot be saved"
 for n in 1 2 3; do replace_program $n "$new"; done
-said "$("$new" cluster version --server "$servers")"
+said "$("$new" upgrade status --server "$servers")"
 for n in 3 1 2; do replace_program $n "$old"; done
 for n in 1 2; do replace_program $n "$new"; done
-! "$new" cluster version --raise --server "$servers" >"$work/raise" 2>&1 || fail "raised while n3 is old"
+! "$new" upgrade finish --server "$servers" >"$work/raise" 2>&1 || fail "raised while n3 is old"
 grep -q 'n3' "$work/raise" || fail "the refusal does not name n3: $(cat "$work/raise")"
 said "refused: $(cat "$work/raise")"
 replace_program 3 "$new"
-"$new" cluster version --raise --server "$servers" >"$work/raise" 2>&1 || fail "$(cat "$work/raise")"
+"$new" upgrade finish --server "$servers" >"$work/raise" 2>&1 || fail "$(cat "$work/raise")"
 said "$(cat "$work/raise")"
 
 kill -TERM "${pid[3]}"
@@ -92,4 +97,6 @@ said "n3 runs today's program again"
 : >"$work/enough"
 # shellcheck disable=SC2086
 wait $writers
+[ ! -e "$work/lasting-errors" ] || fail "a retry did not help: $(cat "$work/lasting-errors")"
+said "$(cat "$work/repeated" 2>/dev/null | wc -l) chunks had to be sent again"
 must_hold_all

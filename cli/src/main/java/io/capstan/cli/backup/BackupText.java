@@ -1,0 +1,92 @@
+package io.capstan.cli.backup;
+
+import io.capstan.backup.cluster.TableSelection;
+import io.capstan.backup.format.Backups;
+import io.capstan.backup.format.Manifest;
+import io.capstan.backup.format.SavedTable;
+import io.capstan.cli.common.JsonText;
+import io.capstan.cli.common.TextTable;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Describes backups for people and as JSON.
+final class BackupText {
+    private BackupText() {}
+
+    static String count(long number, String noun) {
+        return String.format(Locale.ROOT, "%,d %s%s", number, noun, number == 1 ? "" : "s");
+    }
+
+    static String content(List<SavedTable> tables) {
+        return count(tables.stream().mapToLong(SavedTable::rows).sum(), "row")
+                + " of "
+                + count(tables.size(), "table");
+    }
+
+    static String summary(Manifest backup) {
+        return content(backup.tables()) + " as of " + backup.instant();
+    }
+
+    static String size(Manifest backup) {
+        double kibibytes = backup.ownBytes() / 1024.0;
+        return kibibytes < 1024
+                ? String.format(Locale.ROOT, "%.1f KiB", kibibytes)
+                : String.format(Locale.ROOT, "%,.1f MiB", kibibytes / 1024);
+    }
+
+    static List<String> table(Stream<Backups.Folder> folders) {
+        TextTable table = new TextTable("ID", "STATE", "AS OF", "ROWS", "SIZE", "TABLES", "NEEDS");
+        folders.forEach(folder ->
+                folder.manifest()
+                        .ifPresentOrElse(
+                                backup ->
+                                        table.row(
+                                                folder.id(),
+                                                state(folder),
+                                                backup.instant().toString(),
+                                                String.format(Locale.ROOT, "%,d", backup.rows()),
+                                                size(backup),
+                                                String.join(",", names(backup)),
+                                                String.join(",", backup.needs())),
+                                () -> table.row(folder.id(), state(folder))));
+        return table.lines();
+    }
+
+    static String json(Backups.Folder folder) {
+        return "{\"id\":"
+                + JsonText.quoted(folder.id())
+                + ",\"state\":"
+                + JsonText.quoted(state(folder))
+                + folder.manifest().map(BackupText::fields).orElse("")
+                + "}";
+    }
+
+    private static String fields(Manifest backup) {
+        return String.format(
+                Locale.ROOT,
+                ",\"time\":\"%s\",\"rows\":%d,\"bytes\":%d,\"tables\":%s,\"needs\":%s",
+                backup.instant(),
+                backup.rows(),
+                backup.ownBytes(),
+                array(names(backup)),
+                array(backup.needs()));
+    }
+
+    private static String array(List<String> texts) {
+        return texts.stream().map(JsonText::quoted).collect(Collectors.joining(",", "[", "]"));
+    }
+
+    private static String state(Backups.Folder folder) {
+        if (folder.isIncomplete()) return "incomplete";
+        return folder.damage().isEmpty() ? "complete" : "damaged";
+    }
+
+    private static List<String> names(Manifest backup) {
+        return backup.tables().stream()
+                .map(table -> TableSelection.nameFor(table.name()))
+                .distinct()
+                .toList();
+    }
+}

@@ -1,0 +1,88 @@
+package io.capstan.cli.backup;
+
+import io.capstan.backup.cluster.TableSelection;
+import io.capstan.backup.format.Backups;
+import io.capstan.backup.format.Manifest;
+import io.capstan.backup.job.BackupJob;
+import io.capstan.backup.store.Target;
+import io.capstan.cli.common.ExitCode;
+import io.capstan.cli.common.ServerOptions;
+import io.capstan.cli.common.Terminal;
+import io.capstan.client.net.CapstanClient;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// `capstan backup create`.
+@Command(
+        name = "create",
+        description = "Saves tables as of one time, while the cluster serves.",
+        mixinStandardHelpOptions = true)
+final class CreateCommand implements Callable<Integer> {
+    private final Terminal terminal;
+
+    @Mixin private ServerOptions server = new ServerOptions();
+    @Mixin private TargetOptions location = new TargetOptions();
+    @Mixin private RateOption rate = new RateOption();
+
+    @Option(
+            names = "--table",
+            paramLabel = "NAME",
+            split = ",",
+            description = BackupCommand.TABLE_HELP)
+    private List<String> tables = new ArrayList<>();
+
+    @Option(
+            names = "--since",
+            paramLabel = "ID",
+            description = "Save only the changes since this backup in the target, or since latest.")
+    private Optional<String> since = Optional.empty();
+
+    @Option(
+            names = "--at",
+            paramLabel = "TIME",
+            converter = TimeConverter.class,
+            description = "An earlier time within version_age: " + TimeConverter.FORMS + ".")
+    private Optional<Instant> at = Optional.empty();
+
+    @Option(names = "--json", description = "Print JSON.")
+    private boolean json;
+
+    CreateCommand(Terminal terminal) {
+        this.terminal = terminal;
+    }
+
+    @Override
+    public Integer call() {
+        return location.withTarget(
+                terminal, target -> server.withClient(terminal, client -> create(client, target)));
+    }
+
+    private int create(CapstanClient client, Target target) {
+        Backups backups = new Backups(target);
+        Optional<Manifest> base = since.map(id -> backups.find(id).requireManifest());
+        Manifest backup =
+                rate.withProgress(
+                        terminal,
+                        progress ->
+                                new BackupJob(client, target, progress)
+                                        .run(new TableSelection(tables), base, at));
+        terminal.out()
+                .println(
+                        json
+                                ? BackupText.json(
+                                        new Backups.Folder(
+                                                backup.id(), Optional.of(backup), List.of()))
+                                : String.format(
+                                        "created %s: %s, %s written",
+                                        backup.id(),
+                                        BackupText.summary(backup),
+                                        BackupText.size(backup)));
+        return ExitCode.OK;
+    }
+}

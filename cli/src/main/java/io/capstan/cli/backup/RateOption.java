@@ -1,0 +1,37 @@
+package io.capstan.cli.backup;
+
+import io.capstan.backup.job.Progress;
+import io.capstan.cli.common.Terminal;
+import io.capstan.cli.kv.ProgressLine;
+import java.util.function.Function;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/// The option `--rate`, and the progress line of the job that it limits.
+final class RateOption {
+    @Spec(Spec.Target.MIXEE)
+    private CommandSpec command = CommandSpec.create();
+
+    private long rowsPerSecond;
+
+    @Option(
+            names = "--rate",
+            paramLabel = "ROWS",
+            defaultValue = "0",
+            description = "At most so many rows per second (default: no limit).")
+    void setRate(long rate) {
+        if (rate < 0)
+            throw new ParameterException(command.commandLine(), "--rate cannot be negative");
+        rowsPerSecond = rate;
+    }
+
+    <T> T withProgress(Terminal terminal, Function<Progress, T> job) {
+        Progress progress =
+                new Progress(rowsPerSecond, text -> terminal.err().println("note: " + text));
+        try (var _ = new ProgressLine(progress::text, terminal.err())) {
+            return job.apply(progress);
+        }
+    }
+}

@@ -1,0 +1,141 @@
+package io.capstan.cli.backup;
+
+import io.capstan.backup.BackupException;
+import io.capstan.backup.cluster.TableSelection;
+import io.capstan.backup.format.Backups;
+import io.capstan.backup.format.Manifest;
+import io.capstan.backup.format.SavedTable;
+import io.capstan.backup.job.RestoreJob;
+import io.capstan.backup.job.RestoreOptions;
+import io.capstan.backup.job.Verification;
+import io.capstan.backup.store.Target;
+import io.capstan.cli.common.ExitCode;
+import io.capstan.cli.common.ServerOptions;
+import io.capstan.cli.common.Terminal;
+import io.capstan.client.net.CapstanClient;
+import io.capstan.client.net.CapstanException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// `capstan backup restore`.
+@Command(
+        name = "restore",
+        description = "Restores tables from a backup. If it is interrupted, run it again.",
+        mixinStandardHelpOptions = true)
+final class RestoreCommand implements Callable<Integer> {
+    private final Terminal terminal;
+
+    @Mixin private ServerOptions server = new ServerOptions();
+    @Mixin private TargetOptions location = new TargetOptions();
+    @Mixin private RateOption rate = new RateOption();
+
+    @Parameters(index = "1", arity = "0..1", paramLabel = "ID", description = BackupCommand.ID_HELP)
+    private String id = Backups.LATEST;
+
+    @Option(
+            names = "--table",
+            paramLabel = "NAME",
+            split = ",",
+            description = BackupCommand.TABLE_HELP)
+    private List<String> tables = new ArrayList<>();
+
+    @Option(
+            names = "--rename",
+            paramLabel = "OLD=NEW",
+            description = "Restore a table or a SQL database under another name.")
+    private Map<String, String> newNames = new TreeMap<>();
+
+    @Option(
+            names = "--replicas",
+            paramLabel = "N",
+            description = "For the tables that it creates (default: as saved).")
+    private Optional<Integer> replicas = Optional.empty();
+
+    @Option(
+            names = "--shards",
+            paramLabel = "N",
+            description = "For the hash tables that it creates (default: as saved).")
+    private Optional<Integer> shards = Optional.empty();
+
+    @Option(names = "--replace", description = "Overwrite and delete rows of existing tables.")
+    private boolean replace;
+
+    @Option(
+            names = "--skip-damaged",
+            description = "Restore the intact files of a damaged backup, and exit with 1.")
+    private boolean skipDamaged;
+
+    RestoreCommand(Terminal terminal) {
+        this.terminal = terminal;
+    }
+
+    @Override
+    public Integer call() {
+        if (replace && skipDamaged)
+            throw server.usage(
+                    "--replace would delete the rows that --skip-damaged leaves out; use --rename");
+        return location.withTarget(
+                terminal, target -> server.withClient(terminal, client -> restore(client, target)));
+    }
+
+    private int restore(CapstanClient client, Target target) {
+        Backups.Folder folder = new Backups(target).find(id);
+        Manifest backup = folder.requireManifest();
+        folder.damage()
+                .forEach(
+                        text -> terminal.err().println("note: " + text + "; using the other copy"));
+        List<SavedTable> selected =
+                new TableSelection(tables)
+                        .select(backup.tables(), SavedTable::name, "backup " + folder.id());
+        Verification files =
+                rate.withProgress(
+                        terminal, progress -> Verification.run(target, selected, progress));
+        files.damage().forEach(terminal.err()::println);
+        if (!files.damage().isEmpty() && !skipDamaged)
+            throw new BackupException(
+                    "nothing was restored; use another backup, choose other tables with --table, or"
+                            + " restore the rest with --skip-damaged");
+        var options = new RestoreOptions(newNames, replicas, shards, replace);
+        long changed =
+                rate.withProgress(
+                        terminal,
+                        progress ->
+                                run(
+                                        RestoreJob.prepare(
+                                                client,
+                                                target,
+                                                files.intact(),
+                                                options,
+                                                progress)));
+        if (!files.damage().isEmpty())
+            throw new BackupException(
+                    "wrote %s; those of the damaged files are missing or older, so check the tables"
+                            + " named above",
+                    BackupText.count(changed, "row"));
+        terminal.out()
+                .printf(
+                        "restored %s as of %s, %s changed%n",
+                        BackupText.content(selected),
+                        backup.instant(),
+                        BackupText.count(changed, "row"));
+        return ExitCode.OK;
+    }
+
+    private static long run(RestoreJob job) {
+        try {
+            return job.run();
+        } catch (CapstanException | BackupException e) {
+            throw new BackupException(
+                    "%s%nThe restore is incomplete; the same command continues it.",
+                    e.getMessage());
+        }
+    }
+}

@@ -1,0 +1,97 @@
+package io.capstan.cli.backup;
+
+import io.capstan.backup.BackupException;
+import io.capstan.backup.store.DirectoryTarget;
+import io.capstan.backup.store.S3Settings;
+import io.capstan.backup.store.S3Target;
+import io.capstan.backup.store.Target;
+import io.capstan.cli.common.ExitCode;
+import io.capstan.cli.common.ServerOptions;
+import io.capstan.cli.common.Terminal;
+import io.capstan.core.consistency.ParseResult;
+import io.capstan.server.port.IoErrorText;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.ToIntFunction;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/// The argument and the options that name a target.
+final class TargetOptions {
+    @Spec(Spec.Target.MIXEE)
+    private CommandSpec command = CommandSpec.create();
+
+    @Parameters(
+            index = "0",
+            paramLabel = "TARGET",
+            description = "A directory, or s3://BUCKET/PREFIX.")
+    private String location = "";
+
+    @Option(
+            names = "--s3-config",
+            paramLabel = "FILE",
+            description =
+                    "Lines of NAME=VALUE, read instead of the environment: AWS_ENDPOINT_URL,"
+                            + " AWS_REGION, AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY.")
+    private @Nullable Path config;
+
+    @Option(
+            names = "--s3-timeout",
+            paramLabel = "TIME",
+            description = "For each attempt of an S3 request (default: ${DEFAULT-VALUE}).")
+    private String timeout = "30s";
+
+    /// Runs `action` with the open target, and returns its exit code.
+    int withTarget(Terminal terminal, ToIntFunction<Target> action) {
+        try (Target target = open()) {
+            return action.applyAsInt(target);
+        } catch (BackupException e) {
+            terminal.err().println(command.qualifiedName() + ": " + e.getMessage());
+            return ExitCode.FAILED;
+        }
+    }
+
+    private Target open() {
+        if (location.startsWith(S3Target.SCHEME))
+            return new S3Target(location, S3Settings.of(variables(), timeout()));
+        if (location.isBlank() || location.matches("\\w+:/.*"))
+            throw new ParameterException(
+                    command.commandLine(), "TARGET must be a directory or s3://BUCKET/PREFIX");
+        return new DirectoryTarget(Path.of(location));
+    }
+
+    private Duration timeout() {
+        if (ServerOptions.time(timeout) instanceof ParseResult.Value<Duration>(Duration time)
+                && time.isPositive()
+                && time.toHours() < 24) return time;
+        throw new ParameterException(
+                command.commandLine(),
+                "--s3-timeout takes a time below a day, such as 30s, not " + timeout);
+    }
+
+    private Map<String, String> variables() {
+        if (config == null) return System.getenv();
+        Map<String, String> variables = new TreeMap<>();
+        try {
+            for (String line : Files.readAllLines(config)) {
+                String[] parts = line.split("=", 2);
+                if (parts.length == 2)
+                    variables.put(
+                            parts[0].strip(),
+                            parts[1].strip().replaceFirst("^([\"'])(.*)\\1$", "$2"));
+            }
+        } catch (IOException e) {
+            throw new BackupException(
+                    "cannot read %s: %s; correct --s3-config", config, IoErrorText.of(e));
+        }
+        return variables;
+    }
+}

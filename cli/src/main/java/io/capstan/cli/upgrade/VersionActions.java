@@ -1,0 +1,72 @@
+package io.capstan.cli.upgrade;
+
+import io.capstan.cli.common.ExitCode;
+import io.capstan.cli.common.ServerOptions;
+import io.capstan.cli.common.Terminal;
+import io.capstan.cli.status.ClusterReport;
+import io.capstan.cli.status.StatusQuery;
+import io.capstan.cli.status.VersionReport;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+
+/// Shows or raises the cluster's version for a command, and returns its exit code.
+record VersionActions(Terminal terminal, ServerOptions server, String command, boolean json) {
+    /// How long raising may take once nothing stands in its way.
+    private static final Duration RAISING = Duration.ofSeconds(30);
+
+    private static final Duration PAUSE = Duration.ofMillis(200);
+
+    /// Prints the version, and for people these `details` before it.
+    int show(Function<ClusterReport, List<String>> details) {
+        return withReport(cluster -> {
+            if (!json) details.apply(cluster).forEach(terminal.out()::println);
+            return print(cluster.version());
+        });
+    }
+
+    int raise() {
+        return withReport(cluster -> {
+            VersionReport report = cluster.version();
+            if (report.newest() <= report.active()) return print(report);
+            if (!report.canBeRaised()) return failed("not raised: " + report.line());
+            return server.withClient(
+                    terminal,
+                    client -> {
+                        client.raiseVersion(Math.toIntExact(report.newest()));
+                        return awaitVersion(report.newest());
+                    });
+        });
+    }
+
+    private int awaitVersion(long version) {
+        long until = System.nanoTime() + RAISING.toNanos();
+        while (true) {
+            Optional<VersionReport> now = StatusQuery.of(server).map(ClusterReport::version);
+            if (now.isPresent() && now.get().active() >= version) return print(now.get());
+            if (System.nanoTime() > until || Thread.interrupted()) {
+                now.ifPresent(this::print);
+                return ExitCode.UNKNOWN;
+            }
+            LockSupport.parkNanos(this, PAUSE.toNanos());
+        }
+    }
+
+    private int withReport(Function<ClusterReport, Integer> action) {
+        return StatusQuery.of(server)
+                .map(action)
+                .orElseGet(() -> failed("no node answers at " + server.addresses()));
+    }
+
+    private int print(VersionReport report) {
+        terminal.out().println(json ? report.json() : report.line());
+        return ExitCode.OK;
+    }
+
+    private int failed(String why) {
+        terminal.err().println(command + ": " + why);
+        return ExitCode.FAILED;
+    }
+}

@@ -1,0 +1,257 @@
+package io.capstan.cli.backup;
+
+import static io.capstan.cli.backup.BackupCluster.key;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.capstan.backup.cluster.Snapshot;
+import io.capstan.backup.cluster.TableSelection;
+import io.capstan.backup.format.Backups;
+import io.capstan.backup.store.DirectoryTarget;
+import io.capstan.client.net.Table;
+import io.capstan.client.transaction.TransactionOptions;
+import io.capstan.core.Bytes;
+import io.capstan.core.request.Row;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Backups and restores on one shared cluster.
+@Timeout(120)
+class BackupCommandsIT {
+    private static final Bytes CHANGED = Bytes.utf8("changed");
+    private static final String QUORUM = "--shards 2 --replication quorum --conflict ";
+
+    @SuppressWarnings("NullAway.Init")
+    private static BackupCluster cluster;
+
+    private final Path folder;
+
+    BackupCommandsIT(@TempDir Path folder) {
+        this.folder = folder;
+    }
+
+    @BeforeAll
+    static void start(@TempDir Path data) {
+        cluster = new BackupCluster(data);
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+    }
+
+    private String backup(int exitCode, String command) {
+        return cluster.run(exitCode, "backup " + command, folder.toString());
+    }
+
+    @Test
+    void everyKindOfTableComesBackWithItsExpiriesOnOtherShards() {
+        Map<String, String> kinds =
+                Map.of(
+                        "hash",
+                        "--shards 2",
+                        "range",
+                        "--partitioning range",
+                        "lww",
+                        QUORUM + "lww",
+                        "siblings",
+                        QUORUM + "siblings",
+                        "register",
+                        QUORUM + "lww --conditional on",
+                        "exact",
+                        QUORUM + "lww --consistency linearizable");
+        kinds.forEach((name, options) ->
+                cluster.table(name, options, 20).put(key(1), CHANGED, Duration.ofHours(1)));
+        backup(0, "create --table " + String.join(",", kinds.keySet()));
+        backup(
+                0,
+                "restore --shards 3 --replicas 1"
+                        + kinds.keySet().stream()
+                                .map(name -> " --rename " + name + "=" + name + "2")
+                                .collect(Collectors.joining()));
+        assertThat(cluster.client.table("hash2").policy().shards()).isEqualTo(3);
+        assertThat(cluster.rows("siblings2")).hasSize(21);
+        for (String name : kinds.keySet()) {
+            assertThat(cluster.rows(name + "2")).isEqualTo(cluster.rows(name));
+            cluster.client.table(name).put(key(1), Bytes.EMPTY);
+            cluster.client.table(name).put(key(99), CHANGED);
+        }
+        assertThat(backup(1, "restore")).contains("nothing was changed", "--replace");
+        assertThat(backup(0, "restore --replace")).contains("12 rows changed");
+        for (String name : kinds.keySet())
+            assertThat(cluster.rows(name)).isEqualTo(cluster.rows(name + "2"));
+    }
+
+    @Test
+    void aRestoreDoesNotProlongTheTtlOfATable() {
+        Row saved = cluster.table("cache", QUORUM + "lww --ttl 1h", 1).get(key(0)).orElseThrow();
+        backup(0, "create --table cache");
+        backup(0, "restore --rename cache=cache2");
+        assertThat(cluster.client.table("cache2").get(key(0)).orElseThrow().expiry())
+                .isEqualTo(saved.version().plusMillis(3_600_000));
+        assertThat(cluster.run(1, "table restore cache --at 1s")).contains("no old versions");
+    }
+
+    @Test
+    void anIncrementalBackupHasDeletionsOlderThanTheVersionAge() {
+        Table table = cluster.table("queue", "--shards 1 --version-age 1s", 10);
+        backup(0, "create --table queue");
+        table.delete(key(3));
+        var afterDeletion = Optional.of(Instant.parse(cluster.timeAfterWrites("queue")));
+        assertThatThrownBy(
+                        () -> {
+                            while (true) {
+                                table.put(key(4), CHANGED);
+                                new Snapshot(
+                                                cluster.client,
+                                                new TableSelection(List.of("queue")),
+                                                afterDeletion)
+                                        .read(table.entry())
+                                        .next();
+                            }
+                        })
+                .hasMessageContaining("no longer has the versions");
+        assertThat(backup(0, "create --table queue --since latest --json"))
+                .contains("\"needs\":[\"2");
+        backup(0, "restore --rename queue=queue2");
+        assertThat(cluster.rows("queue2")).hasSize(9).isEqualTo(cluster.rows("queue"));
+    }
+
+    @Test
+    void aBackupThatOutlastsTheVersionAgeHasOnlyWholeTransactions() {
+        Table bank = cluster.table("bank", "--shards 4 --version-age 1s", 400);
+        var backup =
+                CompletableFuture.supplyAsync(
+                        () -> backup(0, "create --table bank --rate 80"),
+                        Thread::startVirtualThread);
+        Random random = new Random(1);
+        while (!backup.isDone())
+            transfer(
+                    bank, key(random.nextInt(5)), key(5 + random.nextInt(5)), random.nextInt(1000));
+        assertThat(backup.join()).contains("catching up");
+        backup(0, "restore --replace");
+        List<Row> rows =
+                cluster.client.transact(
+                        TransactionOptions.DEFAULT.asLinearizable(),
+                        tx -> tx.scanPrefix(bank, Bytes.utf8("k")));
+        assertThat(rows.stream().mapToInt(BackupCommandsIT::balance).sum()).isEqualTo(40_000);
+    }
+
+    private static void transfer(Table bank, Bytes from, Bytes to, int amount) {
+        var _ =
+                cluster.client.transact(tx -> {
+                    tx.getAll(bank, List.of(from, to))
+                            .forEach((key, row) ->
+                                    tx.put(
+                                            bank,
+                                            key,
+                                            Bytes.utf8(
+                                                    Integer.toString(
+                                                            balance(row)
+                                                                    + (key.equals(to)
+                                                                            ? amount
+                                                                            : -amount)))));
+                    return true;
+                });
+    }
+
+    private static int balance(Row row) {
+        return Integer.parseInt(row.value().utf8());
+    }
+
+    @Test
+    void aRepeatedRestoreWritesOnlyWhatIsMissing() {
+        Table table = cluster.table("half", "--shards 1", 10);
+        backup(0, "create --table half");
+        table.delete(key(5));
+        assertThat(backup(0, "restore")).contains("1 row changed");
+        assertThat(cluster.rows("half")).hasSize(10);
+    }
+
+    @Test
+    void aDamagedFileIsNamedAndTheRestCanBeRestored() throws IOException {
+        cluster.table("bad", "--shards 1", 3);
+        cluster.table("good", "--shards 1", 3);
+        backup(0, "create --table bad,good");
+        String file =
+                new Backups(new DirectoryTarget(folder))
+                        .find(Backups.LATEST)
+                        .requireManifest()
+                        .files()
+                        .getFirst()
+                        .name();
+        Files.delete(folder.resolve(file));
+        cluster.client.dropTable("good");
+        cluster.client.dropTable("bad");
+        assertThat(backup(1, "verify")).contains(file, "table bad");
+        assertThat(backup(1, "restore")).contains(file, "nothing was restored");
+        backup(1, "restore --skip-damaged");
+        assertThat(cluster.rows("good")).hasSize(3);
+    }
+
+    @Test
+    void aRenamedDatabaseKeepsItsIndexesSequencesAndViews() throws SQLException {
+        cluster.sql("capstan", "create database shop");
+        cluster.sql(
+                "shop",
+                """
+                create table users (id serial primary key, name text unique);
+                create table orders (id int primary key, who int references users) with (shards = 2);
+                create view buyers as select name from users join orders on who = users.id;
+                insert into users (name) values ('ann'); insert into orders values (7, 1)
+                """);
+        backup(0, "create --table sql.shop");
+        assertThat(backup(1, "restore --rename sql.shop=copy")).contains("sql.NAME");
+        backup(0, "restore --rename sql.shop=sql.copy");
+        assertThat(backup(0, "restore --rename sql.shop=sql.copy")).contains(" 0 rows changed");
+        cluster.sql("capstan", "drop database shop");
+        assertThat(cluster.sql("copy", "select * from buyers")).isEqualTo("ann");
+        assertThat(
+                        Integer.parseInt(
+                                cluster.sql(
+                                        "copy",
+                                        "insert into users (name) values ('bob') returning id")))
+                .isGreaterThan(1);
+        assertThatThrownBy(() -> cluster.sql("copy", "insert into users (name) values ('ann')"))
+                .hasMessageContaining("unique");
+        assertThatThrownBy(() -> cluster.sql("copy", "insert into orders values (8, -1)"))
+                .hasMessageContaining("foreign key");
+    }
+
+    @Test
+    void tableRestoreUndoesADroppedSqlTable() throws SQLException {
+        cluster.sql(
+                "capstan",
+                "create table notes (n int primary key); insert into notes values (1), (2)");
+        String before = cluster.timeAfterWrites("sql.capstan");
+        cluster.sql("capstan", "drop table notes; create table later (n int)");
+        cluster.run(0, "table restore sql.capstan --at " + before);
+        cluster.sql("capstan", "insert into notes values (4)");
+        assertThat(cluster.sql("capstan", "select sum(n) from notes")).isEqualTo("7");
+        assertThatThrownBy(() -> cluster.sql("capstan", "table later"))
+                .hasMessageContaining("does not exist");
+        assertThat(cluster.run(1, "table restore sql.capstan --at 2999-01-01T00:00:00Z"))
+                .contains("future");
+    }
+
+    @Test
+    void aNewClusterHasNoUpgradeToFinish() {
+        assertThat(cluster.run(0, "upgrade finish")).contains("the newest");
+        assertThat(cluster.run(0, "upgrade status")).containsPattern("n3 +(\\d+) +up to \\1");
+    }
+}
