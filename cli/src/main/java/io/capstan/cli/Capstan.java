@@ -1,5 +1,7 @@
 package io.capstan.cli;
 
+import io.capstan.cli.backup.BackupCommand;
+import io.capstan.cli.backup.TableRestoreCommand;
 import io.capstan.cli.bench.BenchCommand;
 import io.capstan.cli.check.CheckCommand;
 import io.capstan.cli.common.ExitCode;
@@ -22,6 +24,8 @@ import io.capstan.cli.table.TableCommand;
 import io.capstan.cli.trace.TraceCommand;
 import io.capstan.cli.txn.KvTxnCommand;
 import io.capstan.cli.txn.TxnCommand;
+import io.capstan.cli.upgrade.ClusterCommand;
+import io.capstan.cli.upgrade.UpgradeCommand;
 import io.capstan.cli.verify.FuzzCommand;
 import io.capstan.cli.verify.TourCommand;
 import io.capstan.cli.verify.VerifyCommand;
@@ -130,7 +134,9 @@ public final class Capstan {
         verbs.put("doctor", () -> DoctorCommand.with(terminal, System.getenv()));
         verbs.put("status", () -> new StatusCommand(terminal));
         verbs.put("sql", () -> new SqlCommand(terminal));
-        verbs.put("table", () -> TableCommand.with(terminal));
+        verbs.put(
+                "table",
+                () -> TableCommand.with(terminal).addSubcommand(new TableRestoreCommand(terminal)));
         verbs.put(
                 "kv",
                 () ->
@@ -139,6 +145,8 @@ public final class Capstan {
         verbs.put("shard", () -> ShardCommand.with(terminal));
         verbs.put("node", () -> NodeCommand.with(terminal));
         verbs.put("cluster", () -> ClusterCommand.with(terminal));
+        verbs.put("backup", () -> BackupCommand.with(terminal));
+        verbs.put("upgrade", () -> new UpgradeCommand(terminal));
         verbs.put("txn", () -> TxnCommand.with(terminal));
         verbs.put("trace", () -> new TraceCommand(terminal));
         verbs.put("sim", () -> SimCommand.with(terminal));

@@ -59,7 +59,8 @@ class ArchitectureTest {
         ALLOWED_IMPORTS.put("server", withTransitiveImports("node", "client", "gateway"));
         ALLOWED_IMPORTS.put("bench", withTransitiveImports("sim"));
         ALLOWED_IMPORTS.put("verify", withTransitiveImports("client", "sim", "checker"));
-        ALLOWED_IMPORTS.put("cli", withTransitiveImports("verify", "server", "bench"));
+        ALLOWED_IMPORTS.put("backup", withTransitiveImports("client", "sql"));
+        ALLOWED_IMPORTS.put("cli", withTransitiveImports("verify", "server", "bench", "backup"));
     }
 
     /// Code that the simulator runs, or that must behave the same there as in production.

@@ -39,6 +39,8 @@ public final class ServerOptions {
                     "import",
                     "export",
                     "scan",
+                    "backup create",
+                    "restore",
                     "shard verify",
                     "bench kv",
                     "kv txn",

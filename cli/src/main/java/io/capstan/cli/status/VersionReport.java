@@ -79,7 +79,7 @@ public record VersionReport(
                     + String.join("; ", obstacles());
         return wanted > active
                 ? now + ", being raised to " + wanted
-                : now + "; can be raised to " + newest + ": capstan cluster version --raise";
+                : now + "; can be raised to " + newest + ": capstan upgrade finish";
     }
 
     /// For programs, one object.

@@ -42,7 +42,7 @@ class VersionReportTest {
         node("n2", versions(1, 1, 2));
         assertThat(report().canBeRaised()).isTrue();
         assertThat(report().line())
-                .isEqualTo("version 1; can be raised to 2: capstan cluster version --raise");
+                .isEqualTo("version 1; can be raised to 2: capstan upgrade finish");
     }
 
     @Test
