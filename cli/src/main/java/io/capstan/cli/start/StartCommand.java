@@ -83,9 +83,17 @@ public final class StartCommand implements Callable<Integer> {
             names = "--trust-data",
             description =
                     "Uses a copied or outdated data folder as it is, if too few nodes are left to"
-                            + " confirm or refill it. Acknowledged writes may be lost. Use it for one"
-                            + " start only.")
+                        + " confirm or refill it. Acknowledged writes may be lost. Use it for one"
+                        + " start only.")
     private boolean trustData;
+
+    @Option(
+            names = "--removed-exit-code",
+            paramLabel = "N",
+            description =
+                    "The exit code if the node was removed or already runs elsewhere, so that a"
+                            + " supervisor does not restart it (default: 1).")
+    private int removedExitCode = ExitCode.FAILED;
 
     private StartCommand(Terminal terminal) {
         this.terminal = terminal;
@@ -137,9 +145,11 @@ public final class StartCommand implements Callable<Integer> {
             return ExitCode.OK;
         } catch (CompletionException failure) {
             Throwable cause = failure.getCause() == null ? failure : failure.getCause();
-            return failed("the node has failed: " + cause.getMessage());
+            int code = failed("the node has failed: " + cause.getMessage());
+            return cause instanceof NodeExcluded ? removedExitCode : code;
         } catch (PortFailure | NodeExcluded | Invariant.Violation failure) {
-            return failed(String.valueOf(failure.getMessage()));
+            int code = failed(String.valueOf(failure.getMessage()));
+            return failure instanceof NodeExcluded ? removedExitCode : code;
         }
     }
 
