@@ -140,6 +140,13 @@
           </configuration>
           <executions><execution><goals><goal>generate</goal></goals></execution></executions>
         </plugin>
+        <!-- scripts/package.sh runs it. -->
+        <plugin><groupId>org.cyclonedx</groupId><artifactId>cyclonedx-maven-plugin</artifactId><version>2.9.3</version>
+          <configuration>
+            <projectType>application</projectType><outputFormat>json</outputFormat><outputName>sbom.cdx</outputName>
+            <outputReactorProjects>false</outputReactorProjects><skipAttach>true</skipAttach>
+          </configuration>
+        </plugin>
         <!-- Put java programs on the toolchain JDK: exec:exec with executable "java". -->
         <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.6.4</version></plugin>
       </plugins>

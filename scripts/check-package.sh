@@ -167,6 +167,23 @@ unit() {
     systemd-analyze verify --recursive-errors=no "$work/capstan.service"
 }
 
+lists_every_jar() {
+    local jar name
+    for jar in "$package"/lib/*.jar; do
+        name=$(basename "$jar" | sed 's/-[0-9].*//')
+        grep -q "/$name@" "$package/sbom.cdx.json" || { echo "$name is not listed"; return 1; }
+    done
+}
+
+# From here on, the Debian package is the one under test.
+unpack_debian() {
+    dpkg-deb -x "$("$root/scripts/package-deb.sh" "$work/deb")" "$work/deb/root" || return 1
+    package=$work/deb/root/usr/bin
+    rm -rf "$work/data" "$work/back.tsv" "$work/demo.out"
+    options=-XshowSettings:properties packed --version 2>&1 | grep 'java.home = .*/capstan/runtime' &&
+        packed config lint "$work/deb/root/etc/capstan/capstan.conf"
+}
+
 unpack
 must "it tells the version that was packed" version
 must "a demo gets ready" runs_a_demo
@@ -179,6 +196,14 @@ must "a cache with rotten bytes is passed over without a word" rotten
 must "a maker that is killed leaves no broken cache, and the next one makes it" killed_maker
 must "the example of a configuration has no mistake" lint
 must "systemd takes the unit" unit
+must "the bill of materials lists every jar" lists_every_jar
+if command -v dpkg-deb >/dev/null; then
+    must "the Debian package uses its own runtime" unpack_debian
+    must "its demo gets ready" runs_a_demo
+    must "it moves rows" moves_rows
+    must "it saves them" packed backup create "$work/backups" --server "$server"
+    must "SIGTERM ends it well" ends_at_sigterm
+fi
 must "nobody called Maven" test ! -e "$work/maven-was-called"
 printf '%d passed, %d failed\n' "$passed" "$failed"
 [ "$failed" -eq 0 ]

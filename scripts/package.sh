@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # Packs the build into target/capstan-VERSION.tar.gz, building first if it must: the launcher, the jars,
-# what systemd and a container builder need, the documentation. Whoever unpacks it needs a Java 25 and
-# nothing else. The same build gives the same file, byte for byte (with GNU tar). Prints its path.
+# what systemd and a container builder need, the documentation, a software bill of materials.
+# Whoever unpacks it needs a Java 25 and nothing else.
+# The same build gives the same file, byte for byte (with GNU tar). Prints its path.
 #   scripts/package.sh [FOLDER]    another folder than target/
 set -eu
 
@@ -26,6 +27,9 @@ cp -R "$build/lib" "$work/$name/lib"
 cp "$build/commit" "$work/$name/commit"
 cp "$root"/scripts/{jdk25,locale,startup}.sh "$work/$name/scripts/"
 cp -R "$root/capstan" "$root/deploy" "$root/docs" "$root/README.md" "$root/CHANGELOG.md" "$root/LICENSE" "$work/$name/"
+require_jdk25
+with_build_lock maven -q -pl cli -am org.cyclonedx:cyclonedx-maven-plugin:makeAggregateBom >&2
+cp "$root/target/sbom.cdx.json" "$work/$name/"
 chmod -R u=rwX,go=rX "$work/$name"
 
 same_each_time=()
