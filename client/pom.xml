@@ -10,6 +10,8 @@
   </parent>
   <artifactId>capstan-client</artifactId>
   <name>Capstan client: the Java client</name>
+  <!-- Applications load this module, and may run on Java 21. -->
+  <properties><java.release>21</java.release></properties>
   <dependencies>
     <dependency><groupId>io.capstan</groupId><artifactId>capstan-core</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-handler</artifactId></dependency>

@@ -10,4 +10,6 @@
   </parent>
   <artifactId>capstan-core</artifactId>
   <name>Capstan core: vocabulary and contracts</name>
+  <!-- Applications load this module, and may run on Java 21. -->
+  <properties><java.release>21</java.release></properties>
 </project>

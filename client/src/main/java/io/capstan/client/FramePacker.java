@@ -69,7 +69,7 @@ final class FramePacker {
                         trace,
                         Math.max(1, remainingMillis),
                         request);
-        batches.computeIfAbsent(to, _ -> new ArrayList<>()).add(envelope);
+        batches.computeIfAbsent(to, unused -> new ArrayList<>()).add(envelope);
     }
 
     /// All requests added since the last call.

@@ -51,7 +51,7 @@ final class RequestValidator {
                     ErrorCode.MALFORMED,
                     "a write has no consistency level and so no fallback; use one only for reads");
         return switch (LevelChoice.of(request.levels())) {
-            case ParseResult.Value<LevelChoice> _ -> Optional.empty();
+            case ParseResult.Value<LevelChoice> unused -> Optional.empty();
             case ParseResult.Invalid<LevelChoice>(String message) ->
                     refusal(ErrorCode.MALFORMED, message);
         };

@@ -72,7 +72,10 @@ public final class Requests {
             case Command.Merge merge -> new Command.Merge(tag, merge.mutations(), merge.rows());
             case TransactionCommand.Abort abort ->
                     new TransactionCommand.Abort(tag, abort.attempt(), abort.reason());
-            case Query _, AdminOperation _, CommitRequest _, TransactionCommand _ -> ask;
+            case Query unused -> ask;
+            case AdminOperation unused -> ask;
+            case CommitRequest unused -> ask;
+            case TransactionCommand unused -> ask;
         };
     }
 
@@ -88,7 +91,9 @@ public final class Requests {
                     scan.from().length() + scan.until().length() + scan.after().length();
             case Query.Digest digest -> digest.after().length();
             case CommitRequest commit -> commit.bytes();
-            case AdminOperation _, TransactionQuery _, TransactionCommand _ -> 0;
+            case AdminOperation unused -> 0;
+            case TransactionQuery unused -> 0;
+            case TransactionCommand unused -> 0;
         };
     }
 

@@ -46,7 +46,8 @@ final class WriteOrder {
     /// [#end] or [#release] later, unless it ends before.
     boolean start(PendingRequest pending) {
         for (RowKey row : rows(pending)) {
-            ArrayDeque<PendingRequest> queue = rows.computeIfAbsent(row, _ -> new ArrayDeque<>(1));
+            ArrayDeque<PendingRequest> queue =
+                    rows.computeIfAbsent(row, unused -> new ArrayDeque<>(1));
             if (!queue.isEmpty()) pending.rowsToWaitFor++;
             queue.addLast(pending);
         }

@@ -117,7 +117,7 @@ public final class CapstanClient implements AutoCloseable {
                 transaction ->
                         program.apply(transaction)
                                 .thenCompose(result ->
-                                        transaction.commitAsync().thenApply(_ -> result)));
+                                        transaction.commitAsync().thenApply(unused -> result)));
     }
 
     /// Begins a serializable transaction that the caller commits, and repeats after a conflict.
@@ -303,7 +303,7 @@ public final class CapstanClient implements AutoCloseable {
     /// Begins to raise the cluster's version; refused with `CAP-1602` while a node's program does
     /// not support it. Only nodes that support more than version 1 know this request.
     public void raiseVersion(int version) {
-        var _ =
+        var unused =
                 await(
                         run(
                                 NO_TABLE,
@@ -375,7 +375,7 @@ public final class CapstanClient implements AutoCloseable {
                                     TableId.SYSTEM,
                                     Consistency.EVENTUAL,
                                     Requests.get(CatalogKeys.table("system")))
-                            .thenCompose(_ -> connection.importSession(carried));
+                            .thenCompose(unused -> connection.importSession(carried));
         };
     }
 

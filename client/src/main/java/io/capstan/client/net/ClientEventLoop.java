@@ -88,7 +88,7 @@ final class ClientEventLoop implements NodeConnection.Listener, AutoCloseable {
     ClientEventLoop(List<Address> contacts, ClientOptions options, Optional<Duration> total) {
         this.contacts = List.copyOf(contacts);
         endNanos = total.map(Duration::toNanos).orElse(Long.MAX_VALUE);
-        boolean epoll = Epoll.isAvailable();
+        boolean epoll = NativeAccess.isAllowedFor(Epoll.class) && Epoll.isAvailable();
         EventLoopGroup group =
                 new MultiThreadIoEventLoopGroup(
                         1,
@@ -187,7 +187,7 @@ final class ClientEventLoop implements NodeConnection.Listener, AutoCloseable {
         }
         // A loop that is just ending can accept a task and never run it.
         if (loop.isShutdown())
-            loop.terminationFuture().addListener(_ -> future.complete(ended(closed(), 0)));
+            loop.terminationFuture().addListener(unused -> future.complete(ended(closed(), 0)));
         return future;
     }
 

@@ -40,7 +40,7 @@ final class EventLoopPort implements TransactionPort {
 
     @Override
     public void submit(ClientRequest request, Consumer<Outcome> then) {
-        var _ =
+        var unused =
                 connection
                         .submit(request, stepTrace)
                         .thenAccept(result -> run(() -> then.accept(result.outcome())));

@@ -118,7 +118,7 @@ final class NodeConnection implements ContactConnection {
     private void connected(ChannelFuture done) {
         connecting = false;
         if (closed) {
-            var _ = done.channel().close();
+            var unused = done.channel().close();
         } else if (done.isSuccess()) {
             Channel open = done.channel();
             channel = open;
@@ -131,14 +131,15 @@ final class NodeConnection implements ContactConnection {
     }
 
     private static void write(Channel open, Bytes frame) {
-        var _ = open.writeAndFlush(Unpooled.wrappedBuffer(frame.asBuffer()), open.voidPromise());
+        var unused =
+                open.writeAndFlush(Unpooled.wrappedBuffer(frame.asBuffer()), open.voidPromise());
     }
 
     @Override
     public void close() {
         closed = true;
         if (channel != null) {
-            var _ = channel.close();
+            var unused = channel.close();
         }
     }
 
@@ -159,7 +160,7 @@ final class NodeConnection implements ContactConnection {
         /// A malformed frame or a broken connection: the session continues with another node.
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            var _ = context.close();
+            var unused = context.close();
         }
     }
 }

@@ -46,7 +46,7 @@ final class NodeNames {
                         Query.MAX_ROWS,
                         Bytes.EMPTY,
                         LOOKUP_OPTIONS)
-                .handle((page, _) -> {
+                .handle((page, unused) -> {
                     if (page != null) learn(page);
                     if (!isKnown(evidence)) pauseUntilNanos = System.nanoTime() + PAUSE_NANOS;
                     return this;

@@ -54,7 +54,8 @@ public final class Transactions {
     private static final TransactionResult.Aborted RESOLVED =
             new TransactionResult.Aborted(
                     ErrorCode.TRANSACTION_ENDED,
-                    "the transaction was aborted by a request to resolve its outcome; begin a new one");
+                    "the transaction was aborted by a request to resolve its outcome; begin a new"
+                            + " one");
 
     private final CapstanClient client;
     private final ClientEventLoop connection;
@@ -108,7 +109,7 @@ public final class Transactions {
                 .exceptionallyCompose(failure ->
                         transaction
                                 .rollbackAsync()
-                                .thenCompose(_ ->
+                                .thenCompose(unused ->
                                         transaction
                                                 .nextRun()
                                                 .map(next ->

@@ -98,7 +98,7 @@ public final class AsyncResult<T> {
         Iterator<I> rest = items.iterator();
         return repeat(() ->
                 rest.hasNext()
-                        ? step.apply(rest.next()).map(_ -> Optional.empty())
+                        ? step.apply(rest.next()).map(unused -> Optional.empty())
                         : of(Optional.of(Nothing.NOTHING)));
     }
 }

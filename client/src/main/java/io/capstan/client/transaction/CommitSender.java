@@ -50,7 +50,8 @@ final class CommitSender {
         if (!buffer.writesOrLocks() && !(options.linearizable() && buffer.hasReads()))
             return endWithoutCheck();
         if (options.isolation() != Isolation.SNAPSHOT || !reads.hasSnapshot()) return send();
-        return AsyncResult.forEach(buffer.tables(), this::readBlindlyWrittenRows).then(_ -> send());
+        return AsyncResult.forEach(buffer.tables(), this::readBlindlyWrittenRows)
+                .then(unused -> send());
     }
 
     private AsyncResult<HybridTime> endWithoutCheck() {
@@ -108,7 +109,7 @@ final class CommitSender {
     private AsyncResult<Optional<HybridTime>> answered(Outcome outcome) {
         if (!(outcome instanceof Outcome.Done done)) throw failure(outcome);
         if (done.result() instanceof TransactionResult.Aborted aborted)
-            return prepareNextAttempt(aborted).map(_ -> Optional.empty());
+            return prepareNextAttempt(aborted).map(unused -> Optional.empty());
         if (done.result() instanceof TransactionResult.Committed committed) {
             addShards(committed.positions());
             shards.add(done.shard());
@@ -153,7 +154,7 @@ final class CommitSender {
         nextPart = 0;
         AsyncResult<Nothing> pause = requests.backOff(failures++);
         return isLocked
-                ? pause.then(_ ->
+                ? pause.then(unused ->
                         AsyncResult.forEach(
                                 buffer.tables(),
                                 table ->

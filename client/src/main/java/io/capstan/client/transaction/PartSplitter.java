@@ -58,7 +58,7 @@ final class PartSplitter {
             closePart();
         rows += moreRows;
         bytes += moreBytes;
-        return open.computeIfAbsent(table, _ -> new ReadWriteSet.Builder());
+        return open.computeIfAbsent(table, unused -> new ReadWriteSet.Builder());
     }
 
     private void closePart() {

@@ -33,7 +33,7 @@ final class TransactionBuffer {
     TableBuffer of(TableEntry table) {
         return tables.computeIfAbsent(
                 table.id(),
-                _ -> {
+                unused -> {
                     TransactionalTables.refusal(table)
                             .ifPresent(why -> {
                                 throw new TransactionFailure(why);

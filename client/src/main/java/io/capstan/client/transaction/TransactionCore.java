@@ -90,7 +90,7 @@ public final class TransactionCore {
     public AsyncResult<TransactionCore> nextRun() {
         Invariant.check(
                 ended != null && ended.isRetryable(), "transaction %s cannot run again", id());
-        return released.map(_ -> {
+        return released.map(unused -> {
             requests.startNextAttempt();
             return new TransactionCore(requests, run + 1, buffer.tables());
         });
@@ -275,7 +275,7 @@ public final class TransactionCore {
             previousRun = List.of();
             return AsyncResult.forEach(
                             toReserve, table -> reads.reserve(table.table, table.writtenKeys()))
-                    .then(_ -> read.get());
+                    .then(unused -> read.get());
         });
     }
 

@@ -112,7 +112,7 @@ final class TransactionReads {
                                     if (!missing.contains(key) && !read.skipped().contains(key))
                                         remember(table, key, found.rows().get(key));
                             })
-                    .map(_ -> Optional.empty());
+                    .map(unused -> Optional.empty());
         });
     }
 
@@ -144,7 +144,7 @@ final class TransactionReads {
                                         WaitPolicy.WAIT,
                                         HybridTime.ZERO)
                                 .map(this::done)
-                                .map(_ -> Optional.empty()));
+                                .map(unused -> Optional.empty()));
     }
 
     /// One page of one shard. `isRequired`: the commit checks it at every isolation level.
@@ -209,7 +209,7 @@ final class TransactionReads {
                     snapshot = done.stamp();
                     snapshotUsedCommitWait = waits;
                     return hasOtherTimes && !isReadCommitted()
-                            ? recheck().map(_ -> read)
+                            ? recheck().map(unused -> read)
                             : AsyncResult.of(read);
                 });
     }

@@ -114,7 +114,7 @@ final class TransactionRequests {
                         message,
                         TraceContext.NONE,
                         TransactionLimits.LOCK_LEASE),
-                _ -> then.run());
+                unused -> then.run());
     }
 
     /// A random pause that doubles with each failure, up to a quarter of a second.

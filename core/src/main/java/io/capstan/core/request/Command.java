@@ -30,7 +30,7 @@ public sealed interface Command extends Operation
             case ConditionalWrite write -> write.mutations();
             case EvaluatedWrite write -> write.mutations();
             case TransactionCommand step -> step.rows().writes();
-            case Merge _ -> List.of();
+            case Merge unused -> List.of();
         };
     }
 

@@ -11,8 +11,8 @@ public sealed interface Condition {
     /// Whether the condition holds for the key's row; `actual` is empty if the key has no row.
     default boolean holds(Optional<Row> actual) {
         return switch (this) {
-            case Exists _ -> actual.isPresent();
-            case Absent _ -> actual.isEmpty();
+            case Exists unused -> actual.isPresent();
+            case Absent unused -> actual.isEmpty();
             case ValueIs is -> actual.isPresent() && actual.get().value().equals(is.value());
             case VersionIs is -> actual.isPresent() && actual.get().version().equals(is.version());
         };

@@ -22,13 +22,15 @@ public enum OperationKind {
         return switch (ask) {
             case Command.ConditionalWrite operation ->
                     operation.conditions().isEmpty() ? WRITE : CAS;
-            case Command.EvaluatedWrite _, Command.Merge _ -> WRITE;
-            case Query.Get _ -> GET;
-            case TransactionQuery _ -> TRANSACTION_READ;
-            case CommitRequest _, TransactionCommand _ -> COMMIT;
-            case Query.Scan _ -> SCAN;
-            case Query.Digest _ -> DIGEST;
-            case AdminOperation _ -> ADMINISTER;
+            case Command.EvaluatedWrite unused -> WRITE;
+            case Command.Merge unused -> WRITE;
+            case Query.Get unused -> GET;
+            case TransactionQuery unused -> TRANSACTION_READ;
+            case CommitRequest unused -> COMMIT;
+            case TransactionCommand unused -> COMMIT;
+            case Query.Scan unused -> SCAN;
+            case Query.Digest unused -> DIGEST;
+            case AdminOperation unused -> ADMINISTER;
         };
     }
 

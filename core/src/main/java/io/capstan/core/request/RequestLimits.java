@@ -41,13 +41,13 @@ public final class RequestLimits {
     public static Optional<Outcome.Refused> refusal(Operation operation) {
         return switch (operation) {
             case Command.ConditionalWrite(
-                            var _,
+                            var unused,
                             List<Condition> conditions,
                             List<Mutation> mutations) ->
                     command(conditions, mutations);
-            case Command.EvaluatedWrite(var _, List<Mutation> mutations) ->
+            case Command.EvaluatedWrite(var unused, List<Mutation> mutations) ->
                     command(List.of(), mutations);
-            case Command.Merge _ ->
+            case Command.Merge unused ->
                     refused(
                             ErrorCode.MALFORMED,
                             "only coordinators send merges; send a put instead");
@@ -56,9 +56,10 @@ public final class RequestLimits {
             case Query.Digest digest -> digest(digest);
             case TransactionQuery.Read read -> read(read);
             case CommitRequest commit -> commit(commit);
-            case AdminOperation _, TransactionQuery _, TransactionCommand.Abort _ ->
-                    Optional.empty();
-            case TransactionCommand _ ->
+            case AdminOperation unused -> Optional.empty();
+            case TransactionQuery unused -> Optional.empty();
+            case TransactionCommand.Abort unused -> Optional.empty();
+            case TransactionCommand unused ->
                     refused(ErrorCode.MALFORMED, "only coordinators send the steps of a commit");
         };
     }

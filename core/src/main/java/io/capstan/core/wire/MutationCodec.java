@@ -30,7 +30,7 @@ public enum MutationCodec implements Codec<Mutation> {
 
     private static void write(Expiry expiry, WireWriter out) {
         switch (expiry) {
-            case Expiry.None _ -> {}
+            case Expiry.None unused -> {}
             case Expiry.After after -> out.u8(EXPIRES_AFTER).varint(after.ttl().toMillis());
             case Expiry.At at -> HybridTimeCodec.INSTANCE.write(at.time(), out.u8(EXPIRES_AT));
         }

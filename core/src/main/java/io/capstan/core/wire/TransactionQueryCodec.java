@@ -83,7 +83,7 @@ public enum TransactionQueryCodec implements Codec<TransactionQuery> {
                 out.u8(FIND_OUTCOME);
                 ATTEMPT.write(find.attempt(), out);
             }
-            case TransactionQuery.ListActivity _ -> out.u8(LIST_ACTIVITY);
+            case TransactionQuery.ListActivity unused -> out.u8(LIST_ACTIVITY);
         }
     }
 
