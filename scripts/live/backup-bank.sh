@@ -25,6 +25,7 @@ interrupt_restore() { # ID
     "$capstan" backup restore "$work/backups" "$1" --replicas 1 --rate $((scale * 2000)) --server "$servers" 2>"$work/progress" &
     local restore=$!
     background+=" $restore"
+    disown
     until grep -qs 'restoring sql.capstan: [1-9]' "$work/progress"; do
         kill -0 $restore || fail "the restore ended: $(cat "$work/progress")"
         sleep 0.1

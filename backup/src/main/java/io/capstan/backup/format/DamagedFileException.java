@@ -3,7 +3,7 @@ package io.capstan.backup.format;
 import io.capstan.backup.BackupException;
 
 /// A file of a backup is missing, or is not what was written.
-final class DamagedFileException extends BackupException {
+public final class DamagedFileException extends BackupException {
     private static final long serialVersionUID = 1L;
 
     DamagedFileException(String name, String problem) {

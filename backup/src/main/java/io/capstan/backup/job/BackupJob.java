@@ -5,6 +5,7 @@ import io.capstan.backup.cluster.Snapshot;
 import io.capstan.backup.cluster.SqlCatalog;
 import io.capstan.backup.cluster.TableSelection;
 import io.capstan.backup.format.BackupWriter;
+import io.capstan.backup.format.DamagedFileException;
 import io.capstan.backup.format.Manifest;
 import io.capstan.backup.format.SavedTable;
 import io.capstan.backup.row.RowCursor;
@@ -94,6 +95,9 @@ public final class BackupJob {
                     "rows");
             try {
                 saved.put(table.name(), save(base(table), snapshot.read(table), writer));
+            } catch (DamagedFileException e) {
+                throw new BackupException(
+                        "%s; create a full backup, without --since", e.getMessage());
             } catch (CapstanException e) {
                 if (!e.code().equals(Optional.of(ErrorCode.UNKNOWN_TABLE)))
                     throw new BackupException(

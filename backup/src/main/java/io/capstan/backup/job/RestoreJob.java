@@ -61,6 +61,7 @@ public final class RestoreJob {
         RestoreJob job = new RestoreJob(client, target, options, progress);
         List<String> existing = job.existingTables();
         int nodes = client.nodes().size();
+        if (nodes == 0) throw new BackupException("the cluster is still being created; try again");
         for (SavedTable table : tables) job.add(table, existing, nodes);
         return job;
     }
