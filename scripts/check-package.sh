@@ -88,7 +88,7 @@ runs_a_demo() {
 
 moves_rows() {
     printf 'k1\tv1\nk2\t\xff\x01\n' >"$work/rows.tsv"
-    packed kv import "$work/rows.tsv" --server "$server" &&
+    packed kv import "$work/rows.tsv" --encoding binary --server "$server" &&
         packed table create copy --shards 1 --server "$server" >/dev/null &&
         packed kv export - --format json --server "$server" |
         packed kv import - --format json --table copy --server "$server" &&
