@@ -15,6 +15,7 @@ import io.capstan.sql.table.transaction.KeyspaceNames;
 import io.capstan.sql.table.transaction.StorageKeys;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
@@ -91,7 +92,7 @@ public final class SqlCatalog {
     /// Whether the database has no other definitions than these.
     public boolean includesDefinitionsOf(CapstanClient client, Table database) {
         return client.transact(tx -> tx.scanPrefix(database, StorageKeys.CATALOG_ENTRIES)).stream()
-                .allMatch(row -> row.value().equals(rows.get(row.key())));
+                .allMatch(row -> Objects.equals(row.value(), rows.get(row.key())));
     }
 
     /// Makes the database look empty.

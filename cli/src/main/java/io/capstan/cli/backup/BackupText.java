@@ -30,6 +30,7 @@ final class BackupText {
     }
 
     static String size(Manifest backup) {
+        if (backup.ownBytes() < 1024) return backup.ownBytes() + " B";
         double kibibytes = backup.ownBytes() / 1024.0;
         return kibibytes < 1024
                 ? String.format(Locale.ROOT, "%.1f KiB", kibibytes)

@@ -83,8 +83,8 @@ public final class StartCommand implements Callable<Integer> {
             names = "--trust-data",
             description =
                     "Uses a copied or outdated data folder as it is, if too few nodes are left to"
-                        + " confirm or refill it. Acknowledged writes may be lost. Use it for one"
-                        + " start only.")
+                            + " confirm or refill it. Acknowledged writes may be lost. Use it for one"
+                            + " start only.")
     private boolean trustData;
 
     @Option(
