@@ -22,6 +22,7 @@
     <module>client</module>
     <module>sql</module>
     <module>gateway</module>
+    <module>backup</module>
     <module>checker</module>
     <module>sim</module>
     <module>server</module>
@@ -59,6 +60,8 @@
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <pgjdbc.version>42.7.14</pgjdbc.version>
     <jline.version>4.5.0</jline.version>
+    <awssdk.version>2.59.7</awssdk.version>
+    <slf4j.version>2.0.18</slf4j.version>
     <hikari.version>7.1.0</hikari.version>
     <hibernate.version>7.1.0.Final</hibernate.version>
     <jmh.version>1.37</jmh.version>
@@ -80,6 +83,7 @@
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-client</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-sql</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-gateway</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.capstan</groupId><artifactId>capstan-backup</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-checker</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-sim</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-server</artifactId><version>${project.version}</version></dependency>
@@ -98,6 +102,7 @@
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
       <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><version>${pgjdbc.version}</version></dependency>
       <dependency><groupId>org.jline</groupId><artifactId>jline</artifactId><version>${jline.version}</version></dependency>
+      <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>${slf4j.version}</version></dependency>
       <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><version>${assertj.version}</version></dependency>
       <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><version>${archunit.version}</version></dependency>
     </dependencies>
@@ -137,6 +142,13 @@
           </configuration>
           <executions><execution><goals><goal>generate</goal></goals></execution></executions>
         </plugin>
+        <!-- scripts/package.sh runs it. -->
+        <plugin><groupId>org.cyclonedx</groupId><artifactId>cyclonedx-maven-plugin</artifactId><version>2.9.3</version>
+          <configuration>
+            <projectType>application</projectType><outputFormat>json</outputFormat><outputName>sbom.cdx</outputName>
+            <outputReactorProjects>false</outputReactorProjects><skipAttach>true</skipAttach>
+          </configuration>
+        </plugin>
         <!-- Put java programs on the toolchain JDK: exec:exec with executable "java". -->
         <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.6.4</version></plugin>
       </plugins>
@@ -169,6 +181,7 @@
         <version>3.16.0</version>
         <configuration>
           <release>${java.release}</release>
+          <testRelease>25</testRelease>
           <fork>${compiler.fork}</fork>
           <parameters>true</parameters>
           <showWarnings>true</showWarnings>
@@ -208,7 +221,7 @@
             <arg>-XDcompilePolicy=simple</arg>
             <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
             <arg>--should-stop=ifError=FLOW</arg>
-            <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/.* -Xep:AnnotateFormatMethod:OFF -Xep:JdkObsolete:OFF -Xep:InlineMeSuggester:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
+            <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/.* -Xep:AnnotateFormatMethod:OFF -Xep:JdkObsolete:OFF -Xep:UnnamedVariable:OFF -Xep:InlineMeSuggester:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
             <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
             <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
             <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>

@@ -91,6 +91,14 @@ public final class StartCommand implements Callable<Integer> {
                             + " start only.")
     private boolean trustData;
 
+    @Option(
+            names = "--removed-exit-code",
+            paramLabel = "N",
+            description =
+                    "The exit code if the node was removed or already runs elsewhere, so that a"
+                            + " supervisor does not restart it (default: 1).")
+    private int removedExitCode = ExitCode.FAILED;
+
     private StartCommand(Terminal terminal) {
         this.terminal = terminal;
     }
@@ -142,9 +150,11 @@ public final class StartCommand implements Callable<Integer> {
             return ExitCode.OK;
         } catch (CompletionException failure) {
             Throwable cause = failure.getCause() == null ? failure : failure.getCause();
-            return failed("the node has failed: " + cause.getMessage());
+            int code = failed("the node has failed: " + cause.getMessage());
+            return cause instanceof NodeExcluded ? removedExitCode : code;
         } catch (PortFailure | NodeExcluded | Invariant.Violation failure) {
-            return failed(String.valueOf(failure.getMessage()));
+            int code = failed(String.valueOf(failure.getMessage()));
+            return failure instanceof NodeExcluded ? removedExitCode : code;
         }
     }
 
