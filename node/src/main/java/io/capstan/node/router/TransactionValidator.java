@@ -16,20 +16,9 @@ public final class TransactionValidator {
     private TransactionValidator() {}
 
     static Optional<Outcome.Refused> refusal(Request request, Catalog catalog) {
-        int needed = Feature.TRANSACTIONS.since();
-        if (catalog.clusterVersion() < needed)
-            return Optional.of(
-                    catalog.wantedVersion() >= needed
-                            ? new Outcome.Refused(
-                                    ErrorCode.NOT_READY,
-                                    "the cluster is raising its version for transactions; retry")
-                            : new Outcome.Refused(
-                                    ErrorCode.INCOMPATIBLE_VERSION,
-                                    "transactions need cluster version "
-                                            + needed
-                                            + ", and the cluster is at "
-                                            + catalog.clusterVersion()
-                                            + "; upgrade all nodes, then run: capstan cluster version --raise"));
+        Optional<Outcome.Refused> tooEarly =
+                catalog.versionRefusal(Feature.TRANSACTIONS, "a transaction");
+        if (tooEarly.isPresent()) return tooEarly;
         if (!(request.operation() instanceof CommitRequest commit))
             return tableRefusal(request.table(), catalog);
         for (CommitRequest.TablePart part : commit.tables()) {
