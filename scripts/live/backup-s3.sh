@@ -3,7 +3,7 @@
 # The last line is `N passed, N failed[, N skipped]`.
 set -eu
 . "$(dirname "${BASH_SOURCE[0]}")/cluster.sh"
-command -v weed >/dev/null || skip "weed is not installed (conda-forge: seaweedfs)"
+command -v weed >/dev/null || skip "weed, the program of SeaweedFS, is not installed"
 target='s3://backups/of a cluster'
 s3_port=$(free_port)
 unset AWS_SESSION_TOKEN
