@@ -10,12 +10,10 @@ import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.catalog.TableEntryCodec;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.TablePolicy;
-import io.capstan.core.format.Feature;
 import io.capstan.core.id.ClusterId;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
-import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.shard.ShardDescriptor;
@@ -197,15 +195,5 @@ class CatalogTest {
         assertThat(catalog.isRemoved(gone.id())).isTrue();
         assertThat(catalog.nameOf(gone.id())).isEqualTo("n3");
         assertThat(catalog.rows()).containsKey(CatalogKeys.removedNode(gone.id()));
-    }
-
-    @Test
-    void aNodeThatHasNoCatalogYetAsksForARetryInsteadOfAnUpgrade() {
-        assertThat(
-                        new Catalog()
-                                .versionRefusal(Feature.TRANSACTIONS, "a transaction")
-                                .orElseThrow()
-                                .code())
-                .isEqualTo(ErrorCode.NOT_READY);
     }
 }

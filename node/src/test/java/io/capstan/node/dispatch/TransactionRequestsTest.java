@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.CommitRequest;
+import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.ReadWriteSet;
@@ -71,6 +72,7 @@ class TransactionRequestsTest {
     @Test
     void aClusterOfAnOlderVersionRefusesTransactionsAndNamesTheRemedy() {
         TestCluster old = new TestCluster(1);
+        old.awaitCatalog();
         TestClient its = old.client();
         assertThat(its.ask(old.node("n1"), firstOfSeveralParts(its, table, old.wallMillis())))
                 .isInstanceOfSatisfying(
@@ -78,6 +80,15 @@ class TransactionRequestsTest {
                         refused ->
                                 assertThat(refused.message())
                                         .contains("capstan cluster version --raise"));
+    }
+
+    @Test
+    void aNodeThatHasNoCatalogYetAsksForARetryInsteadOfAnUpgrade() {
+        TestCluster starting = new TestCluster(1);
+        TestClient its = starting.client();
+        Request commit = firstOfSeveralParts(its, table, starting.wallMillis());
+        assertThat(((Outcome.Refused) its.ask(starting.node("n1"), commit)).code())
+                .isEqualTo(ErrorCode.NOT_READY);
     }
 
     private static Request firstOfSeveralParts(TestClient client, TableId table, long nowMillis) {
