@@ -186,6 +186,14 @@ public final class ClientCore {
         requests.notConnected(contact, monotonicNanos);
     }
 
+    /// Like [#notConnected], for a known reason. If that `isFinal`, the requests end with it.
+    public void loginRefused(
+            NodeId contact, Outcome.Refused why, boolean isFinal, long monotonicNanos) {
+        requests.connectionRefused(contact, why);
+        if (isFinal) requests.refuseUnsent(contact, why, monotonicNanos);
+        else requests.notConnected(contact, monotonicNanos);
+    }
+
     /// Time has passed: repeats requests that are due and ends those past their deadline.
     public void elapsed(long monotonicNanos) {
         requests.elapsed(monotonicNanos);

@@ -288,6 +288,16 @@ final class PendingRequests {
         pending.redirects = 0;
     }
 
+    /// Ends the requests that wait for a contact which none of them has reached.
+    void refuseUnsent(NodeId contact, Outcome.Refused why, long now) {
+        contacts.failed(contact);
+        for (PendingRequest pending : window.awaiting(contact)) {
+            pending.failedCleanly();
+            finish(pending, OutcomeRules.afterRefusal(pending, why), NodeId.NONE, now);
+        }
+        sendWaiting(now);
+    }
+
     /// Ends all that is not finished.
     void close(long now) {
         for (PendingRequest pending : List.copyOf(unfinished.values()))

@@ -76,20 +76,13 @@ public final class CapstanClient implements AutoCloseable {
     }
 
     public CapstanClient(List<Address> contacts, ClientOptions options, Duration deadline) {
-        this(contacts, options, deadline, Optional.empty(), Optional.empty());
+        this(
+                new ClientEventLoop(contacts, options, Optional.empty(), Optional.empty()),
+                deadline,
+                Optional.empty());
     }
 
-    /// `level`: that of reads that name none, where the session has chosen one; `total`: how long
-    /// all that the client does may take together.
-    CapstanClient(
-            List<Address> contacts,
-            ClientOptions options,
-            Duration deadline,
-            Optional<Consistency> level,
-            Optional<Duration> total) {
-        this(new ClientEventLoop(contacts, options, total), deadline, level);
-    }
-
+    /// `level`: that of reads that name none, where the session has chosen one.
     CapstanClient(ClientEventLoop connection, Duration deadline, Optional<Consistency> level) {
         this.connection = connection;
         this.deadline = deadline;

@@ -1,6 +1,7 @@
 package io.capstan.client.net;
 
 import io.capstan.client.ClientOptions;
+import io.capstan.client.net.security.Credentials;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.Durations;
 import io.capstan.core.request.RequestLimits;
@@ -23,6 +24,7 @@ public final class ClientBuilder {
     private Duration deadline = CapstanClient.DEFAULT_DEADLINE;
     private Optional<Consistency> level = Optional.empty();
     private Optional<Duration> total = Optional.empty();
+    private Optional<Credentials> credentials = Optional.empty();
 
     ClientBuilder() {}
 
@@ -35,6 +37,12 @@ public final class ClientBuilder {
 
     public ClientBuilder contacts(List<Address> addresses) {
         contacts.addAll(addresses);
+        return this;
+    }
+
+    /// Connects with TLS and logs in, as a secure cluster requires.
+    public ClientBuilder credentials(Credentials user) {
+        credentials = Optional.of(user);
         return this;
     }
 
@@ -100,6 +108,7 @@ public final class ClientBuilder {
         if (contacts.isEmpty())
             throw new IllegalArgumentException(
                     "no contacts; name at least one node, as in contact(\"127.0.0.1:7400\")");
-        return new CapstanClient(contacts, options, deadline, level, total);
+        return new CapstanClient(
+                new ClientEventLoop(contacts, options, total, credentials), deadline, level);
     }
 }

@@ -6,10 +6,12 @@ import io.capstan.client.ClientRequest;
 import io.capstan.client.OutboundFrame;
 import io.capstan.client.RequestResult;
 import io.capstan.client.SessionTokenText;
+import io.capstan.client.net.security.ClientLogin;
+import io.capstan.client.net.security.Credentials;
+import io.capstan.client.net.security.SessionSecret;
 import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
 import io.capstan.core.consistency.Consistency;
-import io.capstan.core.id.ClientId;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.request.ErrorCode;
@@ -36,7 +38,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
@@ -78,6 +82,7 @@ final class ClientEventLoop implements NodeConnection.Listener, AutoCloseable {
     private final ClientCore core;
     private final TreeMap<NodeId, ContactConnection> connections = new TreeMap<>();
     private final Map<Long, CompletableFuture<RequestResult>> pending = new HashMap<>();
+    private final Set<NodeId> failedContacts = new TreeSet<>();
     private int unsentReads;
     private boolean drainScheduled;
     private boolean closed;
@@ -85,7 +90,11 @@ final class ClientEventLoop implements NodeConnection.Listener, AutoCloseable {
     private @Nullable Future<?> timer;
 
     /// `total`: how long all requests together may take; empty: each has its own deadline alone.
-    ClientEventLoop(List<Address> contacts, ClientOptions options, Optional<Duration> total) {
+    ClientEventLoop(
+            List<Address> contacts,
+            ClientOptions options,
+            Optional<Duration> total,
+            Optional<Credentials> credentials) {
         this.contacts = List.copyOf(contacts);
         endNanos = total.map(Duration::toNanos).orElse(Long.MAX_VALUE);
         boolean epoll = NativeAccess.isAllowedFor(Epoll.class) && Epoll.isAvailable();
@@ -104,13 +113,18 @@ final class ClientEventLoop implements NodeConnection.Listener, AutoCloseable {
                         .resolver(new BackgroundResolver())
                         .option(ChannelOption.TCP_NODELAY, true)
                         .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, 2_000);
+        SessionSecret secret = SessionSecret.random();
         List<NodeId> ids = new ArrayList<>();
         for (Address address : contacts) {
             NodeId id = new NodeId(FIRST_CONTACT + ids.size());
             ids.add(id);
-            connections.put(id, new NodeConnection(id, common, loop, address, this));
+            Supplier<Optional<ClientLogin>> logins =
+                    () ->
+                            credentials.map(given ->
+                                    new ClientLogin(given, secret, address.host(), address.port()));
+            connections.put(id, new NodeConnection(id, common, loop, address, this, logins));
         }
-        core = newCore(newSenderId(), ids, options);
+        core = newCore(secret, ids, options);
     }
 
     ClientEventLoop(
@@ -123,24 +137,21 @@ final class ClientEventLoop implements NodeConnection.Listener, AutoCloseable {
         ownGroup = Optional.empty();
         this.callerTrace = callerTrace;
         loop = node.loop();
-        NodeId sender = newSenderId();
+        SessionSecret secret = SessionSecret.random();
+        NodeId sender = secret.endpoint();
         NodeId contact = new NodeId(FIRST_CONTACT);
-        core = newCore(sender, List.of(contact), options);
+        core = newCore(secret, List.of(contact), options);
         connections.put(contact, new LocalConnection(node, sender));
         node.connect(sender, frame -> received(contact, frame));
     }
 
-    private static NodeId newSenderId() {
-        return NodeId.client(new SecureRandom().nextLong());
-    }
-
-    private static ClientCore newCore(NodeId sender, List<NodeId> ids, ClientOptions options) {
-        SecureRandom entropy = new SecureRandom();
+    private static ClientCore newCore(
+            SessionSecret secret, List<NodeId> ids, ClientOptions options) {
         return new ClientCore(
-                sender,
-                new ClientId(entropy.nextLong()),
+                secret.endpoint(),
+                secret.clientId(),
                 ids,
-                new Randomness(entropy.nextLong()),
+                new Randomness(new SecureRandom().nextLong()),
                 options);
     }
 
@@ -271,6 +282,7 @@ final class ClientEventLoop implements NodeConnection.Listener, AutoCloseable {
 
     @Override
     public void received(NodeId contact, Bytes frame) {
+        failedContacts.remove(contact);
         core.received(contact, frame, now());
         drainSoon();
     }
@@ -284,6 +296,18 @@ final class ClientEventLoop implements NodeConnection.Listener, AutoCloseable {
     @Override
     public void notConnected(NodeId contact) {
         core.notConnected(contact, now());
+        drainSoon();
+    }
+
+    /// One node's bad certificate must not fail requests that another node can serve.
+    @Override
+    public void loginRefused(NodeId contact, Outcome.Refused why) {
+        failedContacts.add(contact);
+        boolean isFinal =
+                why.code() == ErrorCode.LOGIN_FAILED
+                        || (why.code() == ErrorCode.TLS_FAILED
+                                && failedContacts.size() == contacts.size());
+        core.loginRefused(contact, why, isFinal, now());
         drainSoon();
     }
 

@@ -1,22 +1,29 @@
 package io.capstan.client.net;
 
+import io.capstan.client.net.security.ClientLogin;
+import io.capstan.client.net.security.TlsContext;
 import io.capstan.core.Bytes;
 import io.capstan.core.id.NodeId;
+import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Outcome;
+import io.capstan.core.wire.ConnectionFrames;
 import io.capstan.core.wire.FrameCodec;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoop;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.Future;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The connection to one contact, opened when there is something to send. Used only on the client's
@@ -32,6 +39,12 @@ final class NodeConnection implements ContactConnection {
     /// nothing has reached it, and need not treat the attempt as unknown.
     static final Duration CONNECT_WAIT = Duration.ofMillis(400);
 
+    /// A connection is closed if TLS handshake and login take longer.
+    private static final Duration LOGIN_TIMEOUT = Duration.ofSeconds(10);
+
+    /// For this long a failed login is not tried again, and frames get the same refusal.
+    private static final Duration REFUSAL_LIFE = Duration.ofSeconds(2);
+
     private static final int LENGTH_BYTES = 4;
 
     /// Receives incoming frames, and is told when the connection ends.
@@ -43,20 +56,32 @@ final class NodeConnection implements ContactConnection {
 
         /// No connection could be made, and none of the waiting frames has left.
         void notConnected(NodeId contact);
+
+        /// Like [#notConnected], because TLS or the login has failed.
+        void loginRefused(NodeId contact, Outcome.Refused why);
     }
 
     private final NodeId contact;
+    private final Address address;
     private final Bootstrap bootstrap;
     private final EventLoop loop;
     private final Listener listener;
     private final ArrayDeque<Bytes> waiting = new ArrayDeque<>();
     private @Nullable Channel channel;
     private @Nullable Future<?> waitTimer;
+    private Outcome.@Nullable Refused refusal;
     private boolean connecting;
     private boolean closed;
 
+    /// `logins`: gives the login for each new connection; none in an insecure cluster.
     NodeConnection(
-            NodeId contact, Bootstrap common, EventLoop loop, Address address, Listener listener) {
+            NodeId contact,
+            Bootstrap common,
+            EventLoop loop,
+            Address address,
+            Listener listener,
+            Supplier<Optional<ClientLogin>> logins) {
+        this.address = address;
         this.contact = contact;
         this.loop = loop;
         this.listener = listener;
@@ -67,7 +92,10 @@ final class NodeConnection implements ContactConnection {
                                 new ChannelInitializer<Channel>() {
                                     @Override
                                     protected void initChannel(Channel made) {
-                                        made.pipeline().addLast(frameDecoder(), new Receiver());
+                                        made.pipeline()
+                                                .addLast(
+                                                        frameDecoder(),
+                                                        new Receiver(logins.get().orElse(null)));
                                     }
                                 });
     }
@@ -85,6 +113,10 @@ final class NodeConnection implements ContactConnection {
     @Override
     public void send(Bytes frame) {
         if (closed) return;
+        if (refusal != null) {
+            listener.loginRefused(contact, refusal);
+            return;
+        }
         Channel open = channel;
         if (open != null && open.isActive()) {
             write(open, frame);
@@ -93,7 +125,11 @@ final class NodeConnection implements ContactConnection {
         if (waiting.size() < MAX_WAITING) waiting.addLast(frame);
         if (!connecting) {
             connecting = true;
-            bootstrap.connect().addListener((ChannelFuture done) -> connected(done));
+            bootstrap
+                    .connect()
+                    .addListener(done -> {
+                        if (!done.isSuccess()) connectFailed();
+                    });
         }
         if (waiting.size() == 1)
             waitTimer =
@@ -104,8 +140,7 @@ final class NodeConnection implements ContactConnection {
     /// Drops the frames that wait for the connection. Connecting continues, for later frames.
     @Override
     public void dropWaiting() {
-        if (waitTimer != null) waitTimer.cancel(false);
-        waiting.clear();
+        clearWaiting();
         listener.notConnected(contact);
     }
 
@@ -115,19 +150,38 @@ final class NodeConnection implements ContactConnection {
         return !waiting.isEmpty();
     }
 
-    private void connected(ChannelFuture done) {
+    private void clearWaiting() {
+        if (waitTimer != null) waitTimer.cancel(false);
+        waiting.clear();
+    }
+
+    private void connected(Channel open) {
         connecting = false;
-        if (closed) {
-            var unused = done.channel().close();
-        } else if (done.isSuccess()) {
-            Channel open = done.channel();
-            channel = open;
-            if (waitTimer != null) waitTimer.cancel(false);
-            waiting.forEach(frame -> write(open, frame));
-            waiting.clear();
-        } else {
-            dropWaiting();
-        }
+        channel = open;
+        if (closed) close();
+        else waiting.forEach(frame -> write(open, frame));
+        clearWaiting();
+    }
+
+    private void connectFailed() {
+        connecting = false;
+        if (!closed) dropWaiting();
+    }
+
+    private void refused(ErrorCode code, String message) {
+        var why = new Outcome.Refused(code, address + ": " + message);
+        connecting = false;
+        channel = null;
+        clearWaiting();
+        refusal = why;
+        var unused =
+                loop.schedule(
+                        () -> {
+                            refusal = null;
+                        },
+                        REFUSAL_LIFE.toMillis(),
+                        TimeUnit.MILLISECONDS);
+        if (!closed) listener.loginRefused(contact, why);
     }
 
     private static void write(Channel open, Bytes frame) {
@@ -144,22 +198,80 @@ final class NodeConnection implements ContactConnection {
     }
 
     private final class Receiver extends SimpleChannelInboundHandler<ByteBuf> {
+        /// Null once the connection carries requests.
+        private @Nullable ClientLogin login;
+
+        private boolean isRefused;
+
+        Receiver(@Nullable ClientLogin login) {
+            this.login = login;
+        }
+
+        @Override
+        public void channelActive(ChannelHandlerContext context) {
+            if (login == null) connected(context.channel());
+            else startLogin(context.channel(), login);
+        }
+
+        private void startLogin(Channel open, ClientLogin started) {
+            SslHandler tls = new SslHandler(started.engine());
+            open.pipeline().addFirst(tls);
+            tls.handshakeFuture()
+                    .addListener(done -> {
+                        if (done.isSuccess())
+                            write(open, ConnectionFrames.login(started.firstMessage()));
+                    });
+            Runnable giveUp =
+                    () -> {
+                        if (login != null) {
+                            var unused = open.close();
+                        }
+                    };
+            var unused = loop.schedule(giveUp, LOGIN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        }
+
         @Override
         protected void channelRead0(ChannelHandlerContext context, ByteBuf frame) {
             byte[] bytes = new byte[frame.readableBytes()];
             frame.readBytes(bytes);
-            listener.received(contact, Bytes.wrap(bytes));
+            if (!isRefused) received(context.channel(), Bytes.wrap(bytes));
+        }
+
+        private void received(Channel open, Bytes frame) {
+            Outcome.Refused why = ConnectionFrames.refusalIn(frame).orElse(null);
+            if (why != null && (login != null || why.code() == ErrorCode.TLS_FAILED))
+                refuse(open, why.code(), why.message());
+            else if (login == null) listener.received(contact, frame);
+            else
+                login.reply(ConnectionFrames.loginIn(frame).orElseThrow())
+                        .ifPresentOrElse(
+                                reply -> write(open, ConnectionFrames.login(reply)),
+                                () -> {
+                                    login = null;
+                                    connected(open);
+                                });
+        }
+
+        private void refuse(Channel open, ErrorCode code, String message) {
+            isRefused = true;
+            refused(code, message);
+            var unused = open.close();
         }
 
         @Override
         public void channelInactive(ChannelHandlerContext context) {
+            if (isRefused) return;
             channel = null;
-            if (!closed) listener.connectionLost(contact);
+            if (login != null) connectFailed();
+            else if (!closed) listener.connectionLost(contact);
         }
 
         /// A malformed frame or a broken connection: the session continues with another node.
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+            if (login != null && !isRefused)
+                TlsContext.explain(cause)
+                        .ifPresent(why -> refuse(context.channel(), ErrorCode.TLS_FAILED, why));
             var unused = context.close();
         }
     }

@@ -263,7 +263,17 @@ public enum ErrorCode {
             1807,
             Retry.SAFE,
             "A shard or the coordinator did not answer in time. Nothing was written.",
-            "Run the transaction again. If the error persists, check `capstan status`.");
+            "Run the transaction again. If the error persists, check `capstan status`."),
+    TLS_FAILED(
+            1901,
+            Retry.AFTER_CHECK,
+            "One side does not use TLS 1.3, or does not accept the other's certificate.",
+            "Name the cluster's certificates with --certs; `capstan cert show` checks them."),
+    LOGIN_FAILED(
+            1902,
+            Retry.AFTER_CHECK,
+            "The client has not proved that it is a user of the cluster.",
+            "Check the user's name, and its certificate or password.");
 
     /// Whether the same request may be sent again.
     public enum Retry {

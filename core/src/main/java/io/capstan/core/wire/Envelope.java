@@ -68,6 +68,10 @@ public record Envelope(
     /// The [RowExpiries] of the [#OUTCOME] before it in the same frame. Older clients skip it.
     public static final int ROW_EXPIRIES = 11;
 
+    /// A step of a client's login, alone in its frame. It occurs only inside TLS, and never reaches
+    /// the host.
+    public static final int LOGIN = 12;
+
     /// A message that concerns no shard and no request.
     public static Envelope ofNode(int kind, Bytes body) {
         return new Envelope(

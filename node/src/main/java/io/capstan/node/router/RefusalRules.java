@@ -60,6 +60,8 @@ final class RefusalRules {
                     NOT_SAFE_TO_STOP,
                     NODE_SILENT,
                     CONSOLE_FORBIDDEN,
+                    TLS_FAILED,
+                    LOGIN_FAILED,
                     TRANSACTION_CONFLICT,
                     DEADLOCK,
                     ROW_LOCKED,

@@ -1,0 +1,109 @@
+package io.capstan.client.net.security;
+
+import java.io.IOException;
+import java.net.Socket;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.CertPathBuilderException;
+import java.security.cert.CertPathValidatorException;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509ExtendedTrustManager;
+
+/// Trusts what the cluster's authorities have signed, and as a server only a node. The JDK
+/// validates the chain; this class explains its refusals.
+final class ClusterTrust extends X509ExtendedTrustManager {
+    private interface Validation {
+        void run() throws CertificateException;
+    }
+
+    private final X509ExtendedTrustManager jdk;
+
+    ClusterTrust(List<X509Certificate> authorities) throws GeneralSecurityException, IOException {
+        KeyStore store = KeyStore.getInstance("JKS");
+        store.load(null, null);
+        for (X509Certificate authority : authorities)
+            store.setCertificateEntry("authority" + store.size(), authority);
+        TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
+        factory.init(store);
+        jdk = (X509ExtendedTrustManager) factory.getTrustManagers()[0];
+    }
+
+    private static void check(X509Certificate holder, Validation validation)
+            throws CertificateException {
+        try {
+            validation.run();
+        } catch (CertificateException e) {
+            throw refusal(holder, Certificates.validityProblem(holder).orElseGet(() -> reason(e)));
+        }
+    }
+
+    private static String reason(CertificateException failure) {
+        boolean unknownIssuer =
+                failure.getCause() instanceof CertPathBuilderException
+                        || (failure.getCause() instanceof CertPathValidatorException invalid
+                                && (invalid.getIndex() < 0
+                                        || invalid.getReason()
+                                                == CertPathValidatorException.BasicReason
+                                                        .INVALID_SIGNATURE));
+        return unknownIssuer
+                ? "is from another authority than ca.crt"
+                : "does not fit: " + failure.getMessage();
+    }
+
+    private static void checkNode(X509Certificate holder, Validation validation)
+            throws CertificateException {
+        if (!Certificates.isOfNode(holder)) throw refusal(holder, "is not a node's certificate");
+        check(holder, validation);
+    }
+
+    /// The name is not verified yet, and ends up in logs.
+    private static CertificateException refusal(X509Certificate holder, String why) {
+        String name = Certificates.commonName(holder).replaceAll("\\P{Print}", "?");
+        return new CertificateException(String.format("the certificate of '%.64s' %s", name, why));
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String type)
+            throws CertificateException {
+        check(chain[0], () -> jdk.checkClientTrusted(chain, type));
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket)
+            throws CertificateException {
+        check(chain[0], () -> jdk.checkClientTrusted(chain, type, socket));
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine)
+            throws CertificateException {
+        check(chain[0], () -> jdk.checkClientTrusted(chain, type, engine));
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String type)
+            throws CertificateException {
+        checkNode(chain[0], () -> jdk.checkServerTrusted(chain, type));
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket)
+            throws CertificateException {
+        checkNode(chain[0], () -> jdk.checkServerTrusted(chain, type, socket));
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine)
+            throws CertificateException {
+        checkNode(chain[0], () -> jdk.checkServerTrusted(chain, type, engine));
+    }
+
+    @Override
+    public X509Certificate[] getAcceptedIssuers() {
+        return jdk.getAcceptedIssuers();
+    }
+}

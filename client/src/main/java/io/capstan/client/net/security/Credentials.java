@@ -1,0 +1,51 @@
+package io.capstan.client.net.security;
+
+import java.nio.file.Path;
+import java.util.Optional;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLParameters;
+
+/// How a client recognizes the nodes of a secure cluster, and proves its user to them. Unusable
+/// files are refused at once with a [CredentialsException]; renewed ones are used for the next
+/// connection.
+public final class Credentials {
+    private final String user;
+    private TlsContext tls;
+
+    private Credentials(String user, TlsContext tls) {
+        this.user = user;
+        this.tls = tls;
+    }
+
+    /// Uses `ca.crt`, `client.USER.crt` and `client.USER.key` of the folder.
+    public static Credentials ofCertificate(Path folder, String user) {
+        CertificateFiles files = CertificateFiles.ofUser(folder, user);
+        TlsContext tls = new TlsContext(folder, Optional.of(files));
+        if (!Certificates.commonName(tls.certificate()).equals(user))
+            throw files.unusable(files.certificate() + " is not a certificate of " + user);
+        return new Credentials(user, tls);
+    }
+
+    public String user() {
+        return user;
+    }
+
+    public synchronized TlsContext tls() {
+        try {
+            tls = tls.renewed().orElse(tls);
+        } catch (CredentialsException e) {
+            // The files may be half replaced. The earlier ones still work.
+        }
+        return tls;
+    }
+
+    /// An engine that accepts only a node whose certificate names this host.
+    public SSLEngine engineFor(String host, int port) {
+        SSLEngine engine = tls().jdk().createSSLEngine(host, port);
+        engine.setUseClientMode(true);
+        SSLParameters parameters = TlsContext.parameters();
+        parameters.setEndpointIdentificationAlgorithm("HTTPS");
+        engine.setSSLParameters(parameters);
+        return engine;
+    }
+}
