@@ -14,6 +14,7 @@ import io.capstan.cli.help.HelpCommand;
 import io.capstan.cli.kv.KvCommand;
 import io.capstan.cli.mutant.MutantsCommand;
 import io.capstan.cli.node.NodeCommand;
+import io.capstan.cli.security.CertCommand;
 import io.capstan.cli.shard.ShardCommand;
 import io.capstan.cli.sim.SimCommand;
 import io.capstan.cli.sql.SqlCommand;
@@ -29,6 +30,7 @@ import io.capstan.cli.upgrade.UpgradeCommand;
 import io.capstan.cli.verify.FuzzCommand;
 import io.capstan.cli.verify.TourCommand;
 import io.capstan.cli.verify.VerifyCommand;
+import io.capstan.client.net.security.CredentialsException;
 import io.capstan.core.request.ErrorCode;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -147,6 +149,7 @@ public final class Capstan {
         verbs.put("cluster", () -> ClusterCommand.with(terminal));
         verbs.put("backup", () -> BackupCommand.with(terminal));
         verbs.put("upgrade", () -> new UpgradeCommand(terminal));
+        verbs.put("cert", () -> new CertCommand(terminal));
         verbs.put("txn", () -> TxnCommand.with(terminal));
         verbs.put("trace", () -> new TraceCommand(terminal));
         verbs.put("sim", () -> SimCommand.with(terminal));
@@ -242,6 +245,10 @@ public final class Capstan {
     }
 
     private static int reportDefect(Exception defect, Terminal terminal) {
+        if (defect instanceof CredentialsException) {
+            terminal.err().println("capstan: " + defect.getMessage());
+            return ExitCode.FAILED;
+        }
         if (defect instanceof InvalidPathException path) {
             terminal.err()
                     .println(

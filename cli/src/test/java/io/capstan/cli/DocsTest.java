@@ -32,7 +32,7 @@ class DocsTest {
     private static final List<String> PROGRAMS =
             List.of(
                     "mvn", "git", "seq", "awk", "kill", "cat", "grep", "diff", "sort", "tail",
-                    "sed");
+                    "sed", "export");
 
     private static final Path ROOT = RepositoryRoot.path();
 

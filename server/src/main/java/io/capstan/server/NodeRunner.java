@@ -31,6 +31,7 @@ import io.capstan.server.port.FaultyNetwork;
 import io.capstan.server.port.FileDisk;
 import io.capstan.server.port.NettyNetwork;
 import io.capstan.server.port.PortFailure;
+import io.capstan.server.port.PortSecurity;
 import io.capstan.server.port.RocksStore;
 import io.capstan.server.port.SystemClock;
 import io.capstan.server.port.SystemEntropy;
@@ -38,10 +39,12 @@ import io.capstan.server.port.Transport;
 import io.capstan.server.port.UnsyncedLossDisk;
 import io.capstan.server.postgres.ClusterSessions;
 import io.capstan.server.postgres.PostgresPort;
+import io.capstan.server.security.NodeSecurity;
 import io.capstan.server.telemetry.NodeMetrics;
 import io.capstan.server.telemetry.Telemetry;
 import io.capstan.storage.log.NodeLog;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -76,6 +79,7 @@ public final class NodeRunner implements AutoCloseable {
     private final Host host;
     private final AdminHttp admin;
     private final Telemetry telemetry;
+    private final Optional<NodeSecurity> security;
     private final ClusterSessions sqlSessions;
 
     /// Opened last, so that clients with several hosts pass over a node that is not ready.
@@ -98,17 +102,33 @@ public final class NodeRunner implements AutoCloseable {
     /// Like [#start], but returns before the other nodes have accepted this one: call [#awaitReady]
     /// next. `trustData`: see [StartOptions].
     public static NodeRunner launch(NodeSettings settings, Transport transport, boolean trustData) {
-        return new NodeRunner(settings, transport, trustData);
+        return launch(settings, transport, trustData, Optional.empty());
     }
 
-    private NodeRunner(NodeSettings settings, Transport transport, boolean trustData) {
+    /// With a folder of `certificates` the node is secure: all its ports require TLS and a login.
+    public static NodeRunner launch(
+            NodeSettings settings,
+            Transport transport,
+            boolean trustData,
+            Optional<Path> certificates) {
+        return new NodeRunner(settings, transport, trustData, certificates);
+    }
+
+    private NodeRunner(
+            NodeSettings settings,
+            Transport transport,
+            boolean trustData,
+            Optional<Path> certificates) {
         this.settings = settings;
         try {
             SystemClock clock = new SystemClock(clockError());
             telemetry = register(new Telemetry(name(), settings.otlpEndpoint()));
+            security = certificates.map(files -> register(new NodeSecurity(files, telemetry)));
             EventLoops loops = register(transport.loops(name(), settings.loops()));
             NettyNetwork sockets =
-                    register(new NettyNetwork(loops, ConnectionLimits.DEFAULT, telemetry));
+                    register(
+                            new NettyNetwork(
+                                    loops, ConnectionLimits.DEFAULT, telemetry, portSecurity()));
             network = new PeerNetwork(sockets, settings);
             loop = new HostLoop(loops.hostLoop(), clock, sockets, telemetry.latestStatus());
             BootstrapRunner bootstrapRunner = new BootstrapRunner();
@@ -144,7 +164,14 @@ public final class NodeRunner implements AutoCloseable {
                             observer,
                             program,
                             new StartOptions(joinList(), folder.isCopy(), trustData));
-            admin = register(AdminHttp.serve(settings.admin(), this::status, telemetry, transport));
+            admin =
+                    register(
+                            AdminHttp.serve(
+                                    settings.admin(),
+                                    this::status,
+                                    telemetry,
+                                    transport,
+                                    security));
             metrics.registerConnections("admin", admin, AdminHttp::connections);
             Address advertised = Address.parse(settings.host().address());
             sqlSessions = register(new ClusterSessions(sockets.listenLocally(advertised, inbox)));
@@ -179,7 +206,7 @@ public final class NodeRunner implements AutoCloseable {
     }
 
     private void openSqlPort() {
-        PostgresPort port = PostgresPort.open(settings.sql(), sqlSessions, telemetry);
+        PostgresPort port = PostgresPort.open(settings.sql(), sqlSessions, telemetry, security);
         sqlPort = Optional.of(port);
         telemetry.metrics().registerConnections("sql", port, PostgresPort::connections);
     }
@@ -246,7 +273,8 @@ public final class NodeRunner implements AutoCloseable {
                         ClusterBootstrap.newProposal(
                                 entropy, name(), settings.host().address(), listed);
                 yield Optional.of(
-                        bootstrapRunner.run(disk, entropy, network, wanted, settings::dial));
+                        bootstrapRunner.run(
+                                disk, entropy, network, portSecurity(), wanted, settings::dial));
             }
         };
     }
@@ -258,8 +286,13 @@ public final class NodeRunner implements AutoCloseable {
                         new JoinVerifier(
                                 check,
                                 settings.data().toString(),
+                                portSecurity(),
                                 settings::dial,
                                 telemetry::logForeignJoinAddress));
+    }
+
+    private PortSecurity portSecurity() {
+        return security.isPresent() ? security.get() : PortSecurity.NONE;
     }
 
     private Duration clockError() {

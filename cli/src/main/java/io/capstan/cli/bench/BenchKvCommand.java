@@ -8,6 +8,7 @@ import io.capstan.cli.common.ExitCode;
 import io.capstan.cli.common.ServerOptions;
 import io.capstan.cli.common.TableOptions;
 import io.capstan.cli.common.Terminal;
+import io.capstan.cli.status.AdminClient;
 import io.capstan.client.ClientOptions;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.Table;
@@ -223,9 +224,9 @@ final class BenchKvCommand implements Callable<Integer> {
         return processes;
     }
 
-    private static CpuMeter cpuMeter(CapstanClient client, List<ProcessHandle> processes) {
+    private CpuMeter cpuMeter(CapstanClient client, List<ProcessHandle> processes) {
         if (!processes.isEmpty()) return CpuMeter.of(processes);
-        return new NodeCpuMeter(client.nodes());
+        return new NodeCpuMeter(client.nodes(), new AdminClient(server.credentials()));
     }
 
     private int measure(CapstanClient first, List<ProcessHandle> processes) {

@@ -21,10 +21,11 @@ public final class NodeCpuMeter implements CpuMeter {
     private static final Pattern STARTED = figure("process_start_time_seconds");
 
     private final List<Address> nodes;
-    private final AdminClient pages = new AdminClient();
+    private final AdminClient pages;
 
     /// `nodes`: all nodes in the catalog.
-    public NodeCpuMeter(List<NodeEntry> nodes) {
+    public NodeCpuMeter(List<NodeEntry> nodes, AdminClient pages) {
+        this.pages = pages;
         this.nodes = nodes.stream().map(AdminClient::addressOf).toList();
     }
 

@@ -1,12 +1,12 @@
 package io.capstan.cli.common;
 
-import io.capstan.client.ClientOptions;
 import io.capstan.client.ReadOptions;
 import io.capstan.client.net.Address;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
 import io.capstan.client.net.ClientBuilder;
 import io.capstan.client.net.ClusterCatalog;
+import io.capstan.client.net.security.Credentials;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.Durations;
 import io.capstan.core.consistency.ParseResult;
@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.ToIntBiFunction;
 import java.util.function.ToIntFunction;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -77,6 +78,8 @@ public final class ServerOptions {
                     "How long the command may take, in seconds or as 250ms (default:"
                             + " ${DEFAULT-VALUE}); where it goes over many rows, each request.")
     private String deadline = "10";
+
+    @Mixin private LoginOptions login = new LoginOptions();
 
     /// When the command first asked for a share of its deadline.
     private OptionalLong startNanos = OptionalLong.empty();
@@ -151,14 +154,25 @@ public final class ServerOptions {
 
     /// Opens another client session; the caller closes it.
     public CapstanClient client() {
-        return new CapstanClient(addresses(), ClientOptions.DEFAULT, requestTimeout());
+        return builder(addresses()).build();
+    }
+
+    /// Empty for an insecure cluster.
+    public Optional<Credentials> credentials() {
+        return login.credentials();
+    }
+
+    private ClientBuilder builder(List<Address> contacts) {
+        ClientBuilder builder =
+                CapstanClient.builder().contacts(contacts).deadline(requestTimeout());
+        credentials().ifPresent(builder::credentials);
+        return builder;
     }
 
     /// The deadline of a command that does one thing holds for all that it needs: first contact,
     /// the table, the request itself.
     private CapstanClient clientForCommand() {
-        ClientBuilder builder =
-                CapstanClient.builder().contacts(remainingContacts()).deadline(requestTimeout());
+        ClientBuilder builder = builder(remainingContacts());
         boolean bounded = UNBOUNDED.stream().noneMatch(mixee.qualifiedName()::endsWith);
         return (bounded ? builder.totalDeadline(remainingTime()) : builder).build();
     }

@@ -32,7 +32,7 @@ public final class ConfigFlags {
     private final Map<String, String> environment;
     private final CommandSpec spec = CommandSpec.create();
 
-    private ConfigFlags(Map<String, String> environment) {
+    private ConfigFlags(CommandSpec command, Map<String, String> environment) {
         this.environment = new TreeMap<>(environment);
         spec.addOption(
                 OptionSpec.builder(CONFIG)
@@ -49,13 +49,15 @@ public final class ConfigFlags {
                         .paramLabel("KEY=VALUE")
                         .description("Any setting; 'capstan config show' lists them all.")
                         .build());
+        // A command that is also a client has --certs already.
         for (Setting<?> setting : Schema.ALL)
-            if (!setting.flag().isEmpty()) spec.addOption(option(setting));
+            if (!setting.flag().isEmpty() && command.findOption(setting.flag()) == null)
+                spec.addOption(option(setting));
     }
 
     /// Adds the options to `command`.
     public static ConfigFlags of(CommandLine command, Map<String, String> environment) {
-        ConfigFlags flags = new ConfigFlags(environment);
+        ConfigFlags flags = new ConfigFlags(command.getCommandSpec(), environment);
         command.getCommandSpec().addMixin("config", flags.spec);
         return flags;
     }
@@ -98,7 +100,7 @@ public final class ConfigFlags {
         List<RawValue> given = new ArrayList<>();
         for (Setting<?> setting : Schema.ALL) {
             if (setting.flag().isEmpty()) continue;
-            Object value = spec.findOption(setting.flag()).getValue();
+            Object value = command.getCommandSpec().findOption(setting.flag()).getValue();
             if (value == null) continue;
             given.add(
                     new RawValue(

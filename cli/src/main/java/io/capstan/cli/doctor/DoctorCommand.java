@@ -87,7 +87,11 @@ public final class DoctorCommand implements Callable<Integer> {
                         .filter(node -> !node.toString().equals(requirements.listen()))
                         .toList();
         new MachineChecks(requirements)
-                .run(server.isSpecified() ? nodes : others, named, this::print);
+                .run(
+                        server.isSpecified() ? nodes : others,
+                        named,
+                        server::credentials,
+                        this::print);
         return failed ? ExitCode.FAILED : ExitCode.OK;
     }
 

@@ -1,9 +1,14 @@
 package io.capstan.cli.doctor;
 
+import io.capstan.cli.status.AdminClient;
 import io.capstan.client.net.Address;
+import io.capstan.client.net.security.Credentials;
+import io.capstan.client.net.security.CredentialsException;
 import io.capstan.server.config.MachineRequirements;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /// Runs all checks of this machine in order. Takes a few seconds.
 public final class MachineChecks {
@@ -15,13 +20,27 @@ public final class MachineChecks {
 
     /// Reports each result at once. `nodes`: the known nodes of the cluster; `needed`: they were
     /// named explicitly, so they must be reachable.
-    public void run(List<Address> nodes, boolean needed, Consumer<CheckResult> told)
+    public void run(
+            List<Address> nodes,
+            boolean needed,
+            Supplier<Optional<Credentials>> login,
+            Consumer<CheckResult> told)
             throws InterruptedException {
         LocalClockCheck clock = new LocalClockCheck();
         ResourceChecks.run().forEach(told);
         new DiskChecks(requirements).run().forEach(told);
         PortChecks.run(requirements).forEach(told);
-        new PeerChecks(requirements).run(nodes, needed).forEach(told);
+        try {
+            new PeerChecks(requirements, new AdminClient(login.get()))
+                    .run(nodes, needed)
+                    .forEach(told);
+        } catch (CredentialsException e) {
+            told.accept(
+                    CheckResult.warn(
+                            "node",
+                            "the other nodes were not checked",
+                            String.valueOf(e.getMessage())));
+        }
         told.accept(clock.check(requirements));
     }
 }

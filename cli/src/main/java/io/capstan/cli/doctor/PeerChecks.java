@@ -20,9 +20,10 @@ final class PeerChecks {
     private static final int CONNECT_MILLIS = 2_000;
 
     private final MachineRequirements requirements;
-    private final PeerClockReader clock = new PeerClockReader();
+    private final AdminClient pages;
 
-    PeerChecks(MachineRequirements requirements) {
+    PeerChecks(MachineRequirements requirements, AdminClient pages) {
+        this.pages = pages;
         this.requirements = requirements;
     }
 
@@ -49,12 +50,12 @@ final class PeerChecks {
 
     /// A node whose clock was wrong earlier may still be refused by the others. Then, or if a disk
     /// is full, the cluster tolerates less than it seems.
-    private static List<CheckResult> checkCluster(List<Address> reached) {
-        Optional<ClusterReport> report = new StatusQuery().of(reached);
+    private List<CheckResult> checkCluster(List<Address> reached) {
+        Optional<ClusterReport> report = new StatusQuery(pages).of(reached);
         List<CheckResult> findings = new ArrayList<>();
         for (String line : report.map(ClusterReport::refusals).orElse(List.of()))
             findings.add(CheckResult.fail("node", line, ""));
-        report.flatMap(found -> AdminClient.faultTolerance(reached, found))
+        report.flatMap(found -> pages.faultTolerance(reached, found))
                 .map(tolerance ->
                         tolerance.toleratesFailure()
                                 ? CheckResult.pass("cluster", tolerance.line())
@@ -77,14 +78,14 @@ final class PeerChecks {
 
     private List<CheckResult> checkNode(Address node) throws InterruptedException {
         Optional<PeerClockReader.Reading> reading =
-                clock.read(AdminClient.findAddress(node).toString());
+                new PeerClockReader(pages).read(pages.findAddress(node).toString());
         return reading.isEmpty()
                 ? List.of(
                         CheckResult.warn(
                                 "node",
                                 node
                                         + " is reachable, but its admin port is not: "
-                                        + AdminClient.findAddress(node),
+                                        + pages.findAddress(node),
                                 "open that port for this machine, so that the clocks can be"
                                         + " compared"))
                 : List.of(checkRoundTrip(node, reading.get()), checkClock(node, reading.get()));

@@ -1,8 +1,8 @@
 package io.capstan.cli.doctor;
 
+import io.capstan.cli.status.AdminClient;
+import io.capstan.client.net.Address;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
@@ -25,7 +25,11 @@ final class PeerClockReader {
 
     private static final long PAUSE_NANOS = 2_000_000;
 
-    private final HttpClient http = HttpClient.newBuilder().connectTimeout(TIMEOUT).build();
+    private final AdminClient pages;
+
+    PeerClockReader(AdminClient pages) {
+        this.pages = pages;
+    }
 
     /// How far the node's clock is ahead of this machine's, plus or minus `error`, and the shortest
     /// round trip.
@@ -38,7 +42,7 @@ final class PeerClockReader {
     /// Empty if the node does not answer, or sends no date. `admin`: HOST:PORT.
     Optional<Reading> read(String admin) throws InterruptedException {
         HttpRequest request =
-                HttpRequest.newBuilder(URI.create("http://" + admin + "/livez"))
+                HttpRequest.newBuilder(pages.uri(Address.parse(admin), "/livez"))
                         .timeout(TIMEOUT)
                         .build();
         long until = System.nanoTime() + MAX_SAMPLING.toNanos();
@@ -67,7 +71,8 @@ final class PeerClockReader {
         Instant asked = Instant.now();
         long began = System.nanoTime();
         try {
-            HttpResponse<Void> answer = http.send(request, HttpResponse.BodyHandlers.discarding());
+            HttpResponse<Void> answer =
+                    pages.http().send(request, HttpResponse.BodyHandlers.discarding());
             Duration took = Duration.ofNanos(System.nanoTime() - began);
             Instant answered = Instant.now();
             return answer.headers()

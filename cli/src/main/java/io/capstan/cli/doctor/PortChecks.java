@@ -3,6 +3,7 @@ package io.capstan.cli.doctor;
 import io.capstan.cli.common.ServerOptions;
 import io.capstan.cli.status.StatusQuery;
 import io.capstan.client.net.Address;
+import io.capstan.client.net.security.CredentialsException;
 import io.capstan.server.Addresses;
 import io.capstan.server.config.MachineRequirements;
 import io.capstan.server.port.PortFailure;
@@ -31,7 +32,12 @@ final class PortChecks {
     /// Whether a Capstan node listens there.
     private static boolean isNodeRunning(String listen) {
         List<Address> address = List.of(Address.parse(listen));
-        return !ServerOptions.noneListening(address) && new StatusQuery().of(address).isPresent();
+        try {
+            return !ServerOptions.noneListening(address)
+                    && new StatusQuery().of(address).isPresent();
+        } catch (CredentialsException _) {
+            return true; // Only a node asks for TLS in this protocol.
+        }
     }
 
     private static CheckResult check(String address, String flag, boolean running) {

@@ -11,20 +11,25 @@ import org.postgresql.core.TransactionState;
 /// The shell's connection to a node, which it can replace after that node has gone.
 final class ShellConnection implements AutoCloseable {
     private final SqlUrl url;
+    private final Properties login;
     private volatile BaseConnection connection;
 
-    ShellConnection(SqlUrl url) throws SQLException {
+    ShellConnection(SqlUrl url, Properties login) throws SQLException {
+        this.login = login;
         this.url = url;
-        connection = connect(url);
+        connection = connect();
     }
 
-    private static BaseConnection connect(SqlUrl url) throws SQLException {
+    private BaseConnection connect() throws SQLException {
         Properties properties = new Properties();
         properties.setProperty("user", url.user());
         properties.setProperty("ApplicationName", "capstan sql");
         // Statements are sent as typed, so error positions fit, and values arrive as text.
         properties.setProperty("preferQueryMode", "simple");
         properties.setProperty("maxResultBuffer", "10percent");
+        // The driver's default is TLS that checks nothing. This way a secure node asks for --certs.
+        if (url.query().isEmpty()) properties.setProperty("sslmode", "disable");
+        properties.putAll(login);
         return DriverManager.getConnection(url.jdbc(), properties).unwrap(BaseConnection.class);
     }
 
@@ -45,7 +50,7 @@ final class ShellConnection implements AutoCloseable {
     /// Connects anew if the connection is lost, and returns whether it did.
     boolean reconnectIfLost() throws SQLException {
         if (!connection.isClosed()) return false;
-        connection = connect(url);
+        connection = connect();
         return true;
     }
 

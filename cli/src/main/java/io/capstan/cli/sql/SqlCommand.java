@@ -3,8 +3,10 @@ package io.capstan.cli.sql;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.capstan.cli.common.ExitCode;
+import io.capstan.cli.common.LoginOptions;
 import io.capstan.cli.common.Terminal;
 import io.capstan.client.net.Address;
+import io.capstan.client.net.security.TlsContext;
 import io.capstan.server.port.IoErrorText;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -15,9 +17,12 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.Properties;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -75,6 +80,8 @@ public final class SqlCommand implements Callable<Integer> {
     @Option(names = "--json", description = "Print each row as a JSON object on one line.")
     private boolean json;
 
+    @Mixin private LoginOptions login = new LoginOptions();
+
     public SqlCommand(Terminal terminal) {
         this(terminal, System.in, InteractiveShell.isPossible());
     }
@@ -92,14 +99,18 @@ public final class SqlCommand implements Callable<Integer> {
         SqlUrl target = target();
         OutputFormat format =
                 csv ? OutputFormat.CSV : json ? OutputFormat.JSON : OutputFormat.TABLE;
-        try (var connection = new ShellConnection(target)) {
+        try (var connection = new ShellConnection(target, loginProperties(target))) {
             return run(new Interpreter(connection, terminal, format), connection);
         } catch (SQLException e) {
             String hint =
                     "08001".equals(e.getSQLState())
                             ? "no node answers; start a cluster with ./capstan demo, or give a URL"
                             : e.getMessage();
-            return failed("cannot connect to " + target.hosts() + ": " + hint);
+            return failed(
+                    "cannot connect to "
+                            + target.hosts()
+                            + ": "
+                            + TlsContext.explain(e).orElse(hint));
         } catch (IOException e) {
             String why =
                     e instanceof CharacterCodingException ? "it is not UTF-8" : IoErrorText.of(e);
@@ -123,6 +134,14 @@ public final class SqlCommand implements Callable<Integer> {
             if (code != ExitCode.OK) return code;
         }
         return ExitCode.OK;
+    }
+
+    private Properties loginProperties(SqlUrl target) {
+        boolean namesUser = url != null && url.matches("[^?]*@.*");
+        return login.credentials(namesUser ? Optional.of(target.user()) : Optional.empty())
+                .map(credentials ->
+                        ShellSocketFactory.properties(login.folder().orElseThrow(), credentials))
+                .orElseGet(Properties::new);
     }
 
     private SqlUrl target() {

@@ -26,6 +26,7 @@ import io.capstan.server.port.StoreReopenRequired;
 import io.capstan.server.port.Transport;
 import io.capstan.server.telemetry.AsyncLogHandler;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -35,6 +36,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -139,13 +141,16 @@ public final class StartCommand implements Callable<Integer> {
                     NodeSettingsFactory.create(configuration, disk == DiskKind.HELD, dialOverrides);
             AsyncLogHandler.install(settings.logFormat(), settings.host().name());
             Transport transport = new Transport();
+            Optional<Path> certificates = NodeSettingsFactory.certificates(configuration);
+            Supplier<NodeRunner> launcher =
+                    () -> NodeRunner.launch(settings, transport, trustData, certificates);
             ConsoleSettings console = ConsoleSettings.of(configuration);
-            RestartableNode node = start(settings, console, transport, shutdown);
+            RestartableNode node = start(launcher, console, shutdown);
             printReady(settings, node.runner());
             ProgramClasses.loadInBackground();
             while (mustRestart(node, shutdown)) {
                 node.close();
-                node = start(settings, console, transport, shutdown);
+                node = start(launcher, console, shutdown);
             }
             return ExitCode.OK;
         } catch (CompletionException failure) {
@@ -158,13 +163,9 @@ public final class StartCommand implements Callable<Integer> {
         }
     }
 
-    private RestartableNode start(
-            NodeSettings settings,
-            ConsoleSettings console,
-            Transport transport,
-            Shutdown shutdown) {
-        RestartableNode node =
-                new RestartableNode(() -> NodeRunner.launch(settings, transport, trustData));
+    private static RestartableNode start(
+            Supplier<NodeRunner> launcher, ConsoleSettings console, Shutdown shutdown) {
+        RestartableNode node = new RestartableNode(launcher);
         Console.mount(node, console, ConsoleSummary::of);
         node.awaitReady();
         shutdown.setAction(() -> {

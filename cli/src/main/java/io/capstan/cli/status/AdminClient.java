@@ -1,13 +1,16 @@
 package io.capstan.cli.status;
 
-import io.capstan.client.ClientOptions;
 import io.capstan.client.ReadOptions;
 import io.capstan.client.net.Address;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
+import io.capstan.client.net.ClientBuilder;
 import io.capstan.client.net.ClusterCatalog;
+import io.capstan.client.net.security.Credentials;
+import io.capstan.client.net.security.CredentialsException;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.consistency.Consistency;
+import io.capstan.core.request.ErrorCode;
 import io.capstan.server.admin.NodeReport;
 import io.capstan.server.local.LocalPorts;
 import java.io.IOException;
@@ -31,16 +34,29 @@ public final class AdminClient {
     private static final ReadOptions ANY =
             ReadOptions.at(Consistency.LINEARIZABLE).orElse(Consistency.EVENTUAL);
 
-    private final HttpClient http = HttpClient.newBuilder().connectTimeout(DEFAULT_TIMEOUT).build();
+    private final HttpClient http;
+    private final Optional<Credentials> credentials;
 
     private final Duration timeout;
 
     public AdminClient() {
-        this(DEFAULT_TIMEOUT);
+        this(Optional.empty());
+    }
+
+    /// `credentials`: empty for an insecure cluster.
+    public AdminClient(Optional<Credentials> credentials) {
+        this(DEFAULT_TIMEOUT, credentials);
     }
 
     /// `timeout`: for each request; it is cut to the default if that is shorter.
-    AdminClient(Duration timeout) {
+    AdminClient(Duration timeout, Optional<Credentials> credentials) {
+        this.credentials = credentials;
+        http =
+                credentials
+                        .map(user -> user.tls().httpClient())
+                        .orElseGet(HttpClient::newBuilder)
+                        .connectTimeout(DEFAULT_TIMEOUT)
+                        .build();
         this.timeout =
                 Duration.ofMillis(Math.clamp(timeout.toMillis(), 1, DEFAULT_TIMEOUT.toMillis()));
     }
@@ -85,18 +101,20 @@ public final class AdminClient {
 
     /// The nodes in the catalog of this cluster; empty if no contact answers.
     public List<NodeEntry> nodes(List<Address> contacts) {
-        try (CapstanClient client = new CapstanClient(contacts, ClientOptions.DEFAULT, timeout)) {
+        try (CapstanClient client = client(contacts)) {
             return client.catalog(ANY).nodes();
         } catch (CapstanException nobody) {
+            if (nobody.code()
+                    .filter(List.of(ErrorCode.TLS_FAILED, ErrorCode.LOGIN_FAILED)::contains)
+                    .isPresent())
+                throw new CredentialsException(String.valueOf(nobody.getMessage()), nobody);
             return List.of();
         }
     }
 
     /// How many nodes may fail; empty if no contact answers with the catalog.
-    public static Optional<FaultTolerance> faultTolerance(
-            List<Address> contacts, ClusterReport report) {
-        try (CapstanClient client =
-                new CapstanClient(contacts, ClientOptions.DEFAULT, DEFAULT_TIMEOUT)) {
+    public Optional<FaultTolerance> faultTolerance(List<Address> contacts, ClusterReport report) {
+        try (CapstanClient client = client(contacts)) {
             ClusterCatalog catalog = client.catalog(ANY);
             return FaultTolerance.of(report, catalog.tables(), catalog.shards());
         } catch (CapstanException nobody) {
@@ -106,30 +124,39 @@ public final class AdminClient {
 
     /// The admin address of the node with this native address, from the catalog or else the default
     /// one.
-    public static Address findAddress(Address node) {
-        return new AdminClient()
-                .nodes(List.of(node)).stream()
-                        .filter(entry -> entry.address().equals(node.toString()))
-                        .map(entry -> addressOf(entry.adminAddress(), node))
-                        .findFirst()
-                        .orElseGet(() -> defaultAddress(node));
+    public Address findAddress(Address node) {
+        return nodes(List.of(node)).stream()
+                .filter(entry -> entry.address().equals(node.toString()))
+                .map(entry -> addressOf(entry.adminAddress(), node))
+                .findFirst()
+                .orElseGet(() -> defaultAddress(node));
     }
 
     /// Empty if the node does not answer.
     public Optional<AdminResponse> get(Address admin, String page) {
-        return send(HttpRequest.newBuilder(uri(admin, page)).timeout(timeout).build());
+        return send(request(admin, page).build());
     }
 
     public Optional<AdminResponse> post(Address admin, String page) {
-        return send(
-                HttpRequest.newBuilder(uri(admin, page))
-                        .timeout(timeout)
-                        .POST(HttpRequest.BodyPublishers.noBody())
-                        .build());
+        return send(request(admin, page).POST(HttpRequest.BodyPublishers.noBody()).build());
     }
 
-    private static URI uri(Address admin, String page) {
-        return URI.create("http://" + admin + page);
+    private CapstanClient client(List<Address> contacts) {
+        ClientBuilder builder = CapstanClient.builder().contacts(contacts).deadline(timeout);
+        credentials.ifPresent(builder::credentials);
+        return builder.build();
+    }
+
+    public HttpClient http() {
+        return http;
+    }
+
+    public URI uri(Address admin, String page) {
+        return URI.create((credentials.isPresent() ? "https://" : "http://") + admin + page);
+    }
+
+    private HttpRequest.Builder request(Address admin, String page) {
+        return HttpRequest.newBuilder(uri(admin, page)).timeout(timeout);
     }
 
     private Optional<AdminResponse> send(HttpRequest request) {

@@ -2,6 +2,7 @@ package io.capstan.cli.status;
 
 import io.capstan.cli.common.ServerOptions;
 import io.capstan.client.net.Address;
+import io.capstan.client.net.security.Credentials;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.id.NodeId;
 import io.capstan.server.admin.NodeReport;
@@ -22,18 +23,25 @@ public final class StatusQuery {
     private final AdminClient pages;
 
     public StatusQuery() {
-        pages = new AdminClient();
+        this(new AdminClient());
+    }
+
+    public StatusQuery(AdminClient pages) {
+        this.pages = pages;
     }
 
     /// `timeout`: for each round of requests. A round asks all its nodes at once.
     public StatusQuery(Duration timeout) {
-        pages = new AdminClient(timeout);
+        this(new AdminClient(timeout, Optional.empty()));
     }
 
     /// Queries the cluster that a command names, within that command's deadline.
     public static Optional<ClusterReport> of(ServerOptions server) {
+        // A prompt for the password must not use up the deadline.
+        Optional<Credentials> credentials = server.credentials();
         Optional<ClusterReport> report =
-                new StatusQuery(server.adminTimeout()).of(server.addresses());
+                new StatusQuery(new AdminClient(server.adminTimeout(), credentials))
+                        .of(server.addresses());
         server.skipContacts(
                 report.stream()
                         .flatMap(cluster -> cluster.nodes().stream())

@@ -53,7 +53,8 @@ public final class TraceCommand implements Callable<Integer> {
                     "'"
                             + id
                             + "' is not a trace id; an id has 32 hexadecimal digits in lower case");
-        Optional<TraceTimeline> seen = new TraceQuery().of(server.addresses(), id);
+        Optional<TraceTimeline> seen =
+                new TraceQuery(server.credentials()).of(server.addresses(), id);
         if (seen.isEmpty())
             return failed(
                     "no node answers at "

@@ -44,7 +44,8 @@ public final class TraceOption {
                                     "trace %s took %.3f ms",
                                     drawn.id(),
                                     took / MICROS_A_MILLI));
-            new TraceQuery().reportClientSpan(server.addresses(), drawn, start, took);
+            new TraceQuery(server.credentials())
+                    .reportClientSpan(server.addresses(), drawn, start, took);
         }
     }
 

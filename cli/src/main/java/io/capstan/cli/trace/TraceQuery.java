@@ -4,6 +4,7 @@ import io.capstan.cli.status.AdminClient;
 import io.capstan.cli.status.ClusterReport;
 import io.capstan.cli.status.StatusQuery;
 import io.capstan.client.net.Address;
+import io.capstan.client.net.security.Credentials;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.trace.TraceContext;
 import java.util.ArrayList;
@@ -16,13 +17,17 @@ import tools.jackson.core.JacksonException;
 public final class TraceQuery {
     private static final int NOT_FOUND = 404;
 
-    private final AdminClient pages = new AdminClient();
+    private final AdminClient pages;
     private final List<NodeSpan> spans = new ArrayList<>();
     private final List<String> silent = new ArrayList<>();
 
+    public TraceQuery(Optional<Credentials> credentials) {
+        pages = new AdminClient(credentials);
+    }
+
     /// Empty if no contact answers.
     public Optional<TraceTimeline> of(List<Address> contacts, String trace) {
-        return new StatusQuery().of(contacts).map(cluster -> collect(cluster, trace));
+        return new StatusQuery(pages).of(contacts).map(cluster -> collect(cluster, trace));
     }
 
     /// Reports the client's latency of a traced request to the first contact that answers.

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.cli.common.LatencyHistogram;
 import io.capstan.cli.doctor.CheckResult.Verdict;
+import io.capstan.cli.status.AdminClient;
 import io.capstan.client.net.Address;
 import io.capstan.server.config.MachineRequirements;
 import java.nio.file.Path;
@@ -33,14 +34,14 @@ class CheckResultsTest {
         PeerClockReader.Reading reading =
                 new PeerClockReader.Reading(
                         Duration.ofMillis(aheadMillis), Duration.ofMillis(5), Duration.ZERO);
-        return new PeerChecks(SITE).checkClock(NODE, reading).verdict();
+        return new PeerChecks(SITE, new AdminClient()).checkClock(NODE, reading).verdict();
     }
 
     private static Verdict trip(int millis) {
         PeerClockReader.Reading reading =
                 new PeerClockReader.Reading(
                         Duration.ZERO, Duration.ZERO, Duration.ofMillis(millis));
-        return new PeerChecks(SITE).checkRoundTrip(NODE, reading).verdict();
+        return new PeerChecks(SITE, new AdminClient()).checkRoundTrip(NODE, reading).verdict();
     }
 
     private static Verdict syncs(int millis) {
@@ -114,6 +115,7 @@ class CheckResultsTest {
                 .allMatch(finding -> !finding.advice().isEmpty());
         assertThat(CheckResult.fail("port", "taken", "end that").json())
                 .isEqualTo(
-                        "{\"verdict\":\"FAIL\",\"subject\":\"port\",\"what\":\"taken\",\"do\":\"end that\"}");
+                        "{\"verdict\":\"FAIL\",\"subject\":\"port\",\"what\":\"taken\",\"do\":\"end"
+                                + " that\"}");
     }
 }

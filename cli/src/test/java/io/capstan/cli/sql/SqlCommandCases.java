@@ -12,6 +12,7 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.util.Properties;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -101,7 +102,7 @@ abstract class SqlCommandCases {
                         "zip,integer,not null",
                         "city_pkey,PRIMARY KEY (zip)",
                         "city_zone_idx,CREATE INDEX");
-        try (var connection = new ShellConnection(SqlUrl.parse(cluster.url()))) {
+        try (var connection = new ShellConnection(SqlUrl.parse(cluster.url()), new Properties())) {
             var completions = new Completions(connection);
             assertThat(completions.suggest("SEL", 0, "SEL")).containsExactly("SELECT");
             assertThat(completions.suggest("select * from ci", 14, "ci")).containsExactly("city");

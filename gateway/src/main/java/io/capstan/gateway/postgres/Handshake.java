@@ -12,8 +12,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Reads the first messages of a connection: declines encryption, agrees on protocol version 3.0,
-/// and collects the client's settings.
+/// Reads the first messages of a connection: starts or declines TLS, agrees on protocol version
+/// 3.0, and collects the client's settings.
 final class Handshake {
     /// A client has this long to say what it wants.
     static final long TIMEOUT_MILLIS = 10_000;
@@ -29,16 +29,25 @@ final class Handshake {
 
     static Startup read(ClientConnection connection, MessageReader in, MessageWriter out) {
         connection.setReadDeadline(TIMEOUT_MILLIS);
-        Set<Integer> declined = new TreeSet<>();
+        Set<Integer> requested = new TreeSet<>();
         while (true) {
             MessageBody packet = in.startupPacket();
             int code = packet.i32();
             if (code == CANCEL_REQUEST)
                 return new Startup.Cancel(new BackendKey(packet.i32(), packet.i32()));
             boolean asksForEncryption = code == SSL_REQUEST || code == GSS_REQUEST;
-            if (!asksForEncryption || !declined.add(code)) return connect(code, packet, out);
-            connection.write(Bytes.utf8("N"));
+            if (!asksForEncryption || !requested.add(code)) return connect(code, packet, out);
+            if (code == SSL_REQUEST && connection.offersTls()) startTls(connection, in);
+            else connection.write(Bytes.utf8("N"));
         }
+    }
+
+    private static void startTls(ClientConnection connection, MessageReader in) {
+        // Anybody on the network could have added these bytes, and they would count as encrypted.
+        if (in.hasBufferedBytes())
+            throw MessageBody.violation("received unencrypted data after the request for TLS");
+        connection.write(Bytes.utf8("S"));
+        connection.startTls();
     }
 
     private static Startup connect(int version, MessageBody packet, MessageWriter out) {

@@ -2,6 +2,7 @@ package io.capstan.gateway.postgres;
 
 import io.capstan.gateway.session.ClientConnection;
 import io.capstan.gateway.session.ConnectionEnded;
+import io.capstan.gateway.session.LoginStep;
 import io.capstan.gateway.session.User;
 import io.capstan.sql.api.SessionRequest;
 import io.capstan.sql.api.SqlEngine;
@@ -61,15 +62,18 @@ public final class PostgresSession {
     }
 
     private void runSession(Startup.Connect connect) {
-        Optional<User> user = connection.authenticate(connect.user());
-        if (user.isEmpty())
-            throw new FatalError(
-                    SqlState.INVALID_AUTHORIZATION_SPECIFICATION,
-                    "authentication failed for user \"" + connect.user() + "\"");
+        User user =
+                switch (connection.authenticate(connect.user())) {
+                    case LoginStep.Accepted accepted -> accepted.user();
+                    case LoginStep.Refused refused ->
+                            throw new FatalError(
+                                    SqlState.INVALID_AUTHORIZATION_SPECIFICATION,
+                                    refused.message());
+                };
         Frontend frontend = new Frontend(connection, in, out);
         var request =
                 new SessionRequest(
-                        user.get().name(), connect.database(), connect.settings(), key.processId());
+                        user.name(), connect.database(), connect.settings(), key.processId());
         // libpq tries the next host of its URL only if the refusal precedes AuthenticationOk.
         SqlSession session = engine.open(request, frontend);
         try {

@@ -2,7 +2,6 @@ package io.capstan.gateway.session;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.trace.TraceContext;
-import java.util.Optional;
 
 /// One client's connection, as a protocol sees it. Only the session's thread calls it.
 ///
@@ -16,8 +15,14 @@ public interface ClientConnection {
     /// The timeout that never expires.
     long NO_DEADLINE = 0;
 
-    /// The user that a client giving this name may act as; empty if it is refused.
-    Optional<User> authenticate(String claimedName);
+    /// Whether the node is secure. It then refuses logins before [#startTls].
+    boolean offersTls();
+
+    /// Runs the TLS handshake; all further bytes are encrypted. Throws [ConnectionEnded].
+    void startTls();
+
+    /// Starts the login of a client that gives this name.
+    LoginStep authenticate(String claimedName);
 
     /// Waits for at least one byte, and returns how many were read. Throws [ConnectionEnded].
     int read(byte[] into, int offset, int length);

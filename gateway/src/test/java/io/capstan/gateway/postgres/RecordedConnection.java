@@ -5,11 +5,11 @@ import io.capstan.core.trace.TraceContext;
 import io.capstan.core.wire.WireWriter;
 import io.capstan.gateway.session.ClientConnection;
 import io.capstan.gateway.session.ConnectionEnded;
+import io.capstan.gateway.session.LoginStep;
 import io.capstan.gateway.session.User;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.StringJoiner;
 
 /// A client that sends given bytes one at a time and then leaves. It records what the session does.
@@ -39,8 +39,20 @@ final class RecordedConnection implements ClientConnection {
     }
 
     @Override
-    public Optional<User> authenticate(String claimedName) {
-        return Optional.of(claimedName).filter("ann"::equals).map(User::new);
+    public boolean offersTls() {
+        return false;
+    }
+
+    @Override
+    public void startTls() {
+        throw new AssertionError("TLS was not offered");
+    }
+
+    @Override
+    public LoginStep authenticate(String claimedName) {
+        return claimedName.equals("ann")
+                ? new LoginStep.Accepted(new User(claimedName))
+                : new LoginStep.Refused("unknown user");
     }
 
     @Override

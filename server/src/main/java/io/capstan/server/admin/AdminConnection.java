@@ -30,6 +30,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /// One connection to the admin port. It answers one request at a time. A refused client gets the
@@ -175,6 +176,11 @@ final class AdminConnection extends SimpleChannelInboundHandler<FullHttpRequest>
         AdminQuery asked = AdminQuery.of(request);
         boolean headOnly = request.method().equals(HttpMethod.HEAD);
         boolean stays = HttpUtil.isKeepAlive(request);
+        Optional<AdminResponse> refusal = port.refusal(channel, asked);
+        if (refusal.isPresent()) {
+            respond(refusal.get(), headOnly, stays);
+            return;
+        }
         handlers.handle(asked)
                 .whenCompleteAsync(
                         (page, failure) -> {

@@ -33,7 +33,7 @@ final class AdminHandlers {
     private final Telemetry telemetry;
     private CompletableFuture<NodeStatus> pendingStatus =
             CompletableFuture.failedFuture(new NotRequestedYet());
-    private final PeerReports peers = new PeerReports();
+    private final PeerReports peers;
     private CompletableFuture<AdminResponse> pendingSafety =
             CompletableFuture.failedFuture(new NotRequestedYet());
     private volatile ConsoleHandler console = what -> completed(notFound(what));
@@ -45,7 +45,9 @@ final class AdminHandlers {
         private static final long serialVersionUID = 1L;
     }
 
-    AdminHandlers(Supplier<CompletableFuture<NodeStatus>> status, Telemetry telemetry) {
+    AdminHandlers(
+            Supplier<CompletableFuture<NodeStatus>> status, Telemetry telemetry, PeerHttp http) {
+        peers = new PeerReports(http);
         this.status = status;
         this.telemetry = telemetry;
     }

@@ -5,6 +5,7 @@ import io.capstan.server.port.AcceptFailures;
 import io.capstan.server.port.PortFailure;
 import io.capstan.server.port.RefusalReason;
 import io.capstan.server.port.Transport;
+import io.capstan.server.security.NodeSecurity;
 import io.capstan.server.telemetry.Telemetry;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
@@ -18,6 +19,7 @@ import io.netty.handler.flow.FlowControlHandler;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.LinkedHashSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -44,6 +46,7 @@ public final class AdminHttp implements AutoCloseable {
     private final AdminLimits bounds;
     private final AdminHandlers handlers;
     private final Telemetry telemetry;
+    private final Optional<NodeSecurity> security;
     private final Channel listener;
     private final Set<SocketChannel> openChannels = ConcurrentHashMap.newKeySet();
 
@@ -56,8 +59,9 @@ public final class AdminHttp implements AutoCloseable {
             InetSocketAddress at,
             Supplier<CompletableFuture<NodeStatus>> status,
             Telemetry telemetry,
-            Transport transport) {
-        return new AdminHttp(at, AdminLimits.DEFAULT, status, telemetry, transport);
+            Transport transport,
+            Optional<NodeSecurity> security) {
+        return new AdminHttp(at, AdminLimits.DEFAULT, status, telemetry, transport, security);
     }
 
     AdminHttp(
@@ -65,9 +69,11 @@ public final class AdminHttp implements AutoCloseable {
             AdminLimits bounds,
             Supplier<CompletableFuture<NodeStatus>> status,
             Telemetry telemetry,
-            Transport transport) {
+            Transport transport,
+            Optional<NodeSecurity> security) {
         this.bounds = bounds;
-        this.handlers = new AdminHandlers(status, telemetry);
+        this.security = security;
+        this.handlers = new AdminHandlers(status, telemetry, new PeerHttp(security));
         this.telemetry = telemetry;
         ChannelFuture bound =
                 new ServerBootstrap()
@@ -110,6 +116,11 @@ public final class AdminHttp implements AutoCloseable {
                         connection.requestAggregator(),
                         new FlowControlHandler(),
                         connection);
+        security.ifPresent(secure -> secure.tls().accept(PORT, made));
+    }
+
+    Optional<AdminResponse> refusal(Channel channel, AdminQuery query) {
+        return security.flatMap(secure -> new AdminGuard(secure).refusal(channel, query, this));
     }
 
     /// A connection was opened. If there are too many now, refuses this one or an idle one.

@@ -3,8 +3,6 @@ package io.capstan.server.admin;
 import io.capstan.core.actor.Liveness;
 import io.capstan.core.id.NodeId;
 import io.capstan.node.host.NodeStatus;
-import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
@@ -14,7 +12,6 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 
 /// Fetches the status of the nodes that share a shard with this one, from their admin ports. A node
@@ -22,8 +19,11 @@ import tools.jackson.core.JacksonException;
 final class PeerReports {
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
-    /// Made for the first request: most nodes never need one.
-    private @Nullable HttpClient http;
+    private final PeerHttp http;
+
+    PeerReports(PeerHttp http) {
+        this.http = http;
+    }
 
     /// The returned future never fails.
     CompletableFuture<List<NodeReport>> fetch(NodeStatus status) {
@@ -42,24 +42,13 @@ final class PeerReports {
     private CompletableFuture<Optional<NodeReport>> fetch(String admin) {
         HttpRequest request;
         try {
-            request =
-                    HttpRequest.newBuilder(URI.create("http://" + admin + "/status"))
-                            .timeout(TIMEOUT)
-                            .build();
+            request = HttpRequest.newBuilder(http.uri(admin, "/status")).timeout(TIMEOUT).build();
         } catch (IllegalArgumentException noAddress) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
-        return client().sendAsync(request, HttpResponse.BodyHandlers.ofString())
+        return http.client()
+                .sendAsync(request, HttpResponse.BodyHandlers.ofString())
                 .handle((answer, failure) -> failure == null ? report(answer) : Optional.empty());
-    }
-
-    private HttpClient client() {
-        HttpClient client = http;
-        if (client == null) {
-            client = HttpClient.newBuilder().connectTimeout(TIMEOUT).build();
-            http = client;
-        }
-        return client;
     }
 
     private static Optional<NodeReport> report(HttpResponse<String> answer) {

@@ -8,6 +8,7 @@ import io.capstan.node.identity.BootstrapMessage;
 import io.capstan.node.identity.BootstrapProposal;
 import io.capstan.server.port.NameLookup;
 import io.capstan.server.port.PortFailure;
+import io.capstan.server.port.PortSecurity;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -30,6 +31,7 @@ final class BootstrapClient {
     private static final int HEADER_BYTES = FrameCodec.LENGTH_AT + Integer.BYTES;
 
     private final NodeId endpoint;
+    private final PortSecurity security;
     private final Function<String, InetSocketAddress> resolver;
     private final BiConsumer<String, Optional<BootstrapMessage>> onReply;
     private final Set<String> inFlight = ConcurrentHashMap.newKeySet();
@@ -38,9 +40,11 @@ final class BootstrapClient {
     /// empty value if no reply came.
     BootstrapClient(
             NodeId endpoint,
+            PortSecurity security,
             Function<String, InetSocketAddress> resolver,
             BiConsumer<String, Optional<BootstrapMessage>> answers) {
         this.endpoint = endpoint;
+        this.security = security;
         this.resolver = resolver;
         this.onReply = answers;
     }
@@ -78,9 +82,12 @@ final class BootstrapClient {
         try (Socket socket = new Socket()) {
             socket.connect(place, CONNECT_MILLIS);
             socket.setSoTimeout(REPLY_MILLIS);
-            socket.getOutputStream().write(BootstrapFrames.frame(endpoint, question).toArray());
-            socket.getOutputStream().flush();
-            return readReply(new DataInputStream(socket.getInputStream()));
+            try (Socket secured = security.connected(socket)) {
+                secured.getOutputStream()
+                        .write(BootstrapFrames.frame(endpoint, question).toArray());
+                secured.getOutputStream().flush();
+                return readReply(new DataInputStream(secured.getInputStream()));
+            }
         } catch (IOException | MalformedDataException | IllegalArgumentException _) {
             // No answer is what a node that is not up gives, too: it is asked again.
             return Optional.empty();

@@ -14,6 +14,7 @@ import io.capstan.node.identity.InitialCluster;
 import io.capstan.server.port.CompletionListener;
 import io.capstan.server.port.Inbox;
 import io.capstan.server.port.PortFailure;
+import io.capstan.server.port.PortSecurity;
 import java.net.InetSocketAddress;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -46,12 +47,14 @@ public final class BootstrapRunner implements Inbox, CompletionListener {
             Disk disk,
             Entropy entropy,
             Network network,
+            PortSecurity security,
             BootstrapProposal wanted,
             Function<String, InetSocketAddress> resolver) {
         NodeId endpoint = NodeId.client(entropy.nextLong());
         BootstrapClient caller =
                 new BootstrapClient(
                         endpoint,
+                        security,
                         resolver,
                         (address, answer) ->
                                 answer.ifPresent(said ->

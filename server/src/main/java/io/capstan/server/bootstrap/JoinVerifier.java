@@ -4,6 +4,7 @@ import io.capstan.core.id.NodeId;
 import io.capstan.node.catalog.JoinCheck;
 import io.capstan.node.identity.BootstrapMessage;
 import io.capstan.server.port.PortFailure;
+import io.capstan.server.port.PortSecurity;
 import io.capstan.server.port.SystemEntropy;
 import java.net.InetSocketAddress;
 import java.util.Collection;
@@ -38,6 +39,7 @@ public final class JoinVerifier {
     public JoinVerifier(
             JoinCheck check,
             String folder,
+            PortSecurity security,
             Function<String, InetSocketAddress> resolver,
             Consumer<String> warning) {
         this.check = check;
@@ -46,7 +48,10 @@ public final class JoinVerifier {
         NodeId endpoint = NodeId.client(new SystemEntropy().nextLong());
         client =
                 new BootstrapClient(
-                        endpoint, resolver, (from, said) -> replies.add(new Reply(from, said)));
+                        endpoint,
+                        security,
+                        resolver,
+                        (from, said) -> replies.add(new Reply(from, said)));
         query(check.listed());
     }
 

@@ -51,6 +51,9 @@ final class CrossChecks {
                             given -> checkRatio(given, SUSPECT_AFTER, 2, LIVENESS_INTERVAL)),
                     new CrossCheck(
                             List.of(DEAD_AFTER, SUSPECT_AFTER), CrossChecks::checkDeadAfterSuspect),
+                    new CrossCheck(
+                            List.of(INSECURE, NodeSchema.CERTS),
+                            CrossChecks::checkSecureOrInsecure),
                     new CrossCheck(List.of(LISTEN, ADMIN), CrossChecks::checkAdminPort),
                     new CrossCheck(List.of(LISTEN, ADMIN), CrossChecks::checkDistinctAddresses),
                     new CrossCheck(
@@ -103,6 +106,16 @@ final class CrossChecks {
                                 + given.describe(SUSPECT_AFTER));
     }
 
+    private static Optional<String> checkSecureOrInsecure(Configuration given) {
+        return given.of(INSECURE) && given.find(NodeSchema.CERTS).isPresent()
+                ? Optional.of(
+                        given.describe(INSECURE)
+                                + " contradicts "
+                                + given.describe(NodeSchema.CERTS)
+                                + "; remove one of them")
+                : Optional.empty();
+    }
+
     private static Optional<String> checkAdminPort(Configuration given) {
         return given.find(ADMIN).isPresent()
                 ? Optional.empty()
@@ -139,17 +152,16 @@ final class CrossChecks {
         return checkExposure(given, setting, Addresses.peer(given.of(setting)));
     }
 
-    /// Network traffic is neither encrypted nor authenticated, so listening for other machines
-    /// needs explicit consent.
+    /// Listening for other machines needs certificates, or explicit consent.
     static Optional<String> checkExposure(
             Configuration given, Setting<String> setting, InetSocketAddress at) {
         boolean here = at.isUnresolved() || at.getAddress().isLoopbackAddress();
-        return here || given.of(INSECURE)
+        return here || given.of(INSECURE) || given.find(NodeSchema.CERTS).isPresent()
                 ? Optional.empty()
                 : Optional.of(
                         given.describe(setting)
-                                + " is reachable from other machines, and Capstan has neither TLS"
-                                + " nor authentication yet; use 127.0.0.1, or set insecure = on"
+                                + " is reachable from other machines, without TLS or logins;"
+                                + " set certs (--certs), use 127.0.0.1, or set insecure = on"
                                 + " (--insecure)");
     }
 }

@@ -66,6 +66,15 @@ final class NodeSchema {
                             + " is one. Required at the first start, and after all nodes got new"
                             + " addresses.");
 
+    static final Setting<Path> CERTS =
+            Setting.of(
+                    "certs",
+                    "--certs",
+                    new FolderType(),
+                    new DefaultValue.None<>(),
+                    "The folder with ca.crt, node.crt and node.key. With it, all ports require TLS"
+                            + " and a login.");
+
     static final Setting<Boolean> INSECURE =
             Setting.of(
                     "insecure",
@@ -84,7 +93,7 @@ final class NodeSchema {
                     "The number of event loops, one thread each.");
 
     static final List<Setting<?>> ALL =
-            List.of(NAME, DATA, LISTEN, ADMIN, ADVERTISE, JOIN, INSECURE, LOOPS);
+            List.of(NAME, DATA, LISTEN, ADMIN, ADVERTISE, JOIN, CERTS, INSECURE, LOOPS);
 
     private NodeSchema() {}
 

@@ -10,6 +10,7 @@ import io.capstan.server.port.PortFailure;
 import io.capstan.server.postgres.PostgresSettings;
 import io.capstan.storage.log.LogOptions;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -55,6 +56,11 @@ public final class NodeSettingsFactory {
                 given.of(TelemetrySchema.LOG_FORMAT),
                 given.find(TelemetrySchema.OTLP_ENDPOINT),
                 via);
+    }
+
+    /// The folder of certificates that the node must be launched with; empty if it is insecure.
+    public static Optional<Path> certificates(Configuration given) {
+        return given.find(NodeSchema.CERTS);
     }
 
     private static PostgresSettings sql(Configuration given) {

@@ -50,14 +50,21 @@ public final class LocalCluster implements AutoCloseable {
     private final Transport transport = new Transport();
     private final Map<NodeId, RestartableNode> nodes = new LinkedHashMap<>();
     private final InitialCluster initialCluster;
+    private final Optional<Path> certificates;
 
     /// Starts all nodes; they have recovered and listen when this returns. Throws a [PortFailure]
     /// whose message tells people what failed.
     public static LocalCluster start(Plan plan) {
-        return new LocalCluster(plan);
+        return start(plan, Optional.empty());
     }
 
-    private LocalCluster(Plan plan) {
+    /// With a folder of `certificates`, which all nodes share, the cluster is secure.
+    public static LocalCluster start(Plan plan, Optional<Path> certificates) {
+        return new LocalCluster(plan, certificates);
+    }
+
+    private LocalCluster(Plan plan, Optional<Path> certificates) {
+        this.certificates = certificates;
         try {
             initialCluster = clusterFile(plan).founding();
             for (NodeEntry entry : initialCluster.founders())
@@ -145,7 +152,8 @@ public final class LocalCluster implements AutoCloseable {
                         Optional.empty(),
                         Map.of()),
                 transport,
-                false);
+                false,
+                certificates);
     }
 
     /// The nodes, ordered by name.

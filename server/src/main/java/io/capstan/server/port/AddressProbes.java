@@ -27,13 +27,16 @@ final class AddressProbes {
     private static final int TIMEOUT_MILLIS = 2_000;
 
     private final Transport transport;
+    private final PortSecurity security;
     private final BiConsumer<SocketAddress, Bytes> answers;
     private final Map<InetSocketAddress, Integer> lookups = new ConcurrentHashMap<>();
     private final Map<InetSocketAddress, Integer> connections = new ConcurrentHashMap<>();
 
     /// `answers` is called on a network thread.
-    AddressProbes(Transport transport, BiConsumer<SocketAddress, Bytes> answers) {
+    AddressProbes(
+            Transport transport, PortSecurity security, BiConsumer<SocketAddress, Bytes> answers) {
         this.transport = transport;
+        this.security = security;
         this.answers = answers;
     }
 
@@ -80,6 +83,7 @@ final class AddressProbes {
     private void write(Channel channel, InetSocketAddress address, Bytes frame) {
         channel.closeFuture().addListener(_ -> end(connections, address));
         channel.pipeline().addFirst(FrameDecoder.frameSplitter());
+        security.connecting(channel, address);
         var _ = channel.writeAndFlush(FrameDecoder.toBuffer(frame));
         Runnable close =
                 () -> {

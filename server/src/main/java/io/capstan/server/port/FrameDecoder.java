@@ -1,25 +1,15 @@
 package io.capstan.server.port;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.id.ClusterId;
-import io.capstan.core.id.NodeId;
-import io.capstan.core.id.ReplicaId;
-import io.capstan.core.id.ShardId;
-import io.capstan.core.port.Network;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
-import io.capstan.core.time.HybridTime;
-import io.capstan.core.trace.TraceContext;
-import io.capstan.core.wire.Envelope;
-import io.capstan.core.wire.Frame;
+import io.capstan.core.wire.ConnectionFrames;
 import io.capstan.core.wire.FrameCodec;
 import io.capstan.core.wire.MalformedDataException;
-import io.capstan.core.wire.OutcomeCodec;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
-import java.util.List;
 import java.util.Optional;
 
 /// Splits a byte stream into frames, each of which begins with its own length, and creates the
@@ -83,37 +73,12 @@ final class FrameDecoder {
 
     /// The frame that tells the other side why its connection is closed, or its frame refused.
     static Bytes refusalNotice(ErrorCode code, String words) {
-        Bytes body = OutcomeCodec.INSTANCE.encode(new Outcome.Refused(code, words));
-        Envelope envelope =
-                new Envelope(
-                        Envelope.REFUSED,
-                        ShardId.NONE,
-                        ReplicaId.NONE,
-                        ReplicaId.NONE,
-                        0,
-                        TraceContext.NONE,
-                        0,
-                        body);
-        Frame.Header nobody =
-                new Frame.Header(
-                        Network.Priority.DATA,
-                        ClusterId.UNKNOWN,
-                        NodeId.NONE,
-                        1,
-                        HybridTime.ZERO,
-                        1);
-        return FrameCodec.encode(new Frame(nobody, List.of(envelope)));
+        return ConnectionFrames.refusal(code, words);
     }
 
     /// The refusal in such a frame; empty if it is another frame.
     static Optional<Outcome.Refused> refusalNotice(Bytes frame) {
-        if (!FrameCodec.sender(frame).isNone()) return Optional.empty();
-        return FrameCodec.decode(frame).envelopes().stream()
-                .filter(envelope -> envelope.kind() == Envelope.REFUSED)
-                .map(envelope -> OutcomeCodec.INSTANCE.decode(envelope.body()))
-                .filter(Outcome.Refused.class::isInstance)
-                .map(Outcome.Refused.class::cast)
-                .findFirst();
+        return ConnectionFrames.refusalIn(frame);
     }
 
     static ByteBuf toBuffer(Bytes frame) {

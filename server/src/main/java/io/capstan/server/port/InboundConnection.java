@@ -39,6 +39,7 @@ final class InboundConnection extends ByteToMessageDecoder
     private final NettyNetwork network;
     private final InboundConnections connections;
     private final SocketChannel channel;
+    private final PortSecurity.FrameGuard guard;
     private final AtomicInteger unsentAnswers = new AtomicInteger();
     private volatile NodeId sender = NodeId.NONE;
     private boolean inboxFull;
@@ -55,7 +56,12 @@ final class InboundConnection extends ByteToMessageDecoder
     private volatile long partialSinceNanos;
     private volatile long lastProgressNanos = connectedNanos;
 
-    InboundConnection(NettyNetwork network, InboundConnections connections, SocketChannel channel) {
+    InboundConnection(
+            NettyNetwork network,
+            InboundConnections connections,
+            SocketChannel channel,
+            PortSecurity.FrameGuard guard) {
+        this.guard = guard;
         this.network = network;
         this.connections = connections;
         this.channel = channel;
@@ -97,6 +103,7 @@ final class InboundConnection extends ByteToMessageDecoder
         if (length == 0 || in.readableBytes() < length) return;
         Bytes frame = FrameDecoder.copyOf(in.readSlice(length));
         lastFrameNanos = System.nanoTime();
+        if (!guard.admits(frame)) return;
         NodeId from = FrameCodec.sender(frame);
         if (state == State.UNIDENTIFIED) identify(from);
         if (state == State.CLOSING) return;
@@ -308,6 +315,7 @@ final class InboundConnection extends ByteToMessageDecoder
         String message = String.valueOf(bare.getMessage());
         switch (bare) {
             case IOException _ -> closeNow();
+            case ConnectionRefused refused -> refuse(refused.reason(), message);
             case FrameDecoder.UnsupportedVersion _ -> refuse(RefusalReason.VERSION, message);
             case FrameDecoder.FrameTooLarge _ -> refuse(RefusalReason.OVERSIZE, message);
             default -> refuse(RefusalReason.MALFORMED, message);

@@ -71,6 +71,7 @@ public final class NettyNetwork implements Inbox.Reader, AutoCloseable {
     private final InboundConnections inboundConnections;
     private final RefusalListener refusals;
     private final Duration maxSilence;
+    private final PortSecurity security;
     private final AddressProbes probes;
     private @Nullable Inbox inbox;
     private @Nullable Channel listener;
@@ -78,7 +79,15 @@ public final class NettyNetwork implements Inbox.Reader, AutoCloseable {
 
     /// `refusals` is notified of refused connections.
     public NettyNetwork(EventLoops loops, ConnectionLimits bounds, RefusalListener refusals) {
-        this(loops, bounds, refusals, OutboundConnection.MAX_SILENCE);
+        this(loops, bounds, refusals, PortSecurity.NONE);
+    }
+
+    public NettyNetwork(
+            EventLoops loops,
+            ConnectionLimits bounds,
+            RefusalListener refusals,
+            PortSecurity security) {
+        this(loops, bounds, refusals, security, OutboundConnection.MAX_SILENCE);
     }
 
     /// `maxSilence`: how long a peer may say nothing before its connections are replaced.
@@ -86,12 +95,14 @@ public final class NettyNetwork implements Inbox.Reader, AutoCloseable {
             EventLoops loops,
             ConnectionLimits bounds,
             RefusalListener refusals,
+            PortSecurity security,
             Duration maxSilence) {
+        this.security = security;
         this.maxSilence = maxSilence;
         this.loops = loops;
         this.inboundConnections = new InboundConnections(bounds);
         this.refusals = refusals;
-        probes = new AddressProbes(loops.transport(), this::probeAnswered);
+        probes = new AddressProbes(loops.transport(), security, this::probeAnswered);
     }
 
     /// Starts to accept connections; their frames go to `into`. Returns the port, which the system
@@ -142,7 +153,8 @@ public final class NettyNetwork implements Inbox.Reader, AutoCloseable {
     }
 
     private void accept(SocketChannel made) {
-        InboundConnection inbound = new InboundConnection(this, inboundConnections, made);
+        InboundConnection inbound =
+                new InboundConnection(this, inboundConnections, made, security.accepted(made));
         accepted.add(inbound);
         made.pipeline().addLast(inbound);
     }
@@ -218,6 +230,7 @@ public final class NettyNetwork implements Inbox.Reader, AutoCloseable {
                 lastHeardNanos.computeIfAbsent(lane.to, _ -> new AtomicLong(System.nanoTime()));
         return new OutboundConnection(
                 loops.transport(),
+                security,
                 loop,
                 address,
                 dropped,

@@ -79,6 +79,7 @@ final class OutboundConnection {
     /// when the peer last sent anything, over any connection.
     OutboundConnection(
             Transport transport,
+            PortSecurity security,
             EventLoop loop,
             InetSocketAddress peer,
             AtomicLong dropped,
@@ -104,6 +105,7 @@ final class OutboundConnection {
                                 new ChannelInitializer<Channel>() {
                                     @Override
                                     protected void initChannel(Channel made) {
+                                        security.connecting(made, peer);
                                         made.pipeline()
                                                 .addLast(
                                                         FrameDecoder.frameSplitter(),

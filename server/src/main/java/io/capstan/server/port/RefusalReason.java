@@ -21,7 +21,11 @@ public enum RefusalReason {
     /// It sent a message that is too large.
     OVERSIZE(ErrorCode.VALUE_TOO_LARGE),
     /// It uses another protocol version.
-    VERSION(ErrorCode.INCOMPATIBLE_VERSION);
+    VERSION(ErrorCode.INCOMPATIBLE_VERSION),
+    /// It does not use TLS 1.3, or its certificate is not accepted.
+    TLS(ErrorCode.TLS_FAILED),
+    /// It has not proved who it is, or acts as somebody else.
+    LOGIN(ErrorCode.LOGIN_FAILED);
 
     private final ErrorCode code;
 

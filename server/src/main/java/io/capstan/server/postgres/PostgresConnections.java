@@ -5,6 +5,7 @@ import io.capstan.gateway.postgres.PostgresSession;
 import io.capstan.gateway.session.ConnectionEnded;
 import io.capstan.server.port.RefusalListener;
 import io.capstan.server.port.RefusalReason;
+import io.capstan.server.security.NodeSecurity;
 import io.capstan.sql.api.SessionRequest;
 import io.capstan.sql.api.SqlClient;
 import io.capstan.sql.api.SqlEngine;
@@ -43,6 +44,7 @@ final class PostgresConnections {
     private final PostgresSettings settings;
     private final SessionFactory factory;
     private final RefusalListener refusals;
+    private final Optional<NodeSecurity> security;
     private final Map<BackendKey, SocketConnection> sockets = new ConcurrentHashMap<>();
     private final Set<SocketConnection> withSession = ConcurrentHashMap.newKeySet();
     private final Semaphore freeSessions;
@@ -51,7 +53,11 @@ final class PostgresConnections {
     private int lastProcessId;
 
     PostgresConnections(
-            PostgresSettings settings, SessionFactory factory, RefusalListener refusals) {
+            PostgresSettings settings,
+            SessionFactory factory,
+            RefusalListener refusals,
+            Optional<NodeSecurity> security) {
+        this.security = security;
         this.settings = settings;
         this.factory = factory;
         this.refusals = refusals;
@@ -65,7 +71,7 @@ final class PostgresConnections {
     /// Starts to serve a new connection. Only for the port's thread.
     void add(SocketChannel channel) throws IOException {
         if (count() >= settings.maxConnections() + SPARE_SOCKETS) closeOldestWithoutSession();
-        SocketConnection socket = new SocketConnection(channel, creditBytes);
+        SocketConnection socket = new SocketConnection(channel, creditBytes, security);
         lastProcessId = lastProcessId % Integer.MAX_VALUE + 1;
         BackendKey key = new BackendKey(lastProcessId, secrets.nextInt());
         sockets.put(key, socket);
@@ -119,6 +125,7 @@ final class PostgresConnections {
         return switch (state) {
             case TOO_MANY_CONNECTIONS -> Optional.of(RefusalReason.CROWDED);
             case PROTOCOL_VIOLATION -> Optional.of(RefusalReason.MALFORMED);
+            case INVALID_AUTHORIZATION_SPECIFICATION -> Optional.of(RefusalReason.LOGIN);
             case CONNECTION_FAILURE -> Optional.of(RefusalReason.SLOW);
             default -> Optional.empty();
         };

@@ -2,6 +2,7 @@ package io.capstan.server.postgres;
 
 import io.capstan.server.port.PortFailure;
 import io.capstan.server.port.RefusalListener;
+import io.capstan.server.security.NodeSecurity;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -11,6 +12,7 @@ import java.net.SocketTimeoutException;
 import java.net.StandardSocketOptions;
 import java.nio.channels.ServerSocketChannel;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 
 /// Listens for PostgreSQL clients. One thread accepts connections and watches their deadlines.
@@ -26,10 +28,14 @@ public final class PostgresPort implements AutoCloseable {
 
     /// Starts to listen. Throws a [PortFailure] if an address that was asked for cannot be bound.
     public static PostgresPort open(
-            PostgresSettings settings, SessionFactory sessions, RefusalListener refusals) {
+            PostgresSettings settings,
+            SessionFactory sessions,
+            RefusalListener refusals,
+            Optional<NodeSecurity> security) {
         var port =
                 new PostgresPort(
-                        listen(settings), new PostgresConnections(settings, sessions, refusals));
+                        listen(settings),
+                        new PostgresConnections(settings, sessions, refusals, security));
         port.acceptor.start();
         return port;
     }

@@ -5,7 +5,9 @@ import io.capstan.core.trace.TraceContext;
 import io.capstan.gateway.session.ClientConnection;
 import io.capstan.gateway.session.ConnectionEnded;
 import io.capstan.gateway.session.ConnectionEnded.Reason;
+import io.capstan.gateway.session.LoginStep;
 import io.capstan.gateway.session.User;
+import io.capstan.server.security.NodeSecurity;
 import java.io.IOException;
 import java.net.SocketAddress;
 import java.net.StandardSocketOptions;
@@ -15,6 +17,8 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLSocket;
+import org.jspecify.annotations.Nullable;
 
 /// A client's socket, read and written by the session's thread with blocking calls.
 ///
@@ -32,10 +36,12 @@ final class SocketConnection implements ClientConnection {
     private final SocketChannel channel;
     private final SocketAddress peer;
     private final Semaphore creditBytes;
+    private final Optional<NodeSecurity> security;
     private final long originNanos = System.nanoTime();
 
     private long readDeadlineNanos = NEVER;
     private int reservedBytes;
+    private @Nullable SSLSocket tls;
     private TraceContext trace = TraceContext.NONE;
 
     private volatile long readingUntilNanos = NEVER;
@@ -43,7 +49,9 @@ final class SocketConnection implements ClientConnection {
     private volatile Reason endReason = Reason.CLOSED;
     private volatile boolean cancelled;
 
-    SocketConnection(SocketChannel channel, Semaphore creditBytes) throws IOException {
+    SocketConnection(SocketChannel channel, Semaphore creditBytes, Optional<NodeSecurity> security)
+            throws IOException {
+        this.security = security;
         this.channel = channel;
         this.creditBytes = creditBytes;
         peer = channel.getRemoteAddress();
@@ -51,17 +59,39 @@ final class SocketConnection implements ClientConnection {
         channel.setOption(StandardSocketOptions.SO_KEEPALIVE, true);
     }
 
-    /// Believes the client: the port is on loopback, or the node was started with `--insecure`.
     @Override
-    public Optional<User> authenticate(String claimedName) {
-        return Optional.of(new User(claimedName));
+    public boolean offersTls() {
+        return security.isPresent();
+    }
+
+    @Override
+    public void startTls() {
+        readingUntilNanos = readDeadlineNanos;
+        try {
+            tls = security.orElseThrow().tls().accept("sql", channel.socket());
+        } catch (IOException _) {
+            throw new ConnectionEnded(Reason.CLOSED);
+        } finally {
+            readingUntilNanos = NEVER;
+        }
+    }
+
+    /// An insecure node believes the client.
+    @Override
+    public LoginStep authenticate(String claimedName) {
+        if (security.isEmpty()) return new LoginStep.Accepted(new User(claimedName));
+        return new SqlLogin(security.get().logins(), claimedName)
+                .start(peer, Optional.ofNullable(tls).map(SSLSocket::getSession));
     }
 
     @Override
     public int read(byte[] into, int offset, int length) {
         readingUntilNanos = readDeadlineNanos;
         try {
-            int count = channel.read(ByteBuffer.wrap(into, offset, length));
+            int count =
+                    tls == null
+                            ? channel.read(ByteBuffer.wrap(into, offset, length))
+                            : tls.getInputStream().read(into, offset, length);
             if (count < 0) throw new ConnectionEnded(endReason);
             return count;
         } catch (IOException _) {
@@ -77,13 +107,23 @@ final class SocketConnection implements ClientConnection {
         try {
             while (rest.position() < bytes.length()) {
                 writingSinceNanos = ageNanos();
-                channel.write(rest.limit(Math.min(bytes.length(), rest.position() + WRITE_BYTES)));
+                writePiece(rest.limit(Math.min(bytes.length(), rest.position() + WRITE_BYTES)));
             }
         } catch (IOException _) {
             throw new ConnectionEnded(Reason.CLOSED);
         } finally {
             writingSinceNanos = NEVER;
         }
+    }
+
+    private void writePiece(ByteBuffer piece) throws IOException {
+        if (tls == null) {
+            channel.write(piece);
+            return;
+        }
+        byte[] copy = new byte[piece.remaining()];
+        piece.get(copy);
+        tls.getOutputStream().write(copy);
     }
 
     @Override

@@ -34,6 +34,11 @@ enum LogEventKind {
     PEER_REFUSES("peer.refuses", Level.WARNING, "another node refuses the frames of this one"),
     JOIN_STRANGER(
             "join.stranger", Level.WARNING, "a node that --join names belongs to another cluster"),
+    CERTIFICATE_LOADED("certificate.loaded", Level.INFO, "the node uses renewed certificates"),
+    CERTIFICATE_PROBLEM(
+            "certificate.problem",
+            Level.WARNING,
+            "a certificate expires within 30 days, or renewed files cannot be used"),
     REQUEST_TRACED("request.traced", Level.INFO, "a traced request was answered");
 
     private final String word;

@@ -118,6 +118,14 @@ public final class Telemetry implements RefusalListener, AutoCloseable {
                                 + ", which is not this node's cluster; remove it from the list"));
     }
 
+    public void logCertificateLoaded(String message) {
+        log.log(LogEvent.of(LogEventKind.CERTIFICATE_LOADED, message));
+    }
+
+    public void logCertificateProblem(String message) {
+        log.log(LogEvent.of(LogEventKind.CERTIFICATE_PROBLEM, message));
+    }
+
     /// This node's spans of a trace as JSON; empty if it has none.
     public Optional<String> trace(String id) {
         List<Span> spans = new ArrayList<>(clientSpans.of(id));

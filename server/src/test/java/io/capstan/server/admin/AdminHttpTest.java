@@ -48,7 +48,7 @@ class AdminHttpTest {
 
     private AdminHttp listen(AdminLimits bounds) {
         InetSocketAddress anyPort = new InetSocketAddress(HERE, 0);
-        return new AdminHttp(anyPort, bounds, () -> status, telemetry, transport);
+        return new AdminHttp(anyPort, bounds, () -> status, telemetry, transport, Optional.empty());
     }
 
     private static AdminLimits bounds(int connections, Duration patience) {

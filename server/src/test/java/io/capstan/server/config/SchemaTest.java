@@ -103,7 +103,9 @@ class SchemaTest {
 
     private static List<Object> settings(Configuration given) {
         return List.of(
-                NodeSettingsFactory.create(given, false, Map.of()), ConsoleSettings.of(given));
+                NodeSettingsFactory.create(given, false, Map.of()),
+                ConsoleSettings.of(given),
+                NodeSettingsFactory.certificates(given));
     }
 
     private static Optional<String> usualText(Setting<?> setting) {

@@ -112,6 +112,7 @@ class NettyNetworkTest {
                                 loops,
                                 ConnectionLimits.DEFAULT,
                                 new RecordedRefusals(),
+                                PortSecurity.NONE,
                                 Duration.ofMillis(200))) {
             mute.setSoTimeout(20);
             patient.setAddress(N2, new InetSocketAddress(HERE, mute.getLocalPort()));

@@ -125,9 +125,10 @@ class LimitsIT {
                         PostgresPort.open(
                                 PostgresSettings.onLoopback(node.address().getPort()),
                                 none,
-                                telemetry)) {
+                                telemetry,
+                                Optional.empty())) {
             assertThat(port.address()).isNotEqualTo(node.address());
-            assertThatThrownBy(() -> PostgresPort.open(askedFor, none, telemetry))
+            assertThatThrownBy(() -> PostgresPort.open(askedFor, none, telemetry, Optional.empty()))
                     .hasMessageContaining("cannot listen for SQL");
         }
     }

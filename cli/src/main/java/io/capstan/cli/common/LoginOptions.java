@@ -1,0 +1,63 @@
+package io.capstan.cli.common;
+
+import io.capstan.client.net.security.Credentials;
+import io.capstan.client.net.security.CredentialsException;
+import io.capstan.core.access.RoleNames;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/// How a command logs in to a secure cluster.
+public final class LoginOptions {
+    public static final String CERTS_VARIABLE = "CAPSTAN_CERTS";
+
+    @Option(
+            names = "--certs",
+            paramLabel = "DIR",
+            description =
+                    "The folder of certificates of a secure cluster (default: CAPSTAN_CERTS).")
+    private @Nullable Path certs;
+
+    @Option(
+            names = "--user",
+            paramLabel = "NAME",
+            description = "The user in a secure cluster (default: CAPSTAN_USER, else root).")
+    private @Nullable String user;
+
+    private @Nullable Credentials loaded;
+
+    /// An environment variable; an empty one counts as unset.
+    public static Optional<String> variable(String name) {
+        return Optional.ofNullable(System.getenv(name)).filter(value -> !value.isEmpty());
+    }
+
+    /// Empty for an insecure cluster.
+    public Optional<Path> folder() {
+        return Optional.ofNullable(certs).or(() -> variable(CERTS_VARIABLE).map(Path::of));
+    }
+
+    /// Empty for an insecure cluster. Throws a [CredentialsException].
+    public Optional<Credentials> credentials() {
+        return credentials(Optional.empty());
+    }
+
+    /// `userOfUrl` counts unless `--user` is given.
+    public synchronized Optional<Credentials> credentials(Optional<String> userOfUrl) {
+        Optional<Path> folder = folder();
+        if (folder.isEmpty() && user != null)
+            throw new CredentialsException(
+                    "a login needs TLS; name the folder with the cluster's ca.crt in --certs");
+        String name =
+                Optional.ofNullable(user)
+                        .or(() -> userOfUrl)
+                        .or(() -> variable("CAPSTAN_USER"))
+                        .orElse(RoleNames.ROOT);
+        if (folder.isPresent() && loaded == null) loaded = load(folder.get(), name);
+        return Optional.ofNullable(loaded);
+    }
+
+    private Credentials load(Path folder, String name) {
+        return Credentials.ofCertificate(folder, name);
+    }
+}

@@ -1,0 +1,109 @@
+package io.capstan.server.security;
+
+import io.capstan.client.net.security.SessionSecret;
+import io.capstan.core.Bytes;
+import io.capstan.core.id.NodeId;
+import io.capstan.core.request.ErrorCode;
+import io.capstan.core.wire.ConnectionFrames;
+import io.capstan.core.wire.Envelope;
+import io.capstan.core.wire.Frame;
+import io.capstan.core.wire.FrameCodec;
+import io.capstan.core.wire.WireReader;
+import io.capstan.server.port.ConnectionRefused;
+import io.capstan.server.port.PortSecurity;
+import io.capstan.server.port.RefusalReason;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import java.util.Optional;
+import javax.net.ssl.SSLSession;
+
+/// Guards one accepted connection of the native port.
+///
+/// Invariant: unless the other side has a node's certificate, the node gets nothing from it before
+/// its login, and afterwards only requests of the session that has logged in.
+final class NativeGuard implements PortSecurity.FrameGuard {
+    private sealed interface State {}
+
+    private record Connected() implements State {}
+
+    private record OfNode() implements State {}
+
+    private record OfClient(String user, NodeId endpoint) implements State {}
+
+    private final Channel channel;
+    private final NodeSecurity security;
+    private State state = new Connected();
+
+    NativeGuard(Channel channel, NodeSecurity security) {
+        this.channel = channel;
+        this.security = security;
+    }
+
+    @Override
+    public boolean admits(Bytes frame) {
+        return switch (state) {
+            case OfNode _ -> true;
+            case OfClient client -> {
+                requireOwnRequests(client, FrameCodec.decode(frame));
+                yield true;
+            }
+            case Connected _ -> {
+                Peer peer = peer();
+                state =
+                        peer.isNode()
+                                ? new OfNode()
+                                : startLogin(peer, new WireReader(loginMessage(peer, frame)));
+                yield state instanceof OfNode;
+            }
+        };
+    }
+
+    private Peer peer() {
+        Optional<SSLSession> session = NodeTls.session(channel);
+        // Programs without TLS cannot decode the error code that follows.
+        if (session.isEmpty())
+            send(
+                    ConnectionFrames.refusal(
+                            ErrorCode.INCOMPATIBLE_VERSION,
+                            "this cluster requires TLS; use a Capstan that has --certs"));
+        return Peer.of(
+                "native",
+                channel.remoteAddress(),
+                session,
+                "name the folder with its ca.crt in --certs, or give the Java client credentials");
+    }
+
+    private static Bytes loginMessage(Peer peer, Bytes frame) {
+        return ConnectionFrames.loginIn(frame)
+                .orElseThrow(
+                        () -> notANode(peer.certifiedName().orElse("a peer without certificate")));
+    }
+
+    private State startLogin(Peer peer, WireReader message) {
+        var secret = new SessionSecret(message.raw(SessionSecret.BYTES));
+        return loggedIn(security.logins().byCertificate(peer), secret, "");
+    }
+
+    private State loggedIn(String user, SessionSecret secret, String lastMessage) {
+        send(ConnectionFrames.login(Bytes.utf8(lastMessage)));
+        return new OfClient(user, secret.endpoint());
+    }
+
+    private static void requireOwnRequests(OfClient client, Frame frame) {
+        if (!frame.header().from().equals(client.endpoint())) throw notANode(client.user());
+        for (Envelope envelope : frame.envelopes())
+            if (envelope.kind() != Envelope.REQUEST) throw notANode(client.user());
+    }
+
+    private static ConnectionRefused notANode(String who) {
+        return new ConnectionRefused(
+                RefusalReason.LOGIN,
+                who
+                        + " is not a node, and may only log in and send its own requests; a node"
+                        + " needs a certificate from: capstan cert create-node");
+    }
+
+    private void send(Bytes frame) {
+        var _ = channel.writeAndFlush(Unpooled.wrappedBuffer(frame.toArray()));
+    }
+}

@@ -1,0 +1,52 @@
+package io.capstan.server.security;
+
+import io.capstan.server.port.PortSecurity;
+import io.capstan.server.telemetry.Telemetry;
+import io.netty.channel.Channel;
+import java.io.IOException;
+import java.net.Socket;
+import java.net.SocketAddress;
+import java.nio.file.Path;
+
+/// What the ports of one secure node share.
+public final class NodeSecurity implements PortSecurity, AutoCloseable {
+    private final NodeCertificates certificates;
+    private final NodeTls tls;
+    private final Logins logins;
+
+    /// Throws a [io.capstan.server.port.PortFailure] if the folder's certificates cannot be used.
+    public NodeSecurity(Path certificateFolder, Telemetry telemetry) {
+        certificates = new NodeCertificates(certificateFolder, telemetry);
+        tls = new NodeTls(certificates::current, telemetry);
+        logins = new Logins();
+    }
+
+    public NodeTls tls() {
+        return tls;
+    }
+
+    public Logins logins() {
+        return logins;
+    }
+
+    @Override
+    public FrameGuard accepted(Channel channel) {
+        tls.accept("native", channel);
+        return new NativeGuard(channel, this);
+    }
+
+    @Override
+    public void connecting(Channel channel, SocketAddress node) {
+        tls.connect(channel, node);
+    }
+
+    @Override
+    public Socket connected(Socket socket) throws IOException {
+        return tls.connect(socket);
+    }
+
+    @Override
+    public void close() {
+        certificates.close();
+    }
+}
