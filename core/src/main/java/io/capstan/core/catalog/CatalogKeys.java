@@ -17,6 +17,7 @@ import io.capstan.core.id.ShardId;
 /// | `next/table`, `next/shard`, `next/job` | the next free id, eight bytes |
 /// | `cluster/version` | the format version that all nodes may use, eight bytes |
 /// | `cluster/wanted-version` | the version to which the cluster is being raised, eight bytes |
+/// | `access/roles` | every [io.capstan.core.access.Role]; only administrators may read it |
 public final class CatalogKeys {
     /// The prefix of table keys.
     public static final Bytes TABLES = Bytes.utf8("table/");
@@ -37,6 +38,7 @@ public final class CatalogKeys {
     /// The prefix of job keys.
     public static final Bytes JOBS = Bytes.utf8("job/");
 
+    public static final Bytes ROLES = Bytes.utf8("access/roles");
     public static final Bytes NEXT_TABLE = Bytes.utf8("next/table");
     public static final Bytes NEXT_SHARD = Bytes.utf8("next/shard");
     public static final Bytes NEXT_JOB = Bytes.utf8("next/job");

@@ -1,5 +1,6 @@
 package io.capstan.core.request;
 
+import io.capstan.core.access.RoleChange;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
@@ -57,6 +58,13 @@ public sealed interface AdminOperation extends Operation {
     /// is [Result.Rows] with the row `cluster/wanted-version`; the raising goes on after it. Only
     /// nodes that support more than version 1 know this request.
     record RaiseVersion(int version) implements ClusterAdminOperation {}
+
+    /// Changes users and roles, in order, and all or nothing. Only secure nodes accept it.
+    record ChangeRoles(List<RoleChange> changes) implements ClusterAdminOperation {
+        public ChangeRoles {
+            changes = List.copyOf(changes);
+        }
+    }
 
     /// A change of one member.
     sealed interface MemberChange {

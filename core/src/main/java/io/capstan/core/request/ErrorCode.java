@@ -273,7 +273,22 @@ public enum ErrorCode {
             1902,
             Retry.AFTER_CHECK,
             "The client has not proved that it is a user of the cluster.",
-            "Check the user's name, and its certificate or password.");
+            "Check the user's name, and its certificate or password."),
+    PERMISSION_DENIED(
+            1903,
+            Retry.AFTER_CHECK,
+            "The user lacks a privilege that the request needs.",
+            "Ask an administrator for the privilege that the message names."),
+    UNKNOWN_ROLE(
+            1904,
+            Retry.NEVER,
+            "No user or role has this name.",
+            "`capstan user list` shows the existing users and roles."),
+    ROLE_EXISTS(
+            1905,
+            Retry.NEVER,
+            "A user or role with this name already exists.",
+            "Choose another name, or drop the existing one.");
 
     /// Whether the same request may be sent again.
     public enum Retry {

@@ -17,6 +17,7 @@ public enum AdminOperationCodec implements Codec<AdminOperation> {
     private static final int REPLACE_NODE = 5;
     private static final int REMOVE_NODE = 6;
     private static final int RAISE_VERSION = 7;
+    private static final int CHANGE_ROLES = 9;
 
     @Override
     public void write(AdminOperation value, WireWriter out) {
@@ -39,6 +40,9 @@ public enum AdminOperationCodec implements Codec<AdminOperation> {
                     out.u8(REPLACE_NODE).i64(node.value()).i64(replacement.value());
             case AdminOperation.RemoveNode(NodeId node) -> out.u8(REMOVE_NODE).i64(node.value());
             case AdminOperation.RaiseVersion(int version) -> out.u8(RAISE_VERSION).varint(version);
+            case AdminOperation.ChangeRoles roles ->
+                    ListCodec.write(
+                            roles.changes(), RoleChangeCodec.INSTANCE, out.u8(CHANGE_ROLES));
         }
     }
 
@@ -58,6 +62,8 @@ public enum AdminOperationCodec implements Codec<AdminOperation> {
             case REPLACE_NODE ->
                     new AdminOperation.ReplaceNode(new NodeId(in.i64()), new NodeId(in.i64()));
             case REMOVE_NODE -> new AdminOperation.RemoveNode(new NodeId(in.i64()));
+            case CHANGE_ROLES ->
+                    new AdminOperation.ChangeRoles(ListCodec.read(in, RoleChangeCodec.INSTANCE));
             case RAISE_VERSION -> new AdminOperation.RaiseVersion(in.varintAsInt());
             default ->
                     throw new MalformedDataException(

@@ -1,5 +1,7 @@
 package io.capstan.core.wire;
 
+import io.capstan.core.access.Role;
+import io.capstan.core.access.RoleChange;
 import io.capstan.core.catalog.JobEntry;
 import io.capstan.core.catalog.JobEntryCodec;
 import io.capstan.core.catalog.NodeEntry;
@@ -47,6 +49,8 @@ final class CodecCases {
                     new CodecCase<>(Mutation.class, MutationCodec.INSTANCE),
                     new CodecCase<>(Query.class, QueryCodec.INSTANCE),
                     new CodecCase<>(AdminOperation.class, AdminOperationCodec.INSTANCE),
+                    new CodecCase<>(Role.class, RoleCodec.INSTANCE),
+                    new CodecCase<>(RoleChange.class, RoleChangeCodec.INSTANCE),
                     new CodecCase<>(
                             AdminOperation.MemberChange.class,
                             AdminOperationCodec.MemberChangeCodec.INSTANCE),

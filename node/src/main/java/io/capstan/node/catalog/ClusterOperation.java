@@ -9,7 +9,8 @@ import java.util.Optional;
 
 /// An operation on the whole cluster, as one conditional change of the system table: a pure
 /// function of the catalog and the request.
-sealed interface ClusterOperation permits TableCreation, TableRemoval, JobCreation, VersionRaise {
+sealed interface ClusterOperation
+        permits TableCreation, TableRemoval, JobCreation, VersionRaise, RoleUpdate {
     /// What must still hold when the change is applied.
     List<Condition> conditions();
 
@@ -23,4 +24,9 @@ sealed interface ClusterOperation permits TableCreation, TableRemoval, JobCreati
     /// Why the operation is no longer possible now that the row of `changed` is `actual`; empty if
     /// it only has to be worked out again.
     Optional<Outcome.Refused> refusalAfterChange(Bytes changed, Optional<Bytes> actual);
+
+    /// The answer instead of the row, once the conditions have held.
+    default Optional<Outcome.Refused> refusalIfUnchanged() {
+        return Optional.empty();
+    }
 }

@@ -127,6 +127,8 @@ public final class ClusterOperations implements CatalogActor {
                             JobCreation.of(catalog, new Work.Remove(node), !alive.test(node));
                     case AdminOperation.RaiseVersion(int version) ->
                             VersionRaise.of(catalog, version);
+                    case AdminOperation.ChangeRoles roles ->
+                            RoleUpdate.of(catalog, roles.changes());
                 };
         Request call = calls.change(now, operation.conditions(), operation.mutations());
         pending.put(call.id(), new PendingOperation(id, requested, operation, tries));
@@ -150,6 +152,7 @@ public final class ClusterOperations implements CatalogActor {
                     case AdminOperation.RemoveNode(NodeId node) -> jobAnswer(new Work.Remove(node));
                     case AdminOperation.RaiseVersion(int version) ->
                             VersionRaise.refusal(catalog, members, alive, version);
+                    case AdminOperation.ChangeRoles _ -> Optional.empty();
                 };
         if (atOnce.isPresent()) return Optional.of(atOnce.get());
         if (pending.size() < MAX_PENDING && calls.hasRoom() && tries <= MAX_ATTEMPTS)
@@ -237,6 +240,7 @@ public final class ClusterOperations implements CatalogActor {
     }
 
     private static Outcome success(ClusterOperation operation, Outcome.Done done) {
+        if (operation.refusalIfUnchanged().isPresent()) return operation.refusalIfUnchanged().get();
         Row row = new Row(operation.key(), operation.value(), done.stamp());
         return new Outcome.Done(
                 new Result.Rows(List.of(row), Bytes.EMPTY),

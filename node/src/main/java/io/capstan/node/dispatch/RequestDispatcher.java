@@ -58,6 +58,7 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
     private final WaitingRequests actorRequests = new WaitingRequests();
     private CurrentTime now;
     private boolean stopping;
+    private AccessControl access = AccessControl.INSECURE;
 
     public RequestDispatcher(
             NodeId self,
@@ -93,6 +94,14 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
         return participants;
     }
 
+    public AccessControl access() {
+        return access;
+    }
+
+    public void restrictClients(AccessControl control) {
+        access = control;
+    }
+
     CurrentTime now() {
         return now;
     }
@@ -111,8 +120,9 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
 
     /// A request arrived in a frame: from a client, or relayed by another node's router.
     void requestReceived(Request request, long remainingMillis) {
-        if (stopping && request.origin().isClient()) {
-            refuse(request, nodeStopping());
+        Optional<Outcome.Refused> denied = admissionRefusal(request);
+        if (denied.isPresent()) {
+            refuse(request, denied.get());
         } else if (request.operation() instanceof AdminOperation.ClusterAdminOperation) {
             if (actorRequests.add(request, now.monotonicNanos(), Long.MAX_VALUE))
                 actors.operationsSlot.offer(new Input.RequestReceived<>(request));
@@ -126,6 +136,11 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
         } else {
             toReplica(request);
         }
+    }
+
+    private Optional<Outcome.Refused> admissionRefusal(Request request) {
+        if (!request.origin().isClient()) return Optional.empty();
+        return stopping ? Optional.of(nodeStopping()) : access.refusal(request, catalog);
     }
 
     private void toCoordinator(Request request) {
@@ -273,7 +288,9 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
 
     @Override
     public void finished(Request request, long begunNanos, Outcome outcome) {
-        if (request.origin().isClient()) observer.requestAnswered(request, outcome, begunNanos);
+        if (!request.origin().isClient()) return;
+        observer.requestAnswered(request, outcome, begunNanos);
+        access.finished(request, outcome);
     }
 
     /// An actor of the node itself answers a request that it was given.

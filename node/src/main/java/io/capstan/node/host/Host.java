@@ -14,6 +14,7 @@ import io.capstan.node.actor.ActorSlot;
 import io.capstan.node.actor.HostObserver;
 import io.capstan.node.actor.Timers;
 import io.capstan.node.catalog.RemovedNodeNotice;
+import io.capstan.node.dispatch.AccessControl;
 import io.capstan.node.handshake.FolderHistory;
 import io.capstan.node.handshake.PeerProcesses;
 import io.capstan.node.handshake.StartOptions;
@@ -376,5 +377,10 @@ public final class Host {
     /// The host's metrics; call it between turns.
     public HostMetrics metrics() {
         return HostMetrics.of(components, turns);
+    }
+
+    /// Makes the node secure. Call it before the first turn.
+    public void restrictClients(AccessControl access) {
+        components.requests.restrictClients(access);
     }
 }

@@ -1,0 +1,66 @@
+package io.capstan.node.catalog;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.access.RoleChange;
+import io.capstan.core.catalog.CatalogKeys;
+import io.capstan.core.request.Condition;
+import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Mutation;
+import io.capstan.core.request.Outcome;
+import io.capstan.core.wire.RoleCodec;
+import java.util.List;
+import java.util.Optional;
+
+/// Changes of roles as one conditional write of their row.
+///
+/// A refusal may only mean that this node's copy is old. So it is answered once the system group
+/// has confirmed the copy, by the same conditions without a write.
+record RoleUpdate(
+        List<Condition> conditions,
+        List<Mutation> mutations,
+        Optional<Outcome.Refused> refusalIfUnchanged)
+        implements ClusterOperation {
+    /// The size of all roles together; a change that exceeds it is refused.
+    static final int MAX_BYTES = 512 << 10;
+
+    static RoleUpdate of(Catalog catalog, List<RoleChange> changes) {
+        List<Condition> conditions =
+                List.of(
+                        new Condition.Exists(CatalogKeys.CLUSTER_VERSION),
+                        SystemTableRequests.unchanged(catalog, CatalogKeys.ROLES));
+        RoleEditor editor = new RoleEditor(RoleCodec.decodeAll(catalog.row(CatalogKeys.ROLES)));
+        for (RoleChange change : changes) {
+            Optional<Outcome.Refused> refusal = editor.apply(change);
+            if (refusal.isPresent()) return new RoleUpdate(conditions, List.of(), refusal);
+        }
+        Bytes value = RoleCodec.encodeAll(editor.result());
+        if (value.length() <= MAX_BYTES)
+            return new RoleUpdate(
+                    conditions,
+                    List.of(new Mutation.Put(CatalogKeys.ROLES, value)),
+                    Optional.empty());
+        var tooLarge =
+                new Outcome.Refused(
+                        ErrorCode.VALUE_TOO_LARGE,
+                        "users and grants would exceed "
+                                + MAX_BYTES
+                                + " bytes; drop some, or share grants through roles");
+        return new RoleUpdate(conditions, List.of(), Optional.of(tooLarge));
+    }
+
+    @Override
+    public Bytes key() {
+        return CatalogKeys.ROLES;
+    }
+
+    /// Users who change their own password must not see the row.
+    @Override
+    public Bytes value() {
+        return Bytes.EMPTY;
+    }
+
+    @Override
+    public Optional<Outcome.Refused> refusalAfterChange(Bytes changed, Optional<Bytes> actual) {
+        return Optional.empty();
+    }
+}

@@ -1,0 +1,31 @@
+package io.capstan.node.dispatch;
+
+import io.capstan.core.request.AdminOperation;
+import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Request;
+import io.capstan.node.catalog.Catalog;
+import java.util.Optional;
+
+/// Decides about each request of a client before the node does anything else with it. Called on the
+/// host's thread; must not block.
+public interface AccessControl {
+    /// An insecure node allows everything, except preparing users for the day when it is secured.
+    AccessControl INSECURE =
+            (request, _) ->
+                    request.operation() instanceof AdminOperation.ChangeRoles
+                            ? Optional.of(
+                                    new Outcome.Refused(
+                                            ErrorCode.PERMISSION_DENIED,
+                                            "an insecure cluster has no users; start its nodes with"
+                                                    + " --certs"))
+                            : Optional.empty();
+
+    Optional<Outcome.Refused> refusal(Request request, Catalog catalog);
+
+    /// A request that was allowed has its outcome.
+    default void finished(Request request, Outcome outcome) {}
+
+    /// Called at the end of each turn, before its answers leave.
+    default void turnEnded(Catalog catalog) {}
+}
