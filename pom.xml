@@ -60,6 +60,7 @@
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <pgjdbc.version>42.7.14</pgjdbc.version>
     <bouncycastle.version>1.87</bouncycastle.version>
+    <scram.version>3.4</scram.version>
     <jline.version>4.5.0</jline.version>
     <awssdk.version>2.59.7</awssdk.version>
     <slf4j.version>2.0.18</slf4j.version>
@@ -103,6 +104,7 @@
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
       <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><version>${pgjdbc.version}</version></dependency>
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
+      <dependency><groupId>com.ongres.scram</groupId><artifactId>scram-client</artifactId><version>${scram.version}</version></dependency>
       <dependency><groupId>org.jline</groupId><artifactId>jline</artifactId><version>${jline.version}</version></dependency>
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>${slf4j.version}</version></dependency>
       <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><version>${assertj.version}</version></dependency>

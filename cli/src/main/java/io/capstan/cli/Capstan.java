@@ -15,6 +15,9 @@ import io.capstan.cli.kv.KvCommand;
 import io.capstan.cli.mutant.MutantsCommand;
 import io.capstan.cli.node.NodeCommand;
 import io.capstan.cli.security.CertCommand;
+import io.capstan.cli.security.GrantCommand;
+import io.capstan.cli.security.RoleCommand;
+import io.capstan.cli.security.UserCommand;
 import io.capstan.cli.shard.ShardCommand;
 import io.capstan.cli.sim.SimCommand;
 import io.capstan.cli.sql.SqlCommand;
@@ -40,6 +43,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import picocli.CommandLine;
@@ -150,6 +154,10 @@ public final class Capstan {
         verbs.put("backup", () -> BackupCommand.with(terminal));
         verbs.put("upgrade", () -> new UpgradeCommand(terminal));
         verbs.put("cert", () -> new CertCommand(terminal));
+        verbs.put("user", () -> new UserCommand(terminal));
+        verbs.put("role", () -> new RoleCommand(terminal));
+        verbs.put("grant", () -> GrantCommand.granting(terminal));
+        verbs.put("revoke", () -> GrantCommand.revoking(terminal));
         verbs.put("txn", () -> TxnCommand.with(terminal));
         verbs.put("trace", () -> new TraceCommand(terminal));
         verbs.put("sim", () -> SimCommand.with(terminal));
@@ -245,6 +253,9 @@ public final class Capstan {
     }
 
     private static int reportDefect(Exception defect, Terminal terminal) {
+        if (defect instanceof CompletionException
+                && defect.getCause() instanceof CredentialsException cause)
+            return reportDefect(cause, terminal);
         if (defect instanceof CredentialsException) {
             terminal.err().println("capstan: " + defect.getMessage());
             return ExitCode.FAILED;

@@ -123,7 +123,9 @@ public final class NodeRunner implements AutoCloseable {
         try {
             SystemClock clock = new SystemClock(clockError());
             telemetry = register(new Telemetry(name(), settings.otlpEndpoint()));
-            security = certificates.map(files -> register(new NodeSecurity(files, telemetry)));
+            security =
+                    certificates.map(
+                            files -> register(new NodeSecurity(files, settings.data(), telemetry)));
             EventLoops loops = register(transport.loops(name(), settings.loops()));
             NettyNetwork sockets =
                     register(
@@ -164,6 +166,7 @@ public final class NodeRunner implements AutoCloseable {
                             observer,
                             program,
                             new StartOptions(joinList(), folder.isCopy(), trustData));
+            security.ifPresent(secure -> host.restrictClients(secure.access()));
             admin =
                     register(
                             AdminHttp.serve(
@@ -174,7 +177,10 @@ public final class NodeRunner implements AutoCloseable {
                                     security));
             metrics.registerConnections("admin", admin, AdminHttp::connections);
             Address advertised = Address.parse(settings.host().address());
-            sqlSessions = register(new ClusterSessions(sockets.listenLocally(advertised, inbox)));
+            sqlSessions =
+                    register(
+                            new ClusterSessions(
+                                    sockets.listenLocally(advertised, inbox), security));
             joinVerifier.ifPresent(JoinVerifier::verify);
             loop.start(
                     host,

@@ -3,6 +3,7 @@ package io.capstan.cli.bench;
 import io.capstan.bench.kv.CpuMeter;
 import io.capstan.cli.status.AdminClient;
 import io.capstan.client.net.Address;
+import io.capstan.client.net.security.CredentialsException;
 import io.capstan.core.catalog.NodeEntry;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,6 +36,14 @@ public final class NodeCpuMeter implements CpuMeter {
 
     @Override
     public OptionalDouble seconds() {
+        try {
+            return ask();
+        } catch (CredentialsException mayNotReadMetrics) {
+            return OptionalDouble.empty();
+        }
+    }
+
+    private OptionalDouble ask() {
         List<String> told = new ArrayList<>();
         for (Address node : nodes) {
             Optional<AdminClient.AdminResponse> answer = pages.get(node, "/metrics");

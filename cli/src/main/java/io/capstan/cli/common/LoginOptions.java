@@ -1,8 +1,10 @@
 package io.capstan.cli.common;
 
+import io.capstan.client.net.security.CertificateFiles;
 import io.capstan.client.net.security.Credentials;
 import io.capstan.client.net.security.CredentialsException;
 import io.capstan.core.access.RoleNames;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +27,14 @@ public final class LoginOptions {
             description = "The user in a secure cluster (default: CAPSTAN_USER, else root).")
     private @Nullable String user;
 
+    @Option(
+            names = "--password-file",
+            paramLabel = "FILE",
+            description =
+                    "A file with the password (default: the user's certificate, else"
+                            + " CAPSTAN_PASSWORD, else a prompt).")
+    private @Nullable Path passwordFile;
+
     private @Nullable Credentials loaded;
 
     /// An environment variable; an empty one counts as unset.
@@ -45,7 +55,7 @@ public final class LoginOptions {
     /// `userOfUrl` counts unless `--user` is given.
     public synchronized Optional<Credentials> credentials(Optional<String> userOfUrl) {
         Optional<Path> folder = folder();
-        if (folder.isEmpty() && user != null)
+        if (folder.isEmpty() && (user != null || passwordFile != null))
             throw new CredentialsException(
                     "a login needs TLS; name the folder with the cluster's ca.crt in --certs");
         String name =
@@ -58,6 +68,19 @@ public final class LoginOptions {
     }
 
     private Credentials load(Path folder, String name) {
-        return Credentials.ofCertificate(folder, name);
+        // Nobody should type a password only to learn that the folder is wrong.
+        CertificateFiles.ofAuthority(folder).readCertificates();
+        Path certificate = CertificateFiles.ofUser(folder, name).certificate();
+        if (passwordFile == null && Files.exists(certificate))
+            return Credentials.ofCertificate(folder, name);
+        Optional<String> password =
+                PasswordInput.given(passwordFile, "CAPSTAN_PASSWORD")
+                        .or(() -> PasswordInput.prompt("Password of " + name));
+        if (password.isPresent()) return Credentials.ofPassword(folder, name, password.get());
+        throw new CredentialsException(
+                "there is neither "
+                        + certificate
+                        + " nor a password; use --password-file or CAPSTAN_PASSWORD, or another"
+                        + " --user");
     }
 }

@@ -16,7 +16,10 @@ public final class ShellSocketFactory extends WrappedFactory {
     public ShellSocketFactory(Properties properties) {
         Path folder = Path.of(properties.getProperty(FOLDER));
         Optional<CertificateFiles> own =
-                Optional.of(CertificateFiles.ofUser(folder, properties.getProperty("user")));
+                properties.getProperty("password") != null
+                        ? Optional.empty()
+                        : Optional.of(
+                                CertificateFiles.ofUser(folder, properties.getProperty("user")));
         factory = new TlsContext(folder, own).jdk().getSocketFactory();
     }
 
@@ -27,6 +30,12 @@ public final class ShellSocketFactory extends WrappedFactory {
         properties.setProperty("sslmode", "verify-full");
         properties.setProperty("sslfactory", ShellSocketFactory.class.getName());
         properties.setProperty(FOLDER, folder.toString());
+        credentials
+                .password()
+                .ifPresent(password -> {
+                    properties.setProperty("password", password);
+                    properties.setProperty("channelBinding", "require");
+                });
         return properties;
     }
 }

@@ -137,6 +137,12 @@ public final class SqlCommand implements Callable<Integer> {
     }
 
     private Properties loginProperties(SqlUrl target) {
+        if (url != null
+                && login.folder().isPresent()
+                && url.matches(".*(//[^/]*:[^/]*@|[?&]password=).*"))
+            throw usage(
+                    "process lists show a password in the URL; use --password-file or"
+                            + " CAPSTAN_PASSWORD");
         boolean namesUser = url != null && url.matches("[^?]*@.*");
         return login.credentials(namesUser ? Optional.of(target.user()) : Optional.empty())
                 .map(credentials ->

@@ -30,6 +30,9 @@ public final class AdminClient {
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(3);
     private static final int OK = 200;
 
+    /// All nodes would say the same, so these end a command that needs a page.
+    private static final List<Integer> LOGIN_REFUSALS = List.of(401, 403);
+
     /// The latest catalog, or else what any node knows: commands look for nodes when some are down.
     private static final ReadOptions ANY =
             ReadOptions.at(Consistency.LINEARIZABLE).orElse(Consistency.EVENTUAL);
@@ -156,13 +159,20 @@ public final class AdminClient {
     }
 
     private HttpRequest.Builder request(Address admin, String page) {
-        return HttpRequest.newBuilder(uri(admin, page)).timeout(timeout);
+        HttpRequest.Builder request = HttpRequest.newBuilder(uri(admin, page)).timeout(timeout);
+        credentials
+                .flatMap(Credentials::httpAuthorization)
+                .ifPresent(value -> request.header("Authorization", value));
+        return request;
     }
 
     private Optional<AdminResponse> send(HttpRequest request) {
         try {
             HttpResponse<String> answer = http.send(request, HttpResponse.BodyHandlers.ofString());
-            return Optional.of(new AdminResponse(answer.statusCode(), answer.body()));
+            var response = new AdminResponse(answer.statusCode(), answer.body());
+            if (LOGIN_REFUSALS.contains(response.status()) && request.method().equals("GET"))
+                throw new CredentialsException(response.errorText());
+            return Optional.of(response);
         } catch (IOException e) {
             return Optional.empty();
         } catch (InterruptedException e) {

@@ -8,6 +8,9 @@ import io.capstan.cli.status.AdminClient;
 import io.capstan.client.net.Address;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.security.Credentials;
+import io.capstan.client.net.security.Passwords;
+import io.capstan.core.access.Grant;
+import io.capstan.core.access.RoleChange;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.server.local.LocalCluster;
 import java.io.IOException;
@@ -15,6 +18,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -35,6 +39,8 @@ final class SecureCluster implements AutoCloseable {
     record Output(int code, String text) {}
 
     private static final Duration TIMEOUT = Duration.ofSeconds(40);
+
+    static final String PASSWORD = "corréct horse, battery=staple";
 
     final Path folder;
     final Path certs;
@@ -92,6 +98,28 @@ final class SecureCluster implements AutoCloseable {
                 .credentials(user)
                 .deadline(TIMEOUT)
                 .build();
+    }
+
+    /// Creates a user with [#PASSWORD].
+    Credentials user(String name, Grant... grants) {
+        List<RoleChange> changes =
+                new ArrayList<>(
+                        List.of(
+                                new RoleChange.Create(name, true),
+                                new RoleChange.SetPassword(
+                                        name, Optional.of(Passwords.verifier(PASSWORD)))));
+        for (Grant grant : grants) changes.add(new RoleChange.AddGrant(name, grant));
+        root.changeRoles(changes);
+        return Credentials.ofPassword(certs, name, PASSWORD);
+    }
+
+    void awaitAudit(String text) {
+        eventually(() ->
+                assertThat(folder.resolve("n1/audit.log"))
+                        .exists()
+                        .content()
+                        .contains(text)
+                        .doesNotContain(PASSWORD));
     }
 
     Address address() {

@@ -10,6 +10,8 @@ import io.capstan.client.SessionTokenText;
 import io.capstan.client.Wish;
 import io.capstan.client.transaction.TransactionOptions;
 import io.capstan.core.Bytes;
+import io.capstan.core.access.RoleChange;
+import io.capstan.core.access.Roles;
 import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.JobEntry;
 import io.capstan.core.catalog.JobEntryCodec;
@@ -38,6 +40,7 @@ import io.capstan.core.request.Row;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.trace.TraceContext;
+import io.capstan.core.wire.RoleCodec;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -302,6 +305,16 @@ public final class CapstanClient implements AutoCloseable {
                                 NO_TABLE,
                                 Consistency.LINEARIZABLE,
                                 new AdminOperation.RaiseVersion(version)));
+    }
+
+    /// Changes the users and roles of a secure cluster, all or nothing.
+    public void changeRoles(List<RoleChange> changes) {
+        await(run(NO_TABLE, Consistency.LINEARIZABLE, new AdminOperation.ChangeRoles(changes)));
+    }
+
+    /// The users and roles; only for administrators.
+    public Roles roles() {
+        return RoleCodec.decodeAll(systemTable().get(CatalogKeys.ROLES).map(Row::value));
     }
 
     private JobEntry job(AdminOperation.ClusterAdminOperation readOptions) {

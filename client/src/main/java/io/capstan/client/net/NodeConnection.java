@@ -1,6 +1,7 @@
 package io.capstan.client.net;
 
 import io.capstan.client.net.security.ClientLogin;
+import io.capstan.client.net.security.CredentialsException;
 import io.capstan.client.net.security.TlsContext;
 import io.capstan.core.Bytes;
 import io.capstan.core.id.NodeId;
@@ -269,7 +270,12 @@ final class NodeConnection implements ContactConnection {
         /// A malformed frame or a broken connection: the session continues with another node.
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            if (login != null && !isRefused)
+            if (cause instanceof CredentialsException)
+                refuse(
+                        context.channel(),
+                        ErrorCode.LOGIN_FAILED,
+                        String.valueOf(cause.getMessage()));
+            else if (login != null && !isRefused)
                 TlsContext.explain(cause)
                         .ifPresent(why -> refuse(context.channel(), ErrorCode.TLS_FAILED, why));
             var unused = context.close();

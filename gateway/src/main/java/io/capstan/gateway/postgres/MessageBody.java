@@ -52,6 +52,10 @@ final class MessageBody {
         return start == end ? "" : Utf8.decode(bytes.slice(start, end));
     }
 
+    Bytes rest() {
+        return bytes.slice(advance(bytes.length() - position), bytes.length());
+    }
+
     void expectEnd() {
         if (position != bytes.length()) throw violation("invalid message format");
     }

@@ -49,6 +49,11 @@ final class MessageReader {
         return body();
     }
 
+    MessageBody saslResponse() {
+        if (readByte() != 'p') throw MessageBody.violation("expected a SASL response");
+        return startupPacket();
+    }
+
     /// Reads the next header, waiting at most `idleTimeoutMillis` for its first byte.
     MessageType next(long idleTimeoutMillis) {
         finishMessage();

@@ -37,6 +37,20 @@ final class MessageWriter {
         out.begin('R').i32(0).end();
     }
 
+    void authenticationSasl(List<String> mechanisms) {
+        out.begin('R').i32(10);
+        mechanisms.forEach(out::text);
+        out.u8(0).end();
+    }
+
+    void authenticationSaslContinue(Bytes message) {
+        out.begin('R').i32(11).bytes(message).end();
+    }
+
+    void authenticationSaslFinal(Bytes message) {
+        out.begin('R').i32(12).bytes(message).end();
+    }
+
     void backendKeyData(BackendKey key) {
         out.begin('K').i32(key.processId()).i32(key.secret()).end();
     }

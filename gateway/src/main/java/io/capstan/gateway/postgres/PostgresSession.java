@@ -2,7 +2,6 @@ package io.capstan.gateway.postgres;
 
 import io.capstan.gateway.session.ClientConnection;
 import io.capstan.gateway.session.ConnectionEnded;
-import io.capstan.gateway.session.LoginStep;
 import io.capstan.gateway.session.User;
 import io.capstan.sql.api.SessionRequest;
 import io.capstan.sql.api.SqlEngine;
@@ -62,14 +61,7 @@ public final class PostgresSession {
     }
 
     private void runSession(Startup.Connect connect) {
-        User user =
-                switch (connection.authenticate(connect.user())) {
-                    case LoginStep.Accepted accepted -> accepted.user();
-                    case LoginStep.Refused refused ->
-                            throw new FatalError(
-                                    SqlState.INVALID_AUTHORIZATION_SPECIFICATION,
-                                    refused.message());
-                };
+        User user = Authentication.run(connection.authenticate(connect.user()), in, out);
         Frontend frontend = new Frontend(connection, in, out);
         var request =
                 new SessionRequest(

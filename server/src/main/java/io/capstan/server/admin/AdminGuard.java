@@ -1,5 +1,7 @@
 package io.capstan.server.admin;
 
+import io.capstan.core.access.Grant;
+import io.capstan.core.request.ErrorCode;
 import io.capstan.server.port.ConnectionRefused;
 import io.capstan.server.port.RefusalReason;
 import io.capstan.server.security.NodeSecurity;
@@ -26,7 +28,11 @@ record AdminGuard(NodeSecurity security) {
                             NodeTls.session(channel),
                             "use https");
             if (!OPEN_PAGES.contains(query.path()) && !peer.isNode())
-                security.logins().byCertificate(peer);
+                return security.access()
+                        .denial(security.logins().byCertificate(peer), Grant.EVERYTHING)
+                        .map(why ->
+                                AdminResponse.error(
+                                        UNAUTHORIZED, ErrorCode.PERMISSION_DENIED, why));
             return Optional.empty();
         } catch (ConnectionRefused refused) {
             port.reportRefusal(channel.remoteAddress(), refused.reason(), refused.getMessage());

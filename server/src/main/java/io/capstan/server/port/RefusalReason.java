@@ -25,7 +25,9 @@ public enum RefusalReason {
     /// It does not use TLS 1.3, or its certificate is not accepted.
     TLS(ErrorCode.TLS_FAILED),
     /// It has not proved who it is, or acts as somebody else.
-    LOGIN(ErrorCode.LOGIN_FAILED);
+    LOGIN(ErrorCode.LOGIN_FAILED),
+    /// It wants to log in before the node knows the users.
+    STARTING(ErrorCode.NOT_READY);
 
     private final ErrorCode code;
 

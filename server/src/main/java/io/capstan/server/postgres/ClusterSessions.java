@@ -5,10 +5,13 @@ import io.capstan.client.net.LocalNode;
 import io.capstan.core.trace.TraceContext;
 import io.capstan.server.postgres.store.ClusterStore;
 import io.capstan.server.postgres.store.Keyspaces;
+import io.capstan.server.security.Caller;
+import io.capstan.server.security.NodeSecurity;
 import io.capstan.sql.api.SessionRequest;
 import io.capstan.sql.api.SqlClient;
 import io.capstan.sql.api.SqlSession;
 import io.capstan.sql.session.Engine;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /// Opens SQL sessions on the data of the node's cluster.
@@ -25,8 +28,11 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
     private final ClusterStore store;
     private final StorageCleanup cleanup;
 
-    public ClusterSessions(LocalNode node) {
-        client = CapstanClient.builder().buildFor(node, () -> SESSION_TRACE.get().get());
+    public ClusterSessions(LocalNode node, Optional<NodeSecurity> security) {
+        LocalNode trusted =
+                security.map(secure -> secure.access().actingAs(Caller.INTERNAL, node))
+                        .orElse(node);
+        client = CapstanClient.builder().buildFor(trusted, () -> SESSION_TRACE.get().get());
         Keyspaces keyspaces = new Keyspaces(client);
         cleanup = new StorageCleanup(engine, new ClusterStore(client, keyspaces, () -> {}));
         store = new ClusterStore(client, keyspaces, cleanup::request);

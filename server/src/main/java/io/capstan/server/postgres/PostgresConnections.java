@@ -1,10 +1,12 @@
 package io.capstan.server.postgres;
 
+import io.capstan.core.access.Grant;
 import io.capstan.gateway.postgres.BackendKey;
 import io.capstan.gateway.postgres.PostgresSession;
 import io.capstan.gateway.session.ConnectionEnded;
 import io.capstan.server.port.RefusalListener;
 import io.capstan.server.port.RefusalReason;
+import io.capstan.server.security.Caller;
 import io.capstan.server.security.NodeSecurity;
 import io.capstan.sql.api.SessionRequest;
 import io.capstan.sql.api.SqlClient;
@@ -107,6 +109,13 @@ final class PostgresConnections {
     }
 
     private SqlSession admit(SocketConnection socket, SessionRequest request, SqlClient client) {
+        // The engine does not check grants.
+        security.flatMap(secure ->
+                        secure.access()
+                                .denial(new Caller(request.user(), "sql", ""), Grant.EVERYTHING))
+                .ifPresent(why -> {
+                    throw new SqlException(SqlState.INSUFFICIENT_PRIVILEGE, why);
+                });
         if (!freeSessions.tryAcquire())
             throw new SqlException(
                             SqlState.TOO_MANY_CONNECTIONS,
@@ -125,7 +134,8 @@ final class PostgresConnections {
         return switch (state) {
             case TOO_MANY_CONNECTIONS -> Optional.of(RefusalReason.CROWDED);
             case PROTOCOL_VIOLATION -> Optional.of(RefusalReason.MALFORMED);
-            case INVALID_AUTHORIZATION_SPECIFICATION -> Optional.of(RefusalReason.LOGIN);
+            case INVALID_AUTHORIZATION_SPECIFICATION, INVALID_PASSWORD ->
+                    Optional.of(RefusalReason.LOGIN);
             case CONNECTION_FAILURE -> Optional.of(RefusalReason.SLOW);
             default -> Optional.empty();
         };

@@ -1,30 +1,60 @@
 package io.capstan.server.postgres;
 
+import io.capstan.core.Bytes;
 import io.capstan.gateway.session.LoginStep;
 import io.capstan.gateway.session.User;
 import io.capstan.server.port.ConnectionRefused;
 import io.capstan.server.security.Logins;
 import io.capstan.server.security.Peer;
+import io.capstan.server.security.ScramExchange;
 import java.net.SocketAddress;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLSession;
 
-/// The login of one client of a secure node's SQL port.
+/// The login of one client of a secure node's SQL port: by its certificate if it has one, else by
+/// password.
 record SqlLogin(Logins logins, String claimedName) {
+    private static final String WITH_BINDING = "SCRAM-SHA-256-PLUS";
+    private static final List<String> MECHANISMS = List.of(WITH_BINDING, "SCRAM-SHA-256");
+    private static final String TLS_REMEDY =
+            "connect with sslmode=verify-full and its ca.crt as sslrootcert, or with --certs";
+
     LoginStep start(SocketAddress address, Optional<SSLSession> session) {
+        return orRefused(() -> start(Peer.of("sql", address, session, TLS_REMEDY)));
+    }
+
+    private LoginStep start(Peer peer) {
+        if (peer.certifiedName().isEmpty())
+            return new LoginStep.Mechanisms(
+                    MECHANISMS,
+                    (mechanism, first) -> orRefused(() -> challenge(peer, mechanism, first)));
+        String user = logins.byCertificate(peer).user();
+        return user.equals(claimedName)
+                ? new LoginStep.Accepted(new User(user))
+                : new LoginStep.Refused(
+                        "the certificate belongs to " + user + "; connect as that user");
+    }
+
+    private LoginStep challenge(Peer peer, String mechanism, Bytes first) {
+        if (!MECHANISMS.contains(mechanism))
+            return new LoginStep.Refused("unknown SASL mechanism; use one of " + MECHANISMS);
+        ScramExchange exchange =
+                logins.startScram(peer, claimedName, mechanism.equals(WITH_BINDING), first.utf8());
+        return new LoginStep.Challenge(
+                Bytes.utf8(exchange.serverFirst()),
+                last -> orRefused(() -> finish(exchange, last)));
+    }
+
+    private LoginStep finish(ScramExchange exchange, Bytes last) {
+        return new LoginStep.Accepted(
+                new User(claimedName), Bytes.utf8(logins.finishScram(exchange, last.utf8())));
+    }
+
+    private static LoginStep orRefused(Supplier<LoginStep> step) {
         try {
-            Peer peer =
-                    Peer.of(
-                            "sql",
-                            address,
-                            session,
-                            "connect with sslmode=verify-full and its ca.crt as sslrootcert, or"
-                                    + " with --certs");
-            String user = logins.byCertificate(peer);
-            return user.equals(claimedName)
-                    ? new LoginStep.Accepted(new User(user))
-                    : new LoginStep.Refused(
-                            "the certificate belongs to " + user + "; connect as that user");
+            return step.get();
         } catch (ConnectionRefused refused) {
             return new LoginStep.Refused(refused.getMessage());
         }

@@ -26,6 +26,8 @@ final class NativeGuard implements PortSecurity.FrameGuard {
 
     private record Connected() implements State {}
 
+    private record Challenged(ScramExchange exchange, SessionSecret secret) implements State {}
+
     private record OfNode() implements State {}
 
     private record OfClient(String user, NodeId endpoint) implements State {}
@@ -46,6 +48,12 @@ final class NativeGuard implements PortSecurity.FrameGuard {
             case OfClient client -> {
                 requireOwnRequests(client, FrameCodec.decode(frame));
                 yield true;
+            }
+            case Challenged(ScramExchange exchange, SessionSecret secret) -> {
+                String last =
+                        security.logins().finishScram(exchange, loginMessage(peer(), frame).utf8());
+                state = loggedIn(exchange.caller(), secret, last);
+                yield false;
             }
             case Connected _ -> {
                 Peer peer = peer();
@@ -80,13 +88,19 @@ final class NativeGuard implements PortSecurity.FrameGuard {
     }
 
     private State startLogin(Peer peer, WireReader message) {
-        var secret = new SessionSecret(message.raw(SessionSecret.BYTES));
-        return loggedIn(security.logins().byCertificate(peer), secret, "");
+        var secret = new SessionSecret(Bytes.wrap(message.raw(SessionSecret.BYTES).toArray()));
+        if (message.remaining() == 0)
+            return loggedIn(security.logins().byCertificate(peer), secret, "");
+        ScramExchange exchange =
+                security.logins().startScram(peer, message.text(), true, message.text());
+        send(ConnectionFrames.login(Bytes.utf8(exchange.serverFirst())));
+        return new Challenged(exchange, secret);
     }
 
-    private State loggedIn(String user, SessionSecret secret, String lastMessage) {
+    private State loggedIn(Caller caller, SessionSecret secret, String lastMessage) {
+        security.access().register(caller, secret, channel);
         send(ConnectionFrames.login(Bytes.utf8(lastMessage)));
-        return new OfClient(user, secret.endpoint());
+        return new OfClient(caller.user(), secret.endpoint());
     }
 
     private static void requireOwnRequests(OfClient client, Frame frame) {

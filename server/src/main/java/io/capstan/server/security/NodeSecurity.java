@@ -12,17 +12,34 @@ import java.nio.file.Path;
 public final class NodeSecurity implements PortSecurity, AutoCloseable {
     private final NodeCertificates certificates;
     private final NodeTls tls;
+    private final RoleCache roles = new RoleCache();
+    private final AuditLog audit;
     private final Logins logins;
+    private final ClientAccess access;
 
     /// Throws a [io.capstan.server.port.PortFailure] if the folder's certificates cannot be used.
-    public NodeSecurity(Path certificateFolder, Telemetry telemetry) {
+    public NodeSecurity(Path certificateFolder, Path dataFolder, Telemetry telemetry) {
         certificates = new NodeCertificates(certificateFolder, telemetry);
         tls = new NodeTls(certificates::current, telemetry);
-        logins = new Logins();
+        audit = new AuditLog(dataFolder);
+        logins = new Logins(roles, audit);
+        access = new ClientAccess(roles, audit);
     }
 
     public NodeTls tls() {
         return tls;
+    }
+
+    public RoleCache roles() {
+        return roles;
+    }
+
+    public AuditLog audit() {
+        return audit;
+    }
+
+    public ClientAccess access() {
+        return access;
     }
 
     public Logins logins() {
@@ -48,5 +65,6 @@ public final class NodeSecurity implements PortSecurity, AutoCloseable {
     @Override
     public void close() {
         certificates.close();
+        audit.close();
     }
 }

@@ -22,6 +22,10 @@ public record Peer(String port, InetSocketAddress address, SSLSession session) {
         return new Peer(port, (InetSocketAddress) address, session.get());
     }
 
+    public Caller as(String user) {
+        return new Caller(user, port, address.getAddress().getHostAddress());
+    }
+
     public boolean isNode() {
         return certificate().filter(Certificates::isOfNode).isPresent();
     }

@@ -1,6 +1,9 @@
 package io.capstan.client.net.security;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.Optional;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
@@ -10,9 +13,11 @@ import javax.net.ssl.SSLParameters;
 /// connection.
 public final class Credentials {
     private final String user;
+    private final Optional<String> password;
     private TlsContext tls;
 
-    private Credentials(String user, TlsContext tls) {
+    private Credentials(String user, Optional<String> password, TlsContext tls) {
+        this.password = password;
         this.user = user;
         this.tls = tls;
     }
@@ -23,7 +28,27 @@ public final class Credentials {
         TlsContext tls = new TlsContext(folder, Optional.of(files));
         if (!Certificates.commonName(tls.certificate()).equals(user))
             throw files.unusable(files.certificate() + " is not a certificate of " + user);
-        return new Credentials(user, tls);
+        return new Credentials(user, Optional.empty(), tls);
+    }
+
+    /// Uses only `ca.crt` of the folder.
+    public static Credentials ofPassword(Path folder, String user, String password) {
+        Passwords.requireValid(password);
+        return new Credentials(
+                user, Optional.of(password), new TlsContext(folder, Optional.empty()));
+    }
+
+    /// Empty if a certificate proves the user.
+    public Optional<String> password() {
+        return password;
+    }
+
+    /// The `Authorization` header for the admin port, if it needs one.
+    public Optional<String> httpAuthorization() {
+        return password.map(secret ->
+                "Basic "
+                        + Base64.getEncoder()
+                                .encodeToString((user + ":" + secret).getBytes(UTF_8)));
     }
 
     public String user() {

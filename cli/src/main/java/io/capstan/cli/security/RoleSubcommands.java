@@ -1,0 +1,96 @@
+package io.capstan.cli.security;
+
+import io.capstan.cli.common.ExitCode;
+import io.capstan.cli.common.JsonText;
+import io.capstan.cli.common.ServerOptions;
+import io.capstan.cli.common.Terminal;
+import io.capstan.cli.common.TextTable;
+import io.capstan.core.access.Grant;
+import io.capstan.core.access.Role;
+import io.capstan.core.access.RoleChange;
+import java.util.List;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// The subcommands that `user` and `role` have in common.
+@Command
+abstract class RoleSubcommands {
+    static final String FIND_OUT = "`capstan user list` shows the present state";
+
+    private final Terminal terminal;
+
+    RoleSubcommands(Terminal terminal) {
+        this.terminal = terminal;
+    }
+
+    @Command(
+            name = "drop",
+            description = "Drops a user or role. Open connections lose its grants.",
+            mixinStandardHelpOptions = true)
+    int drop(@Mixin ServerOptions server, @Parameters(paramLabel = "NAME") String name) {
+        return change(server, "dropped " + name, new RoleChange.Drop(name, false));
+    }
+
+    @Command(
+            name = "list",
+            description = "Lists users and roles with their grants.",
+            mixinStandardHelpOptions = true)
+    int list(
+            @Mixin ServerOptions server,
+            @Option(names = "--json", description = "Print JSON, one object per line.")
+                    boolean json) {
+        return server.withClient(
+                terminal,
+                client -> {
+                    List<Role> roles = client.roles().all();
+                    (json ? roles.stream().map(RoleSubcommands::json).toList() : lines(roles))
+                            .forEach(terminal.out()::println);
+                    return ExitCode.OK;
+                });
+    }
+
+    final int change(ServerOptions server, String confirmation, RoleChange... changes) {
+        return server.withClient(
+                terminal,
+                FIND_OUT,
+                client -> {
+                    client.changeRoles(List.of(changes));
+                    terminal.out().println(confirmation);
+                    return ExitCode.OK;
+                });
+    }
+
+    static List<String> lines(List<Role> roles) {
+        TextTable table = new TextTable("name", "login", "member of", "grants");
+        for (Role role : roles)
+            table.row(
+                    role.name(),
+                    login(role),
+                    String.join(", ", role.memberOf()),
+                    role.grants().stream().map(Grant::toString).collect(Collectors.joining(", ")));
+        return table.lines();
+    }
+
+    private static String login(Role role) {
+        if (!role.canLogIn()) return "no";
+        return role.password().isPresent() ? "password" : "certificate";
+    }
+
+    private static String json(Role role) {
+        return "{\"name\":%s,\"login\":\"%s\",\"member_of\":%s,\"grants\":%s}"
+                .formatted(
+                        JsonText.quoted(role.name()),
+                        login(role),
+                        array(role.memberOf()),
+                        array(role.grants()));
+    }
+
+    private static String array(List<?> values) {
+        return values.stream()
+                .map(value -> JsonText.quoted(value.toString()))
+                .collect(Collectors.joining(",", "[", "]"));
+    }
+}

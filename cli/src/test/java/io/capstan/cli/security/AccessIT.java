@@ -1,0 +1,298 @@
+package io.capstan.cli.security;
+
+import static io.capstan.core.access.Privilege.READ;
+import static io.capstan.core.access.Privilege.WRITE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.capstan.client.ReadOptions;
+import io.capstan.client.net.CapstanClient;
+import io.capstan.client.net.Table;
+import io.capstan.client.net.security.Credentials;
+import io.capstan.core.Bytes;
+import io.capstan.core.access.Grant;
+import io.capstan.core.access.RoleChange;
+import io.capstan.core.consistency.Consistency;
+import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.id.ClientId;
+import io.capstan.core.id.NodeId;
+import io.capstan.core.id.ReplicaId;
+import io.capstan.core.id.RequestId;
+import io.capstan.core.id.ShardId;
+import io.capstan.core.id.TableId;
+import io.capstan.core.request.AdminOperation;
+import io.capstan.core.request.Command;
+import io.capstan.core.request.CommitRequest;
+import io.capstan.core.request.Condition;
+import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Mutation;
+import io.capstan.core.request.Operation;
+import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Query;
+import io.capstan.core.request.RequestTag;
+import io.capstan.core.request.Row;
+import io.capstan.core.request.TransactionCommand;
+import io.capstan.core.request.TransactionQuery;
+import io.capstan.core.request.TransactionResult;
+import io.capstan.core.shard.KeyRange;
+import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.core.time.HybridTime;
+import io.capstan.core.transaction.Attempt;
+import io.capstan.core.transaction.KeyRead;
+import io.capstan.core.transaction.ReadTarget;
+import io.capstan.core.transaction.ReadTime;
+import io.capstan.core.transaction.TransactionId;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Users, roles and grants on the native port of a running cluster.
+@Tag("slow")
+class AccessIT {
+    private static final Bytes OWN = Bytes.utf8("eu/1");
+    private static final Bytes OTHER = Bytes.utf8("us/1");
+    private static final Bytes PREFIX = Bytes.utf8("eu/");
+    private static final RequestTag TAG =
+            new RequestTag(new RequestId(new ClientId(0), 0), 0, HybridTime.ZERO);
+    private static final Attempt ATTEMPT = Attempt.first(new TransactionId(1, 1));
+
+    private static SecureCluster cluster;
+
+    @BeforeAll
+    static void start(@TempDir Path folder) {
+        cluster = new SecureCluster(folder);
+        assertThat(cluster.run("table create events --partitioning range --shards 1").code())
+                .isZero();
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+    }
+
+    @Test
+    void commandsManageAReaderOfOneTable(@TempDir Path folder) throws IOException {
+        Path file = Files.writeString(folder.resolve("password"), SecureCluster.PASSWORD + "\r\n");
+        String asAnn = " --user ann --password-file " + file;
+        for (String command :
+                List.of(
+                        "user create ann --new-password-file " + file,
+                        "role create readers",
+                        "grant read --table orders --to readers",
+                        "grant --role readers --to ann",
+                        "kv put a apple --table orders"))
+            assertThat(cluster.run(command)).matches(output -> output.code() == 0);
+
+        assertThat(cluster.run("kv get a --table orders" + asAnn).text()).isEqualTo("apple\n");
+        assertThat(cluster.run("kv put a pear --table orders" + asAnn).text())
+                .contains("CAP-1903", "capstan grant write --table 'orders' --to ann");
+        assertThat(cluster.run("user list").text()).contains("read on orders");
+        assertThat(cluster.run("grant --role writers --to ann").text())
+                .contains("CAP-1904", "capstan user list");
+        cluster.run("role drop readers");
+        assertThat(cluster.run("kv get a --table orders" + asAnn).text()).contains("CAP-1903");
+        cluster.awaitAudit("done: AddGrant[role=readers, grant=read on orders]");
+        cluster.awaitAudit("\"event\":\"request_refused\",\"user\":\"ann\"");
+    }
+
+    @Test
+    void aUserWithoutGrantsIsRefusedEveryKindOfRequest() {
+        ShardDescriptor shard = shardOf("events");
+        List<Mutation> writes = List.of(new Mutation.Put(OWN, OWN));
+        List<Operation> operations =
+                List.of(
+                        new Query.Get(List.of(OWN)),
+                        new Query.Scan(Bytes.EMPTY, Bytes.EMPTY, 1, Bytes.EMPTY),
+                        new Query.Digest(ReplicaId.NONE, HybridTime.ZERO, Bytes.EMPTY, 1),
+                        new Command.ConditionalWrite(TAG, List.of(), writes),
+                        new Command.EvaluatedWrite(TAG, writes),
+                        read(new ReadTarget.Keys(List.of(OWN))),
+                        read(new ReadTarget.Page(KeyRange.ALL, Bytes.EMPTY, 1)),
+                        read(
+                                new ReadTarget.Recheck(
+                                        List.of(new KeyRead(OWN, HybridTime.ZERO)), List.of())),
+                        new TransactionQuery.ListActivity(),
+                        new TransactionQuery.ReleaseLocks(ATTEMPT),
+                        new TransactionQuery.RenewLocks(ATTEMPT, List.of(), false),
+                        new TransactionCommand.Abort(
+                                TAG,
+                                ATTEMPT,
+                                new TransactionResult.Aborted(ErrorCode.DEADLOCK, "")),
+                        new CommitRequest(
+                                ATTEMPT,
+                                0,
+                                true,
+                                List.of(),
+                                List.of(shard.shard()),
+                                HybridTime.ZERO,
+                                false),
+                        new AdminOperation.CreateTable("new", TablePolicy.DEFAULT),
+                        new AdminOperation.DropTable("events"),
+                        new AdminOperation.ChangeMembers(0, List.of()),
+                        new AdminOperation.TransferLeadership(ReplicaId.NONE),
+                        new AdminOperation.RemoveNode(NodeId.NONE),
+                        new AdminOperation.ReplaceNode(NodeId.NONE, NodeId.NONE),
+                        new AdminOperation.RaiseVersion(1),
+                        new AdminOperation.ChangeRoles(
+                                List.of(new RoleChange.AddGrant("nobody", Grant.EVERYTHING))),
+                        new AdminOperation.ChangeRoles(
+                                List.of(new RoleChange.SetPassword("root", Optional.empty()))));
+        try (CapstanClient client = cluster.client(cluster.user("nobody"))) {
+            for (Operation operation : operations)
+                assertDenied(client, shard.table(), shard.shard(), operation);
+        }
+    }
+
+    @Test
+    void aPrefixLimitsKeysScansAndTransactions() {
+        try (CapstanClient client =
+                cluster.client(
+                        cluster.user(
+                                "eu",
+                                new Grant(READ, "events", PREFIX),
+                                new Grant(WRITE, "events", PREFIX),
+                                new Grant(READ, "orders", PREFIX)))) {
+            Table events = client.table("events");
+            client.transact(transaction -> {
+                transaction.getForUpdate(events, OWN);
+                transaction.put(events, OWN, OWN);
+                return true;
+            });
+            assertThat(
+                            events.page(
+                                            PREFIX,
+                                            PREFIX.prefixEnd(),
+                                            9,
+                                            Bytes.EMPTY,
+                                            ReadOptions.DEFAULT)
+                                    .rows())
+                    .hasSize(1);
+
+            assertDenied(() -> events.get(OTHER));
+            assertDenied(
+                    () -> events.page(PREFIX, Bytes.EMPTY, 9, Bytes.EMPTY, ReadOptions.DEFAULT));
+            assertDenied(() ->
+                    client.table("orders")
+                            .page(PREFIX, PREFIX.prefixEnd(), 9, Bytes.EMPTY, ReadOptions.DEFAULT));
+            assertDenied(() ->
+                    client.transact(
+                            transaction -> transaction.getForUpdate(client.table("orders"), OWN)));
+            assertDenied(() ->
+                    client.batch().put(events, OWN, OTHER).put(events, OTHER, OTHER).commit());
+            assertDenied(
+                    client,
+                    events.entry().id(),
+                    ShardId.NONE,
+                    new Command.ConditionalWrite(
+                            TAG,
+                            List.of(new Condition.Absent(OTHER)),
+                            List.of(new Mutation.Delete(OWN))));
+            assertThat(events.get(OWN).map(Row::value)).contains(OWN);
+        }
+    }
+
+    @Test
+    void namingAnotherTablesShardGainsNothing() {
+        ShardDescriptor allowed = shardOf("orders");
+        ShardDescriptor forbidden = shardOf("events");
+        try (CapstanClient client =
+                cluster.client(cluster.user("clerk", Grant.on(READ, "orders")))) {
+            assertDenied(client, allowed.table(), forbidden.shard(), new Query.Get(List.of(OWN)));
+            assertDenied(
+                    client,
+                    forbidden.table(),
+                    allowed.shard(),
+                    read(new ReadTarget.Keys(List.of(OWN))));
+        }
+    }
+
+    @Test
+    void onlyAdministratorsReadVerifiers() {
+        try (CapstanClient client = cluster.client(cluster.user("analyst", Grant.on(READ, "*")))) {
+            assertThat(client.tables()).isNotEmpty();
+            assertDenied(client::roles);
+            assertDenied(
+                    client,
+                    new TableId(0),
+                    ShardId.SYSTEM,
+                    new Query.Scan(Bytes.EMPTY, Bytes.EMPTY, 9, Bytes.EMPTY));
+        }
+    }
+
+    @Test
+    void changesReachTheOpenConnectionsOfOtherNodes() {
+        try (CapstanClient client =
+                cluster.client(cluster.user("temp", Grant.on(READ, "orders")), 2)) {
+            awaitSuccess(() -> client.table("orders").get(OWN));
+            cluster.run("revoke read --table orders --from temp");
+            SecureCluster.eventually(() -> assertDenied(() -> client.table("orders").get(OWN)));
+            cluster.run("user drop temp");
+            SecureCluster.eventually(() -> assertDenied(client::tables));
+        }
+    }
+
+    @Test
+    void wrongPasswordsAreExplainedAndThenThrottled() {
+        Credentials right = cluster.user("bob");
+        // The second login resumes the TLS session.
+        for (int login = 0; login < 2; login++) logIn(right);
+        for (String user : List.of("ghost", "bob", "bob", "bob", "bob", "bob"))
+            assertThatThrownBy(() -> logIn(Credentials.ofPassword(cluster.certs, user, "wrong")))
+                    .hasMessageContainingAll("CAP-1902", "wrong password, or no user " + user);
+        assertThatThrownBy(() -> logIn(right)).hasMessageContaining("too many failed logins");
+        cluster.awaitAudit("\"event\":\"login_refused\",\"user\":\"bob\"");
+    }
+
+    @Test
+    void aCertificateCountsOnlyWhileItsUserExists() {
+        SecureCluster.capstan("cert create-client app --certs", cluster.certs.toString());
+        assertThat(cluster.run("table list --user app").text()).contains("who is not a user");
+        cluster.run("user create app --no-password");
+        assertThat(cluster.run("table list --user app").text()).contains("orders");
+    }
+
+    private static void awaitSuccess(Runnable request) {
+        SecureCluster.eventually(() -> assertThatCode(request::run).doesNotThrowAnyException());
+    }
+
+    private static void logIn(Credentials user) {
+        try (CapstanClient client = cluster.client(user)) {
+            assertThat(client.nodes()).hasSize(3);
+        }
+    }
+
+    private static Operation read(ReadTarget target) {
+        return new TransactionQuery.Read(
+                target, ReadTime.atLeast(HybridTime.ZERO), Optional.empty());
+    }
+
+    private static ShardDescriptor shardOf(String table) {
+        TableId id = cluster.root.table(table).entry().id();
+        return cluster.root.shards().stream()
+                .filter(shard -> shard.table().equals(id))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static void assertDenied(Runnable request) {
+        assertThatThrownBy(request::run).hasMessageContaining("CAP-1903");
+    }
+
+    private static void assertDenied(
+            CapstanClient client, TableId table, ShardId shard, Operation operation) {
+        Outcome outcome =
+                client.submit(table, shard, Consistency.LINEARIZABLE, operation)
+                        .toCompletableFuture()
+                        .join()
+                        .outcome();
+        assertThat(outcome).as("%s", operation).asString().contains("CAP-1903");
+    }
+}

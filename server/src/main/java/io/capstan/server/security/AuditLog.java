@@ -1,0 +1,133 @@
+package io.capstan.server.security;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.capstan.server.port.IoErrorText;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.time.Instant;
+import java.util.Locale;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.json.JsonFactory;
+
+/// Appends changes and refusals to `audit.log` in the data folder, one JSON object per line. A
+/// thread of its own writes them, so callers never wait. Each line says how many were lost before
+/// it.
+public final class AuditLog implements AutoCloseable {
+    /// What a line reports.
+    public enum Event {
+        CHANGE,
+        LOGIN_REFUSED,
+        REQUEST_REFUSED
+    }
+
+    /// Lines that wait for the disk; more are lost.
+    private static final int MAX_WAITING = 4096;
+
+    /// More are only counted, so that a flood of refusals does not crowd out the changes.
+    private static final int MAX_REFUSALS_PER_SECOND = 20;
+
+    /// A full file becomes `audit.log.1`, and so on; the oldest one is deleted.
+    private static final long MAX_FILE_BYTES = 16 << 20;
+
+    private static final int OLD_FILES = 7;
+
+    /// The rest of a longer description is cut.
+    private static final int MAX_DETAIL_LENGTH = 4096;
+
+    private final Path folder;
+    private final JsonFactory json = new JsonFactory();
+    private final AtomicLong lost = new AtomicLong();
+    private final ExecutorService writer =
+            new ThreadPoolExecutor(
+                    1,
+                    1,
+                    0,
+                    TimeUnit.SECONDS,
+                    new ArrayBlockingQueue<>(MAX_WAITING),
+                    Thread.ofPlatform().name("capstan-audit").daemon().factory(),
+                    (_, _) -> lost.incrementAndGet());
+    private long second;
+    private int refusalsInSecond;
+    private boolean failing;
+
+    AuditLog(Path folder) {
+        this.folder = folder;
+    }
+
+    public void record(Event event, Caller caller, String detail) {
+        Instant now = Instant.now();
+        String shown = detail.substring(0, Math.min(detail.length(), MAX_DETAIL_LENGTH));
+        if (event == Event.CHANGE || hasRoomForRefusal(now))
+            writer.execute(() -> write(now, event, caller, shown));
+        else lost.incrementAndGet();
+    }
+
+    private synchronized boolean hasRoomForRefusal(Instant now) {
+        if (now.getEpochSecond() != second) refusalsInSecond = 0;
+        second = now.getEpochSecond();
+        return ++refusalsInSecond <= MAX_REFUSALS_PER_SECOND;
+    }
+
+    private void write(Instant time, Event event, Caller caller, String detail) {
+        long lostBefore = lost.getAndSet(0);
+        StringWriter line = new StringWriter();
+        try (JsonGenerator out = json.createGenerator(ObjectWriteContext.empty(), line)) {
+            out.writeStartObject();
+            out.writeStringProperty("time", time.toString());
+            out.writeStringProperty("event", event.name().toLowerCase(Locale.ROOT));
+            out.writeStringProperty("user", caller.user());
+            out.writeStringProperty("port", caller.port());
+            out.writeStringProperty("address", caller.address());
+            out.writeStringProperty("detail", detail);
+            if (lostBefore > 0) out.writeNumberProperty("lost", lostBefore);
+            out.writeEndObject();
+        }
+        if (!append(line + "\n")) lost.addAndGet(lostBefore + 1);
+    }
+
+    private boolean append(String line) {
+        try {
+            if (file(0).toFile().length() >= MAX_FILE_BYTES) rotate();
+            Files.write(
+                    file(0),
+                    line.getBytes(UTF_8),
+                    StandardOpenOption.CREATE,
+                    StandardOpenOption.APPEND);
+            failing = false;
+        } catch (IOException e) {
+            if (!failing)
+                System.getLogger("capstan.audit")
+                        .log(
+                                System.Logger.Level.ERROR,
+                                "cannot write " + file(0) + ": " + IoErrorText.of(e));
+            failing = true;
+        }
+        return !failing;
+    }
+
+    private void rotate() throws IOException {
+        for (int age = OLD_FILES; age > 0; age--)
+            if (Files.exists(file(age - 1)))
+                Files.move(file(age - 1), file(age), StandardCopyOption.REPLACE_EXISTING);
+    }
+
+    private Path file(int age) {
+        return folder.resolve(age == 0 ? "audit.log" : "audit.log." + age);
+    }
+
+    @Override
+    public void close() {
+        writer.close();
+    }
+}

@@ -1,0 +1,172 @@
+package io.capstan.server.security;
+
+import io.capstan.client.net.Address;
+import io.capstan.client.net.LocalNode;
+import io.capstan.client.net.security.SessionSecret;
+import io.capstan.core.Bytes;
+import io.capstan.core.access.Grant;
+import io.capstan.core.access.Permissions;
+import io.capstan.core.id.ClientId;
+import io.capstan.core.id.NodeId;
+import io.capstan.core.id.RequestId;
+import io.capstan.core.request.AdminOperation;
+import io.capstan.core.request.Command;
+import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Request;
+import io.capstan.node.catalog.Catalog;
+import io.capstan.node.dispatch.AccessControl;
+import io.netty.channel.Channel;
+import io.netty.channel.EventLoop;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+
+/// Knows the user of each client of the node, and has every request checked and audited. A client
+/// that is not registered here can do nothing.
+public final class ClientAccess implements AccessControl {
+    /// Changes that await their outcome; beyond it the oldest is audited without one.
+    private static final int MAX_OPEN_CHANGES = 1024;
+
+    /// `connection` tells a session's connections apart. `id` is empty for a client in this
+    /// process.
+    private record Session(Caller caller, Optional<ClientId> id, Object connection) {
+        boolean owns(Request request) {
+            return id.isEmpty()
+                    || (id.get().equals(request.id().client())
+                            && (!(request.operation() instanceof Command command)
+                                    || id.get().equals(command.tag().id().client())));
+        }
+    }
+
+    private record Change(Caller caller, AdminOperation operation) {}
+
+    private final RoleCache roles;
+    private final AuditLog audit;
+    private final Map<NodeId, Session> sessions = new ConcurrentHashMap<>();
+    private final LinkedHashMap<RequestId, Change> openChanges = new LinkedHashMap<>();
+
+    ClientAccess(RoleCache roles, AuditLog audit) {
+        this.roles = roles;
+        this.audit = audit;
+    }
+
+    /// Holds until the channel closes.
+    void register(Caller caller, SessionSecret secret, Channel channel) {
+        Session session = new Session(caller, Optional.of(secret.clientId()), channel);
+        sessions.put(secret.endpoint(), session);
+        channel.closeFuture().addListener(_ -> sessions.remove(secret.endpoint(), session));
+    }
+
+    /// The same node, for clients in this process that act as `caller`.
+    public LocalNode actingAs(Caller caller, LocalNode node) {
+        return new LocalNode() {
+            @Override
+            public Address address() {
+                return node.address();
+            }
+
+            @Override
+            public EventLoop loop() {
+                return node.loop();
+            }
+
+            @Override
+            public void connect(NodeId client, Consumer<Bytes> answers) {
+                sessions.put(client, new Session(caller, Optional.empty(), this));
+                node.connect(client, answers);
+            }
+
+            @Override
+            public void send(NodeId client, Bytes frame) {
+                node.send(client, frame);
+            }
+
+            @Override
+            public void disconnect(NodeId client) {
+                node.disconnect(client);
+                sessions.remove(client);
+            }
+        };
+    }
+
+    /// For gateways that check permissions themselves. Returns the denial, which is audited; empty
+    /// if the user has the grant.
+    public Optional<String> denial(Caller caller, Grant needed) {
+        if (roles.permissions(caller.user()).filter(held -> held.include(needed)).isPresent())
+            return Optional.empty();
+        String denial = Permissions.denial(caller.user(), needed);
+        audit.record(AuditLog.Event.REQUEST_REFUSED, caller, denial);
+        return Optional.of(denial);
+    }
+
+    @Override
+    public Optional<Outcome.Refused> refusal(Request request, Catalog catalog) {
+        Session session = sessions.get(request.origin());
+        if (session == null)
+            return Optional.of(
+                    new Outcome.Refused(
+                            ErrorCode.NOT_READY, "the request's connection has ended; retry"));
+        Optional<Outcome.Refused> refusal = decide(session, request, catalog);
+        if (refusal.isPresent()) {
+            if (refusal.get().code() == ErrorCode.PERMISSION_DENIED)
+                audit.record(
+                        AuditLog.Event.REQUEST_REFUSED, session.caller(), refusal.get().message());
+        } else if (request.operation() instanceof AdminOperation operation) {
+            // Its client may be gone by the time of the outcome.
+            Change earlier = openChanges.put(request.id(), new Change(session.caller(), operation));
+            if (earlier != null && !earlier.operation().equals(operation))
+                auditChange(earlier, "unknown");
+            if (openChanges.size() > MAX_OPEN_CHANGES)
+                auditChange(openChanges.pollFirstEntry().getValue(), "unknown");
+        }
+        return refusal;
+    }
+
+    private Optional<Outcome.Refused> decide(Session session, Request request, Catalog catalog) {
+        String user = session.caller().user();
+        Optional<Permissions> permissions = roles.permissions(user);
+        if (permissions.isEmpty())
+            return denied(user + " is no longer a user; log in as another one");
+        if (!session.owns(request))
+            return denied("the request has the id of another session; use your own");
+        return new RequestRules(user, permissions.get(), catalog).refusal(request);
+    }
+
+    private static Optional<Outcome.Refused> denied(String why) {
+        return Optional.of(new Outcome.Refused(ErrorCode.PERMISSION_DENIED, why));
+    }
+
+    @Override
+    public void finished(Request request, Outcome outcome) {
+        Change change =
+                request.operation() instanceof AdminOperation
+                        ? openChanges.remove(request.id())
+                        : null;
+        if (change == null) return;
+        auditChange(
+                change,
+                switch (outcome) {
+                    case Outcome.Done _ -> "done";
+                    case Outcome.Refused refused -> "refused with " + refused.code();
+                    case Outcome.Redirected _, Outcome.Unknown _ -> "unknown";
+                });
+    }
+
+    private void auditChange(Change change, String outcome) {
+        List<?> parts =
+                change.operation() instanceof AdminOperation.ChangeRoles all
+                        ? all.changes()
+                        : List.of(change.operation());
+        for (Object part : parts)
+            audit.record(AuditLog.Event.CHANGE, change.caller(), outcome + ": " + part);
+    }
+
+    @Override
+    public void turnEnded(Catalog catalog) {
+        roles.update(catalog);
+    }
+}

@@ -1,0 +1,240 @@
+package io.capstan.server.security;
+
+import static io.capstan.core.access.Privilege.ADMINISTER;
+import static io.capstan.core.access.Privilege.CREATE;
+import static io.capstan.core.access.Privilege.READ;
+import static io.capstan.core.access.Privilege.WRITE;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.access.Grant;
+import io.capstan.core.access.Permissions;
+import io.capstan.core.access.Privilege;
+import io.capstan.core.access.RoleChange;
+import io.capstan.core.catalog.CatalogKeys;
+import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.id.ShardId;
+import io.capstan.core.id.TableId;
+import io.capstan.core.request.AdminOperation;
+import io.capstan.core.request.Command;
+import io.capstan.core.request.CommitRequest;
+import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Mutation;
+import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Query;
+import io.capstan.core.request.ReadWriteSet;
+import io.capstan.core.request.Request;
+import io.capstan.core.request.TransactionCommand;
+import io.capstan.core.request.TransactionQuery;
+import io.capstan.core.shard.Partitioning;
+import io.capstan.core.transaction.KeyRead;
+import io.capstan.core.transaction.LockMode;
+import io.capstan.core.transaction.PageRead;
+import io.capstan.core.transaction.ReadTarget;
+import io.capstan.node.catalog.Catalog;
+import java.util.List;
+import java.util.Optional;
+
+/// Checks one request against a user's permissions. The switches name every kind of request, so a
+/// new kind does not compile until it has a rule here.
+final class RequestRules {
+    /// Ends the check.
+    private static final class Denied extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        final ErrorCode code;
+
+        Denied(ErrorCode code, String message) {
+            super(message, null, false, false);
+            this.code = code;
+        }
+    }
+
+    private static final TableId NO_TABLE = new TableId(0);
+
+    private final String user;
+    private final Permissions permissions;
+    private final Catalog catalog;
+
+    RequestRules(String user, Permissions permissions, Catalog catalog) {
+        this.user = user;
+        this.permissions = permissions;
+        this.catalog = catalog;
+    }
+
+    Optional<Outcome.Refused> refusal(Request request) {
+        try {
+            if (!permissions.include(Grant.EVERYTHING)) check(request);
+            return Optional.empty();
+        } catch (Denied denied) {
+            return Optional.of(
+                    new Outcome.Refused(denied.code, String.valueOf(denied.getMessage())));
+        }
+    }
+
+    private void check(Request request) {
+        switch (request.operation()) {
+            case Query query when isOpenCatalogRead(target(request), query) -> {}
+            case Query query -> query(table(target(request)), query);
+            case Command command -> command(table(target(request)), command);
+            case CommitRequest commit -> commit(commit);
+            case AdminOperation operation -> administer(operation);
+        }
+    }
+
+    /// Clients need the catalog to find tables and nodes.
+    private static boolean isOpenCatalogRead(TableId table, Query query) {
+        return table.equals(TableId.SYSTEM)
+                && ((query instanceof Query.Get get && !get.keys().contains(CatalogKeys.ROLES))
+                        || (query instanceof Query.Scan scan
+                                && scan.from().compareTo(CatalogKeys.ROLES) > 0));
+    }
+
+    private void query(TableEntry table, Query query) {
+        switch (query) {
+            case Query.Get get -> get.keys().forEach(key -> require(READ, table, key));
+            case Query.Scan scan -> requireRange(table, scan.from(), scan.until());
+            case Query.Digest _, TransactionQuery.ListActivity _ ->
+                    require(Grant.on(READ, table.name()));
+            case TransactionQuery.Read read -> read(table, read);
+            case TransactionQuery.RenewLocks _, TransactionQuery.ReleaseLocks _ ->
+                    requireSomeKeys(table);
+            // A client does not know which shard decided its transaction, and asks all.
+            case TransactionQuery.FindOutcome _ -> {}
+        }
+    }
+
+    private void read(TableEntry table, TransactionQuery.Read read) {
+        if (read.lock().filter(lock -> lock.mode() == LockMode.EXCLUSIVE).isPresent()) {
+            if (read.target() instanceof ReadTarget.Keys keys)
+                keys.keys().forEach(key -> require(WRITE, table, key));
+            else require(Grant.on(WRITE, table.name()));
+        }
+        switch (read.target()) {
+            case ReadTarget.Keys keys -> keys.keys().forEach(key -> require(READ, table, key));
+            case ReadTarget.Page page -> {
+                requireRange(table, page.keys().from(), page.keys().until());
+                requireRange(table, page.start(), page.keys().until());
+            }
+            case ReadTarget.Recheck recheck ->
+                    rows(table, new ReadWriteSet(recheck.keys(), recheck.pages(), List.of()));
+        }
+    }
+
+    private void command(TableEntry table, Command command) {
+        for (Mutation write : command.writes()) require(WRITE, table, write.key());
+        switch (command) {
+            // A failed condition returns the row.
+            case Command.ConditionalWrite write ->
+                    write.conditions().forEach(each -> require(READ, table, each.key()));
+            case Command.EvaluatedWrite _ -> {}
+            // Like FindOutcome, it goes to the shards of all tables.
+            case TransactionCommand.Abort _ -> {
+                if (!permissions.includeSomeTable(WRITE)) require(Grant.on(WRITE, table.name()));
+            }
+            case Command.Merge _,
+                    TransactionCommand.Prepare _,
+                    TransactionCommand.Commit _,
+                    TransactionCommand.Finish _,
+                    TransactionCommand.Complete _ ->
+                    require(Grant.EVERYTHING);
+        }
+    }
+
+    private void commit(CommitRequest commit) {
+        for (CommitRequest.TablePart part : commit.tables()) rows(table(part.table()), part.rows());
+        for (ShardId shard : commit.preparedShards()) requireSomeKeys(table(tableOf(shard)));
+    }
+
+    private void rows(TableEntry table, ReadWriteSet rows) {
+        for (KeyRead read : rows.keyReads()) require(READ, table, read.key());
+        for (PageRead page : rows.pageReads())
+            requireRange(table, page.keys().from(), page.keys().until());
+        for (Mutation write : rows.writes()) require(WRITE, table, write.key());
+    }
+
+    private void administer(AdminOperation operation) {
+        switch (operation) {
+            case AdminOperation.CreateTable create -> require(Grant.on(CREATE, create.name()));
+            case AdminOperation.DropTable drop -> require(Grant.on(ADMINISTER, drop.name()));
+            case AdminOperation.ChangeRoles roles when setsOwnPassword(roles.changes()) -> {}
+            case AdminOperation.ChangeRoles _,
+                    AdminOperation.ChangeMembers _,
+                    AdminOperation.TransferLeadership _,
+                    AdminOperation.ReplaceNode _,
+                    AdminOperation.RemoveNode _,
+                    AdminOperation.RaiseVersion _ ->
+                    require(Grant.EVERYTHING);
+        }
+    }
+
+    private boolean setsOwnPassword(List<RoleChange> changes) {
+        return changes.size() == 1
+                && changes.getFirst() instanceof RoleChange.SetPassword set
+                && set.role().equals(user);
+    }
+
+    /// A page of a hash table ends at any row, and its continuation contains that row's key.
+    private void requireRange(TableEntry table, Bytes from, Bytes until) {
+        Grant whole = Grant.on(READ, table.name());
+        if (!permissions.includeRange(table.name(), from, until)) require(whole);
+        if (table.policy().partitioning() != Partitioning.RANGE && !permissions.include(whole))
+            throw new Denied(
+                    ErrorCode.PERMISSION_DENIED,
+                    "a grant with a prefix allows scans only with partitioning=range: "
+                            + Permissions.denial(user, whole));
+    }
+
+    private void requireSomeKeys(TableEntry table) {
+        if (!permissions.includeSomeKeys(READ, table.name())
+                && !permissions.includeSomeKeys(WRITE, table.name()))
+            require(Grant.on(READ, table.name()));
+    }
+
+    private void require(Privilege privilege, TableEntry table, Bytes key) {
+        require(new Grant(privilege, table.name(), key));
+    }
+
+    private void require(Grant needed) {
+        if (!permissions.include(needed))
+            throw new Denied(ErrorCode.PERMISSION_DENIED, Permissions.denial(user, needed));
+    }
+
+    /// The router goes by the shard and the coordinator by the table, so the two must agree.
+    private TableId target(Request request) {
+        if (request.shard().isNone()) return request.table();
+        TableId table = tableOf(request.shard());
+        if (request.table().equals(table) || request.table().equals(NO_TABLE)) return table;
+        throw new Denied(
+                ErrorCode.PERMISSION_DENIED,
+                "shard "
+                        + request.shard()
+                        + " is not of table "
+                        + request.table()
+                        + "; leave the shard out");
+    }
+
+    private TableId tableOf(ShardId shard) {
+        return catalog.shard(shard)
+                .orElseThrow(() -> unknown("shard " + shard, catalog.isDropped(shard)))
+                .table();
+    }
+
+    private TableEntry table(TableId id) {
+        if (id.equals(TableId.SYSTEM)) require(Grant.EVERYTHING);
+        return catalog.table(id).orElseThrow(() -> unknown("table " + id, wasAssigned(id)));
+    }
+
+    private boolean wasAssigned(TableId id) {
+        return catalog.row(CatalogKeys.NEXT_TABLE)
+                .filter(next -> next.longAt(0) > id.value())
+                .isPresent();
+    }
+
+    private static Denied unknown(String what, boolean isDropped) {
+        return isDropped
+                ? new Denied(
+                        ErrorCode.UNKNOWN_TABLE, what + " was dropped; look the table up again")
+                : new Denied(
+                        ErrorCode.SHARD_MOVED, what + " is not in this node's catalog yet; retry");
+    }
+}

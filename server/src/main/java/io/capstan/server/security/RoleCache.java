@@ -1,0 +1,53 @@
+package io.capstan.server.security;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.access.Permissions;
+import io.capstan.core.access.Roles;
+import io.capstan.core.catalog.CatalogKeys;
+import io.capstan.core.wire.RoleCodec;
+import io.capstan.node.catalog.Catalog;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+/// The roles in this node's copy of the catalog. The host updates them; any thread reads them.
+public final class RoleCache {
+    private record Snapshot(
+            Optional<Bytes> row, Roles roles, Map<String, Optional<Permissions>> byUser) {
+        Snapshot(Optional<Bytes> row) {
+            this(row, RoleCodec.decodeAll(row), new ConcurrentHashMap<>());
+        }
+
+        Optional<Permissions> permissions(String user) {
+            return roles.user(user).map(_ -> roles.permissions(user));
+        }
+    }
+
+    private volatile Snapshot snapshot = new Snapshot(Optional.empty());
+    private volatile boolean loaded;
+    private long catalogChanges;
+
+    RoleCache() {}
+
+    void update(Catalog catalog) {
+        if (loaded && catalog.changes() == catalogChanges) return;
+        catalogChanges = catalog.changes();
+        Optional<Bytes> row = catalog.row(CatalogKeys.ROLES);
+        if (!row.equals(snapshot.row())) snapshot = new Snapshot(row);
+        loaded = catalog.version() > 0;
+    }
+
+    boolean isLoaded() {
+        return loaded;
+    }
+
+    public Roles current() {
+        return snapshot.roles();
+    }
+
+    /// The permissions of a user who has logged in; empty if it no longer can.
+    public Optional<Permissions> permissions(String user) {
+        Snapshot now = snapshot;
+        return now.byUser().computeIfAbsent(user, now::permissions);
+    }
+}
