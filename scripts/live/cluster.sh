@@ -4,6 +4,7 @@
 #                                (founders=1: n1 alone)
 #   start_node N | kill_node N | pause_node N | resume_node N
 #   add_node N                   starts one more that joins
+#   use_certificates             makes all later nodes and commands secure; commands run as root
 #   end_nodes                    ends all that was started; done at the end anyway
 #   leader_of TABLE              the number of the node that leads the table's first shard
 #   make_rows COUNT FILE         see rows.sh
@@ -93,6 +94,11 @@ begin_cluster() {
     await_readiness
 }
 
+use_certificates() {
+    export CAPSTAN_CERTS=$work/certs
+    { "$capstan" cert create-ca && "$capstan" cert create-node 127.0.0.1 && "$capstan" cert create-client root; } >/dev/null
+}
+
 add_node() {
     native[$1]=$(free_port)
     start_node "$1"
@@ -136,7 +142,8 @@ await_readiness() {
 
 # The HTTP status that node N gives for this page.
 http() {
-    curl -s -o /dev/null -m 5 -w '%{http_code}' "http://127.0.0.1:$((native[$1] - 320))/$2" || true
+    curl -s -o /dev/null -m 5 -w '%{http_code}' ${CAPSTAN_CERTS:+--cacert "$CAPSTAN_CERTS/ca.crt"} \
+        "http${CAPSTAN_CERTS:+s}://127.0.0.1:$((native[$1] - 320))/$2" || true
 }
 
 start_node() {
