@@ -3,12 +3,13 @@ package io.capstan.cli.start;
 import io.capstan.cli.common.ExitCode;
 import io.capstan.cli.common.TemporaryFolders;
 import io.capstan.cli.common.Terminal;
+import io.capstan.cli.security.DemoSecurity;
 import io.capstan.cli.status.ConsoleSummary;
 import io.capstan.cli.table.TableCommand;
-import io.capstan.client.ClientOptions;
 import io.capstan.client.net.Address;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
+import io.capstan.client.net.ClientBuilder;
 import io.capstan.client.net.Table;
 import io.capstan.console.Console;
 import io.capstan.console.lab.SampleTables;
@@ -28,6 +29,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
@@ -87,6 +89,12 @@ public final class DemoCommand implements Callable<Integer> {
             description = "held: unsynced bytes stay in process memory, to reveal missing syncs.")
     private DiskKind disk = DiskKind.FILE;
 
+    @Option(
+            names = "--secure",
+            description = "Require TLS and logins; creates certificates and an administrator.")
+    private boolean secure;
+
+    private Optional<DemoSecurity> security = Optional.empty();
     private boolean ended;
 
     public DemoCommand(Terminal terminal) {
@@ -105,7 +113,8 @@ public final class DemoCommand implements Callable<Integer> {
         Shutdown shutdown = new Shutdown();
         try {
             AsyncLogHandler.installQuiet(LogFormat.AUTO, "demo");
-            LocalCluster cluster = LocalCluster.start(plan);
+            if (secure) security = Optional.of(DemoSecurity.in(folder.resolve("certs")));
+            LocalCluster cluster = LocalCluster.start(plan, security.map(DemoSecurity::folder));
             Runtime.getRuntime().addShutdownHook(new Thread(() -> end(cluster, folder)));
             shutdown.setAction(() -> {
                 end(cluster, folder);
@@ -132,7 +141,7 @@ public final class DemoCommand implements Callable<Integer> {
         printNodes(cluster, folder);
         awaitReady(cluster.entries());
         String admin = Addresses.print(cluster.nodes().getFirst().runner().settings().admin());
-        terminal.out().println("Console with fault lab: http://" + admin + "/console");
+        terminal.out().println("Console with fault lab: " + scheme() + admin + "/console");
         terminal.out()
                 .println(
                         "ready: "
@@ -159,7 +168,9 @@ public final class DemoCommand implements Callable<Integer> {
                             node.name()
                                     + "  "
                                     + node.address()
-                                    + "  http://127.0.0.1:"
+                                    + "  "
+                                    + scheme()
+                                    + "127.0.0.1:"
                                     + admin
                                     + "/status  "
                                     + folder.resolve(node.name()));
@@ -174,6 +185,9 @@ public final class DemoCommand implements Callable<Integer> {
         terminal.out().println("sql: " + url);
         terminal.out().println();
         terminal.out().println("Try:");
+        security.map(DemoSecurity::shellLines)
+                .orElse(List.of())
+                .forEach(line -> terminal.out().println("  " + line));
         terminal.out().println("  ./capstan sql" + (defaultSqlPort ? "" : " " + url));
         terminal.out().println("  psql " + url);
         terminal.out().println("  ./capstan kv put hello world" + server);
@@ -184,6 +198,10 @@ public final class DemoCommand implements Callable<Integer> {
             terminal.out().println("The data is deleted when the demo ends; --keep DIR keeps it.");
         terminal.out().println();
         terminal.out().flush();
+    }
+
+    private String scheme() {
+        return secure ? "https://" : "http://";
     }
 
     private static boolean usesDefaultPort(LocalCluster cluster) {
@@ -199,7 +217,10 @@ public final class DemoCommand implements Callable<Integer> {
                     .println(
                             "note: with fewer than 3 nodes, tables have fewer replicas than usual: "
                                     + replicas);
-        try (CapstanClient client = new CapstanClient(contacts, ClientOptions.DEFAULT, PATIENCE)) {
+        ClientBuilder builder = CapstanClient.builder().contacts(contacts).deadline(PATIENCE);
+        security.map(DemoSecurity::root).ifPresent(builder::credentials);
+        try (CapstanClient client = builder.build()) {
+            security.ifPresent(demo -> demo.createUser(client));
             for (Table table : new SampleTables(client, replicas).createAndAwait()) {
                 terminal.out().println(TableCommand.card(table.entry()));
                 terminal.out().println();
