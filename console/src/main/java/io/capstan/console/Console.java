@@ -32,7 +32,9 @@ public final class Console implements ConsoleHandler {
 
     /// Only the console's own files may run, and no script may turn text into markup.
     private static final String CONTENT_POLICY =
-            "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'";
+            "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src"
+                + " 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none';"
+                + " require-trusted-types-for 'script'";
 
     private final RequestGuard guard;
     private final Routes routes;
@@ -56,7 +58,12 @@ public final class Console implements ConsoleHandler {
             Function<ClusterSample, Summary> summarizer) {
         Routes routes = new Routes(node, settings, summarizer);
         node.mountConsole(
-                new Console(new RequestGuard(settings, node.runner().settings().admin()), routes));
+                new Console(
+                        new RequestGuard(
+                                settings,
+                                node.runner().settings().admin(),
+                                () -> node.runner().security()),
+                        routes));
         var _ =
                 node.ended()
                         .whenCompleteAsync((_, _) -> routes.close(), Thread::startVirtualThread);

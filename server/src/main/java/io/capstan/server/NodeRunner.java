@@ -344,6 +344,11 @@ public final class NodeRunner implements AutoCloseable {
         var _ = loop.query(host, paused -> resumed.thenApply(_ -> paused).join());
     }
 
+    /// Empty for an insecure node.
+    public Optional<NodeSecurity> security() {
+        return security;
+    }
+
     public NodeId id() {
         return host.id();
     }

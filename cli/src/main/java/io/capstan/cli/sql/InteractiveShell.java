@@ -6,6 +6,7 @@ import java.io.Console;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -16,6 +17,7 @@ import org.jline.reader.LineReaderBuilder;
 import org.jline.reader.ParsedLine;
 import org.jline.reader.UserInterruptException;
 import org.jline.reader.impl.DefaultParser;
+import org.jline.reader.impl.history.DefaultHistory;
 import org.jline.terminal.Terminal.Signal;
 import org.jline.terminal.TerminalBuilder;
 import org.jspecify.annotations.Nullable;
@@ -71,6 +73,15 @@ final class InteractiveShell {
                 Objects.requireNonNullElse(System.getenv("HOME"), System.getProperty("user.home"));
         return editor.parser(new LineParser())
                 .completer((_, line, candidates) -> complete(line, candidates))
+                .history(
+                        new DefaultHistory() {
+                            @Override
+                            public void add(Instant time, String statement) {
+                                if (!statement.matches(
+                                        "(?is).*\\b(role|user)\\b.*\\bpassword\\b.*"))
+                                    super.add(time, statement);
+                            }
+                        })
                 .variable(LineReader.HISTORY_FILE, Path.of(home, HISTORY_FILE))
                 .variable(LineReader.SECONDARY_PROMPT_PATTERN, "%P -> ")
                 .build();

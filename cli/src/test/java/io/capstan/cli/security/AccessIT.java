@@ -6,10 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.capstan.cli.status.ConsoleSummary;
 import io.capstan.client.ReadOptions;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.Table;
 import io.capstan.client.net.security.Credentials;
+import io.capstan.console.Console;
 import io.capstan.core.Bytes;
 import io.capstan.core.access.Grant;
 import io.capstan.core.access.RoleChange;
@@ -43,18 +45,25 @@ import io.capstan.core.transaction.KeyRead;
 import io.capstan.core.transaction.ReadTarget;
 import io.capstan.core.transaction.ReadTime;
 import io.capstan.core.transaction.TransactionId;
+import io.capstan.server.config.ConsoleSettings;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Users, roles and grants on the native port of a running cluster.
+/// Users, roles and grants in a running cluster.
 @Tag("slow")
 class AccessIT {
     private static final Bytes OWN = Bytes.utf8("eu/1");
@@ -76,6 +85,13 @@ class AccessIT {
     @AfterAll
     static void stop() {
         cluster.close();
+    }
+
+    @Nested
+    class Sql extends SqlAccessCases {
+        Sql() throws SQLException {
+            super(cluster);
+        }
     }
 
     @Test
@@ -257,6 +273,46 @@ class AccessIT {
         assertThat(cluster.run("table list --user app").text()).contains("who is not a user");
         cluster.run("user create app --no-password");
         assertThat(cluster.run("table list --user app").text()).contains("orders");
+    }
+
+    @Test
+    void theConsoleActsWithTheGrantsOfItsUser() {
+        cluster.nodes
+                .nodes()
+                .forEach(node -> Console.mount(node, ConsoleSettings.DEMO, ConsoleSummary::of));
+        Credentials viewer = cluster.user("viewer", Grant.on(READ, "orders"));
+        assertThat(console(Credentials.ofPassword(cluster.certs, "viewer", "wrong"), "card", "{}"))
+                .startsWith("401");
+        assertThat(console(viewer, "card", "{}")).startsWith("403").contains("read on system");
+
+        cluster.run("grant read --table system --to viewer");
+        SecureCluster.eventually(
+                () -> assertThat(console(viewer, "card", "{'table':'orders'}")).startsWith("200"));
+        assertThat(console(viewer, "rows/get", "{'table':'orders','key':'k','level':'eventual'}"))
+                .startsWith("200");
+        assertThat(console(viewer, "rows/get", "{'table':'events','key':'k','level':'eventual'}"))
+                .contains("viewer lacks the privilege read");
+        assertThat(console(viewer, "sql", "{'database':'capstan','sql':'table events'}"))
+                .contains("viewer lacks the privilege read");
+        assertThat(console(viewer, "lab/tables", "{}"))
+                .startsWith("403")
+                .contains("administer on *");
+    }
+
+    /// The status and the body of the response.
+    private static String console(Credentials user, String route, String json) {
+        var request =
+                HttpRequest.newBuilder(
+                                URI.create("https://" + cluster.admin() + "/console/api/" + route))
+                        .header("Capstan-Console", "1")
+                        .header("Authorization", user.httpAuthorization().orElseThrow())
+                        .POST(HttpRequest.BodyPublishers.ofString(json.replace('\'', '"')))
+                        .build();
+        try (HttpClient http = user.tls().httpClient().build()) {
+            HttpResponse<String> response =
+                    http.sendAsync(request, HttpResponse.BodyHandlers.ofString()).join();
+            return response.statusCode() + " " + response.body();
+        }
     }
 
     private static void awaitSuccess(Runnable request) {

@@ -3,12 +3,16 @@ package io.capstan.console.access;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.capstan.client.net.CapstanClient;
+import io.capstan.client.net.ClientBuilder;
+import io.capstan.client.net.security.Credentials;
+import io.capstan.client.net.security.TlsContext;
 import io.capstan.console.http.Refusal;
 import io.capstan.core.trace.TraceContext;
 import io.capstan.server.Addresses;
 import io.capstan.server.RestartableNode;
 import io.capstan.server.admin.AdminQuery;
 import io.capstan.server.admin.AdminResponse;
+import io.capstan.server.security.Caller;
 import io.capstan.sql.api.SessionRequest;
 import io.capstan.sql.api.SqlClient;
 import io.capstan.sql.api.SqlSession;
@@ -19,12 +23,13 @@ import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.URI;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
+import javax.net.ssl.HttpsURLConnection;
 
 /// Everything through which the console reaches the cluster: clients, SQL sessions and the admin
 /// ports of nodes. Methods that take a request act for its sender, the others for this node.
@@ -37,12 +42,15 @@ public final class ClusterAccess implements AutoCloseable {
     /// A longer response of another node is cut off, and so invalid.
     private static final int MAX_RESPONSE_BYTES = 16 << 20;
 
+    /// The users that keep a client; one more closes the least recently used.
+    private static final int MAX_CLIENTS = 64;
+
     private static final String SQL_USER = "capstan";
 
     private final RestartableNode node;
 
-    /// Made for the first request: most nodes never need one.
-    private @Nullable CapstanClient sharedClient;
+    /// By user, the least recently used first.
+    private final LinkedHashMap<String, CapstanClient> clients = new LinkedHashMap<>();
 
     public ClusterAccess(RestartableNode node) {
         this.node = node;
@@ -62,17 +70,30 @@ public final class ClusterAccess implements AutoCloseable {
 
     /// A client of this node, which the caller must not close.
     public synchronized CapstanClient client(AdminQuery request) {
-        if (sharedClient == null) sharedClient = connect(request, address());
-        return sharedClient;
+        String user = request.caller().user();
+        CapstanClient client = clients.computeIfAbsent(user, _ -> connect(request, address()));
+        clients.putLast(user, client);
+        if (clients.size() > MAX_CLIENTS) clients.pollFirstEntry().getValue().close();
+        return client;
     }
 
     /// A new session at the node with this address.
     public CapstanClient connect(AdminQuery request, String address) {
-        return connectAsNode(address, DEADLINE);
+        return connectAs(request.caller(), address, DEADLINE);
     }
 
     public CapstanClient connectAsNode(String address, Duration deadline) {
-        return CapstanClient.builder().contact(address).deadline(deadline).build();
+        return connectAs(Caller.INTERNAL, address, deadline);
+    }
+
+    private CapstanClient connectAs(Caller caller, String address, Duration deadline) {
+        ClientBuilder builder = CapstanClient.builder().contact(address).deadline(deadline);
+        tls().ifPresent(own -> builder.credentials(Credentials.ofNode(own, caller.user())));
+        return builder.build();
+    }
+
+    private Optional<TlsContext> tls() {
+        return node.runner().security().map(secure -> secure.tls().context());
     }
 
     /// A session for the calling thread.
@@ -80,10 +101,15 @@ public final class ClusterAccess implements AutoCloseable {
             AdminQuery request, String database, SqlClient client, TraceContext trace) {
         if (node.state() != RestartableNode.State.RUNNING)
             throw Refusal.silent(
-                    "the fault lab has stopped or paused this node; heal it, or use another node's console");
+                    "the fault lab has stopped or paused this node; heal it, or use another node's"
+                        + " console");
         var session =
-                new SessionRequest(SQL_USER, database, Map.of("application_name", "console"), 0);
-        return node.runner().sqlSessions().open(session, client, () -> trace);
+                new SessionRequest(
+                        tls().isPresent() ? request.caller().user() : SQL_USER,
+                        database,
+                        Map.of("application_name", "console"),
+                        0);
+        return node.runner().sqlSessions().open(session, request.caller(), client, () -> trace);
     }
 
     /// Posts the body to a node's admin port, or gets the page if the body is empty. The result is
@@ -94,9 +120,14 @@ public final class ClusterAccess implements AutoCloseable {
             // Unlike HttpClient, it has no thread that wakes up while nobody watches.
             var call =
                     (HttpURLConnection)
-                            URI.create("http://" + address + path)
+                            URI.create(
+                                            (tls().isPresent() ? "https://" : "http://")
+                                                    + address
+                                                    + path)
                                     .toURL()
                                     .openConnection(Proxy.NO_PROXY);
+            if (call instanceof HttpsURLConnection secure)
+                secure.setSSLSocketFactory(tls().orElseThrow().sockets());
             call.setConnectTimeout(ADMIN_TIMEOUT_MILLIS);
             call.setReadTimeout(ADMIN_TIMEOUT_MILLIS);
             call.setInstanceFollowRedirects(false);
@@ -128,6 +159,6 @@ public final class ClusterAccess implements AutoCloseable {
 
     @Override
     public synchronized void close() {
-        if (sharedClient != null) sharedClient.close();
+        clients.values().forEach(CapstanClient::close);
     }
 }

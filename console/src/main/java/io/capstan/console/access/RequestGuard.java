@@ -1,11 +1,15 @@
 package io.capstan.console.access;
 
 import io.capstan.console.http.Refusal;
+import io.capstan.core.access.Grant;
 import io.capstan.server.admin.AdminQuery;
 import io.capstan.server.config.ConsoleSettings;
+import io.capstan.server.security.NodeSecurity;
 import io.netty.util.NetUtil;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
 
 /// Refuses requests that a page of another site may have caused, and those that the node's settings
 /// do not allow.
@@ -22,8 +26,13 @@ public final class RequestGuard {
 
     private final ConsoleSettings settings;
     private final boolean listensOnLoopback;
+    private final Supplier<Optional<NodeSecurity>> security;
 
-    public RequestGuard(ConsoleSettings settings, InetSocketAddress admin) {
+    public RequestGuard(
+            ConsoleSettings settings,
+            InetSocketAddress admin,
+            Supplier<Optional<NodeSecurity>> security) {
+        this.security = security;
         this.settings = settings;
         listensOnLoopback = admin.getAddress().isLoopbackAddress();
     }
@@ -35,7 +44,8 @@ public final class RequestGuard {
             throw Refusal.forbidden(
                     "'"
                             + host
-                            + "' is not a name of this node; use its IP address, or set console.url");
+                            + "' is not a name of this node; use its IP address, or set"
+                            + " console.url");
         String origin = request.header("Origin").orElse(host);
         if (!origin.replaceFirst("^https?://", "").equalsIgnoreCase(host))
             throw Refusal.forbidden("a page of " + origin + " may not use the console of " + host);
@@ -58,9 +68,15 @@ public final class RequestGuard {
             case STATUS -> {}
             case ROWS -> requireRows(request);
             case FAULTS -> {
+                Optional<String> denial =
+                        security.get()
+                                .flatMap(secure ->
+                                        secure.access().denial(request.caller(), Grant.EVERYTHING));
+                if (denial.isPresent()) throw Refusal.forbidden(denial.get());
                 if (!settings.faultsAllowed())
                     throw Refusal.forbidden(
-                            "this node does not allow faults; use `capstan demo`, or start every node of a test cluster with --faults-allowed");
+                            "this node does not allow faults; use `capstan demo`, or start every"
+                                + " node of a test cluster with --faults-allowed");
             }
         }
     }
@@ -76,9 +92,11 @@ public final class RequestGuard {
             case LOCAL -> {
                 boolean proxied =
                         PROXY_HEADERS.stream().anyMatch(name -> request.header(name).isPresent());
-                if (proxied || !listensOnLoopback)
+                if ((proxied || !listensOnLoopback) && security.get().isEmpty())
                     throw Refusal.forbidden(
-                            "the console shows no rows, because other machines can reach this admin port; set console.rows = on if all who reach it may read and change all data");
+                            "the console shows no rows, because other machines can reach this admin"
+                                + " port; set console.rows = on if all who reach it may read and"
+                                + " change all data");
             }
         }
     }

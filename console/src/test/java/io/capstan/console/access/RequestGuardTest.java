@@ -7,13 +7,16 @@ import io.capstan.server.admin.AdminQuery;
 import io.capstan.server.config.ConsoleSettings;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /// Which requests the console accepts. No test opens a socket.
 class RequestGuardTest {
     private static RequestGuard guard(ConsoleSettings.RowAccess rows, String admin) {
         return new RequestGuard(
-                new ConsoleSettings(rows, false, List.of("db1.example")), Addresses.peer(admin));
+                new ConsoleSettings(rows, false, List.of("db1.example")),
+                Addresses.peer(admin),
+                Optional::empty);
     }
 
     private final RequestGuard local = guard(ConsoleSettings.RowAccess.LOCAL, "127.0.0.1:7080");

@@ -30,7 +30,6 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /// One connection to the admin port. It answers one request at a time. A refused client gets the
@@ -60,17 +59,16 @@ final class AdminConnection extends SimpleChannelInboundHandler<FullHttpRequest>
 
     private final AdminHttp port;
     private final AdminLimits bounds;
-    private final AdminHandlers handlers;
+
     private final SocketChannel channel;
     private State state = State.IDLE;
     private boolean hasSentRequest;
     private long stateSinceNanos = System.nanoTime();
 
-    AdminConnection(
-            AdminHttp port, AdminLimits bounds, AdminHandlers pages, SocketChannel channel) {
+    AdminConnection(AdminHttp port, AdminLimits bounds, SocketChannel channel) {
         this.port = port;
         this.bounds = bounds;
-        this.handlers = pages;
+
         this.channel = channel;
     }
 
@@ -176,12 +174,7 @@ final class AdminConnection extends SimpleChannelInboundHandler<FullHttpRequest>
         AdminQuery asked = AdminQuery.of(request);
         boolean headOnly = request.method().equals(HttpMethod.HEAD);
         boolean stays = HttpUtil.isKeepAlive(request);
-        Optional<AdminResponse> refusal = port.refusal(channel, asked);
-        if (refusal.isPresent()) {
-            respond(refusal.get(), headOnly, stays);
-            return;
-        }
-        handlers.handle(asked)
+        port.handle(channel, asked)
                 .whenCompleteAsync(
                         (page, failure) -> {
                             if (failure == null) respond(page, headOnly, stays);

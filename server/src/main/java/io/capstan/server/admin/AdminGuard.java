@@ -1,25 +1,38 @@
 package io.capstan.server.admin;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.capstan.core.access.Grant;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.server.port.ConnectionRefused;
+import io.capstan.server.port.RefusalListener;
 import io.capstan.server.port.RefusalReason;
+import io.capstan.server.security.Caller;
 import io.capstan.server.security.NodeSecurity;
 import io.capstan.server.security.NodeTls;
 import io.capstan.server.security.Peer;
 import io.netty.channel.Channel;
+import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 
-/// Decides about every request to a secure node's admin port before it is handled.
-record AdminGuard(NodeSecurity security) {
+/// Decides about every request to a secure node's admin port before it is handled. Users log in
+/// with a certificate or with HTTP's Basic scheme, for which browsers show a dialog.
+record AdminGuard(NodeSecurity security, RefusalListener refusals) {
     private static final int UNAUTHORIZED = 401;
+    private static final String BASIC = "Basic ";
 
     /// The probes of orchestrators cannot log in.
     private static final List<String> OPEN_PAGES = List.of("/livez", "/readyz");
 
-    /// The response instead of the page; empty if the client may have it.
-    Optional<AdminResponse> refusal(Channel channel, AdminQuery query, AdminHttp port) {
+    private static final Duration STREAM_CHECK_INTERVAL = Duration.ofMillis(500);
+
+    CompletionStage<AdminResponse> handle(
+            Channel channel, AdminQuery query, AdminHandlers handlers) {
         try {
             Peer peer =
                     Peer.of(
@@ -27,21 +40,74 @@ record AdminGuard(NodeSecurity security) {
                             channel.remoteAddress(),
                             NodeTls.session(channel),
                             "use https");
-            if (!OPEN_PAGES.contains(query.path()) && !peer.isNode())
-                return security.access()
-                        .denial(security.logins().byCertificate(peer), Grant.EVERYTHING)
-                        .map(why ->
-                                AdminResponse.error(
-                                        UNAUTHORIZED, ErrorCode.PERMISSION_DENIED, why));
-            return Optional.empty();
+            if (OPEN_PAGES.contains(query.path())) return handlers.handle(query);
+            Caller caller = logIn(peer, query.header("Authorization").orElse(""));
+            Optional<String> denial = security.access().denial(caller, Grant.MONITORING);
+            if (denial.isPresent())
+                return CompletableFuture.completedStage(
+                        AdminResponse.error(
+                                AdminResponse.FORBIDDEN,
+                                ErrorCode.PERMISSION_DENIED,
+                                denial.get()));
+            return handlers.handle(query.from(caller))
+                    .thenApply(response -> {
+                        if (response.subscriber().isPresent()) closeWhenRevoked(channel, caller);
+                        return response;
+                    });
         } catch (ConnectionRefused refused) {
-            port.reportRefusal(channel.remoteAddress(), refused.reason(), refused.getMessage());
-            int status =
-                    refused.reason() == RefusalReason.LOGIN
-                            ? UNAUTHORIZED
-                            : AdminResponse.BAD_REQUEST;
-            return Optional.of(
-                    AdminResponse.error(status, refused.reason().code(), refused.getMessage()));
+            refusals.refused(
+                    "admin", channel.remoteAddress(), refused.reason(), refused.getMessage());
+            return CompletableFuture.completedStage(response(refused));
         }
+    }
+
+    private Caller logIn(Peer peer, String authorization) {
+        if (peer.isNode()) return Caller.INTERNAL;
+        if (!authorization.regionMatches(true, 0, BASIC, 0, BASIC.length()))
+            return security.logins().byCertificate(peer);
+        String[] parts = decode(authorization.substring(BASIC.length())).split(":", 2);
+        if (parts.length < 2)
+            throw new ConnectionRefused(
+                    RefusalReason.LOGIN,
+                    "the Authorization header is invalid; send USER:PASSWORD in Base64");
+        return security.logins().byPassword(peer, parts[0], parts[1]);
+    }
+
+    private static String decode(String base64) {
+        try {
+            return new String(Base64.getDecoder().decode(base64.strip()), UTF_8);
+        } catch (IllegalArgumentException _) {
+            return "";
+        }
+    }
+
+    /// A stream of events has no further request at which the grant would be checked.
+    private void closeWhenRevoked(Channel channel, Caller caller) {
+        if (channel.isActive() && security.access().denial(caller, Grant.MONITORING).isEmpty()) {
+            var _ =
+                    channel.eventLoop()
+                            .schedule(
+                                    () -> closeWhenRevoked(channel, caller),
+                                    STREAM_CHECK_INTERVAL.toMillis(),
+                                    TimeUnit.MILLISECONDS);
+        } else {
+            var _ = channel.close();
+        }
+    }
+
+    private static AdminResponse response(ConnectionRefused refused) {
+        int status =
+                switch (refused.reason()) {
+                    case LOGIN -> UNAUTHORIZED;
+                    case STARTING -> AdminResponse.UNAVAILABLE;
+                    default -> AdminResponse.BAD_REQUEST;
+                };
+        AdminResponse error =
+                AdminResponse.error(status, refused.reason().code(), refused.getMessage());
+        // A challenge without TLS would ask for the password in the clear.
+        return status == UNAUTHORIZED
+                ? error.withHeader(
+                        "WWW-Authenticate", BASIC + "realm=\"Capstan\", charset=\"UTF-8\"")
+                : error;
     }
 }

@@ -22,6 +22,7 @@ import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -105,7 +106,7 @@ public final class AdminHttp implements AutoCloseable {
     }
 
     private void accept(SocketChannel made) {
-        AdminConnection connection = new AdminConnection(this, bounds, handlers, made);
+        AdminConnection connection = new AdminConnection(this, bounds, made);
         made.pipeline()
                 .addLast(
                         connection.receiveDetector(),
@@ -119,8 +120,10 @@ public final class AdminHttp implements AutoCloseable {
         security.ifPresent(secure -> secure.tls().accept(PORT, made));
     }
 
-    Optional<AdminResponse> refusal(Channel channel, AdminQuery query) {
-        return security.flatMap(secure -> new AdminGuard(secure).refusal(channel, query, this));
+    CompletionStage<AdminResponse> handle(Channel channel, AdminQuery query) {
+        return security.isEmpty()
+                ? handlers.handle(query)
+                : new AdminGuard(security.get(), telemetry).handle(channel, query, handlers);
     }
 
     /// A connection was opened. If there are too many now, refuses this one or an idle one.

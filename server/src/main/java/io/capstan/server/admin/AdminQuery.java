@@ -2,6 +2,7 @@ package io.capstan.server.admin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.capstan.server.security.Caller;
 import io.netty.handler.codec.http.FullHttpRequest;
 import java.util.Locale;
 import java.util.Map;
@@ -11,7 +12,25 @@ import java.util.TreeMap;
 /// An HTTP request to the admin port. `query` and `body` are empty if there is none. The names of
 /// the `headers` are in lower case.
 public record AdminQuery(
-        String method, String path, String query, Map<String, String> headers, String body) {
+        String method,
+        String path,
+        String query,
+        Map<String, String> headers,
+        String body,
+        Caller caller) {
+    /// A request without a login.
+    public AdminQuery(
+            String method, String path, String query, Map<String, String> headers, String body) {
+        this(method, path, query, headers, body, new Caller("", "admin", ""));
+    }
+
+    /// The request after its login, without the password.
+    AdminQuery from(Caller user) {
+        Map<String, String> rest = new TreeMap<>(headers);
+        rest.remove("authorization");
+        return new AdminQuery(method, path, query, rest, body, user);
+    }
+
     static AdminQuery of(FullHttpRequest request) {
         String[] parts = request.uri().split("\\?", 2);
         Map<String, String> headers = new TreeMap<>();

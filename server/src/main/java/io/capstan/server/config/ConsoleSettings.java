@@ -11,7 +11,7 @@ import java.util.List;
 public record ConsoleSettings(RowAccess rows, boolean faultsAllowed, List<String> hosts) {
     /// Whether the console reads and changes rows.
     public enum RowAccess {
-        /// Only for the node's own machine.
+        /// Only for the node's own machine, or for users who have logged in.
         LOCAL,
         ON,
         OFF
@@ -25,7 +25,8 @@ public record ConsoleSettings(RowAccess rows, boolean faultsAllowed, List<String
                     "console.rows",
                     new EnumType<>(RowAccess.class),
                     RowAccess.LOCAL,
-                    "Whether the web console reads and changes rows and runs SQL. local: only if admin.listen is a loopback address.");
+                    "Whether the web console reads and changes rows and runs SQL. local: only if"
+                        + " admin.listen is a loopback address or the node is secure.");
 
     private static final Setting<String> URL =
             Setting.of(
@@ -33,7 +34,8 @@ public record ConsoleSettings(RowAccess rows, boolean faultsAllowed, List<String
                     "",
                     new HttpUrlType(),
                     new DefaultValue.None<>(),
-                    "The URL of the web console, if its host is not localhost, an IP address or the name that the node publishes.");
+                    "The URL of the web console, if its host is not localhost, an IP address or the"
+                        + " name that the node publishes.");
 
     private static final Setting<Boolean> FAULTS_ALLOWED =
             Setting.of(
@@ -41,7 +43,8 @@ public record ConsoleSettings(RowAccess rows, boolean faultsAllowed, List<String
                     "--faults-allowed",
                     new SwitchType(),
                     new DefaultValue.Fixed<>(false),
-                    "Allow the console's fault lab to stop this node and to cut its links. For test clusters only.");
+                    "Allow the console's fault lab to stop this node and to cut its links. For test"
+                        + " clusters only.");
 
     static final List<Setting<?>> ALL = List.of(ROWS, URL, FAULTS_ALLOWED);
 

@@ -24,11 +24,15 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
             ThreadLocal.withInitial(() -> () -> TraceContext.NONE);
 
     private final Engine engine = new Engine(new SystemEnvironment());
+    private final LocalNode node;
+    private final Optional<NodeSecurity> security;
     private final CapstanClient client;
     private final ClusterStore store;
     private final StorageCleanup cleanup;
 
     public ClusterSessions(LocalNode node, Optional<NodeSecurity> security) {
+        this.node = node;
+        this.security = security;
         LocalNode trusted =
                 security.map(secure -> secure.access().actingAs(Caller.INTERNAL, node))
                         .orElse(node);
@@ -40,9 +44,16 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
 
     @Override
     public SqlSession open(
-            SessionRequest request, SqlClient sqlClient, Supplier<TraceContext> trace) {
+            SessionRequest request,
+            Caller caller,
+            SqlClient sqlClient,
+            Supplier<TraceContext> trace) {
         SESSION_TRACE.set(trace);
-        return engine.open(store, request, sqlClient);
+        return engine.open(
+                store,
+                request,
+                sqlClient,
+                security.map(secure -> new ClusterAccessPolicy(secure, caller, node)));
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.capstan.server.postgres;
 
-import io.capstan.core.access.Grant;
 import io.capstan.gateway.postgres.BackendKey;
 import io.capstan.gateway.postgres.PostgresSession;
 import io.capstan.gateway.session.ConnectionEnded;
@@ -15,6 +14,7 @@ import io.capstan.sql.api.SqlSession;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.channels.SocketChannel;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -109,20 +109,16 @@ final class PostgresConnections {
     }
 
     private SqlSession admit(SocketConnection socket, SessionRequest request, SqlClient client) {
-        // The engine does not check grants.
-        security.flatMap(secure ->
-                        secure.access()
-                                .denial(new Caller(request.user(), "sql", ""), Grant.EVERYTHING))
-                .ifPresent(why -> {
-                    throw new SqlException(SqlState.INSUFFICIENT_PRIVILEGE, why);
-                });
+
         if (!freeSessions.tryAcquire())
             throw new SqlException(
                             SqlState.TOO_MANY_CONNECTIONS,
                             "too many clients: this node accepts " + settings.maxConnections())
                     .withHint("Use another node or a smaller pool, or raise sql.max_connections.");
         withSession.add(socket);
-        return factory.open(request, client, socket::trace);
+        String address = ((InetSocketAddress) socket.peer()).getAddress().getHostAddress();
+        return factory.open(
+                request, new Caller(request.user(), "sql", address), client, socket::trace);
     }
 
     private void cancel(BackendKey key) {

@@ -58,7 +58,7 @@ final class NativeGuard implements PortSecurity.FrameGuard {
             case Connected _ -> {
                 Peer peer = peer();
                 state =
-                        peer.isNode()
+                        peer.isNode() && ConnectionFrames.loginIn(frame).isEmpty()
                                 ? new OfNode()
                                 : startLogin(peer, new WireReader(loginMessage(peer, frame)));
                 yield state instanceof OfNode;
@@ -89,6 +89,7 @@ final class NativeGuard implements PortSecurity.FrameGuard {
 
     private State startLogin(Peer peer, WireReader message) {
         var secret = new SessionSecret(Bytes.wrap(message.raw(SessionSecret.BYTES).toArray()));
+        if (peer.isNode()) return loggedIn(peer.as(message.text()), secret, "");
         if (message.remaining() == 0)
             return loggedIn(security.logins().byCertificate(peer), secret, "");
         ScramExchange exchange =

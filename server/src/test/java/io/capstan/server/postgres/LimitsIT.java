@@ -116,7 +116,7 @@ class LimitsIT {
     @Test
     void aTakenPortIsAnErrorOnlyIfItWasAskedFor() {
         SessionFactory none =
-                (_, _, _) -> {
+                (_, _, _, _) -> {
                     throw SqlException.unsupported("SQL");
                 };
         var askedFor = new PostgresSettings(node.address(), false, 1, Duration.ofSeconds(1));

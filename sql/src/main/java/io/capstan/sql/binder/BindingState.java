@@ -1,5 +1,6 @@
 package io.capstan.sql.binder;
 
+import io.capstan.core.access.Privilege;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.expression.Expression;
@@ -46,6 +47,7 @@ final class BindingState {
     private final Map<Integer, Relation> namedRelations = new LinkedHashMap<>();
     private final List<Source.Stored> storedSources = new ArrayList<>();
     private final BitSet workingTableSlots = new BitSet();
+    private final List<BoundStatement.Requirement> requirements = new ArrayList<>();
     private int volatileCalls;
     private int subqueries;
     private int tables;
@@ -147,7 +149,12 @@ final class BindingState {
     }
 
     /// A relation behind a view is found in that view's namespace.
+    void require(Privilege privilege, Relation relation) {
+        requirements.add(new BoundStatement.Requirement(privilege, relation));
+    }
+
     void noteRelation(Relation relation, Namespace foundIn) {
+        require(Privilege.READ, relation);
         relations.put(relation.oid(), relation);
         if (foundIn.equals(namespace)) {
             namedRelations.put(relation.oid(), relation);
@@ -221,6 +228,7 @@ final class BindingState {
                 List.copyOf(relations.values()),
                 locksRows,
                 modifications,
-                slots.count());
+                slots.count(),
+                List.copyOf(requirements));
     }
 }

@@ -1,5 +1,6 @@
 package io.capstan.sql.binder;
 
+import io.capstan.core.access.Privilege;
 import io.capstan.sql.execution.HeldRows;
 import io.capstan.sql.expression.Execution;
 import io.capstan.sql.relation.Relation;
@@ -12,6 +13,10 @@ import org.jspecify.annotations.Nullable;
 /// What is known of a statement once all its parts are bound. Its plans and expressions run only in
 /// executions that it starts.
 public final class BoundStatement {
+    /// A privilege that each run needs.
+    record Requirement(Privilege privilege, Relation relation) {}
+
+    private final List<Requirement> requirements;
     private final List<SqlType> parameterTypes;
     private final List<Relation> relations;
     private final boolean locksRows;
@@ -23,7 +28,9 @@ public final class BoundStatement {
             List<Relation> relations,
             boolean locksRows,
             Map<Integer, Modification> modificationsBySlot,
-            int slotCount) {
+            int slotCount,
+            List<Requirement> requirements) {
+        this.requirements = requirements;
         this.parameterTypes = parameterTypes;
         this.relations = relations;
         this.locksRows = locksRows;
@@ -52,6 +59,7 @@ public final class BoundStatement {
 
     /// Begins one run, and carries out the modifications of WITH.
     public Execution start(StatementContext context, @Nullable Object[] parameters) {
+        for (Requirement each : requirements) context.require(each.privilege(), each.relation());
         var execution = new Execution(context, parameters, slotCount);
         modificationsBySlot.forEach((slot, modification) ->
                 execution.set(slot, new HeldRows(modification.run(execution))));

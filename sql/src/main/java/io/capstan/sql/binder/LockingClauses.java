@@ -1,5 +1,6 @@
 package io.capstan.sql.binder;
 
+import io.capstan.core.access.Privilege;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.plan.LogicalQuery;
@@ -46,6 +47,7 @@ final class LockingClauses {
                 };
         table.primaryKey().forEach(state::use);
         state.noteRowLock();
+        state.require(Privilege.WRITE, table.table());
         locks.add(new LogicalQuery.TableLock(table, new RowLock(exclusive, policy)));
     }
 

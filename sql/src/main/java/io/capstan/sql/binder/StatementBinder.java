@@ -1,5 +1,6 @@
 package io.capstan.sql.binder;
 
+import io.capstan.core.access.Privilege;
 import io.capstan.sql.execution.Operator;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.SlotList;
@@ -91,6 +92,11 @@ public final class StatementBinder {
                         (Source.Stored) target.source(), all.source(), Condition.split(condition));
         return new TargetPlan(
                 rows, SlotList.of(row), new RowScope(state, scope, all.names(), SlotList.of(row)));
+    }
+
+    /// Makes each run of the statement check the privilege.
+    public void require(Privilege privilege, Table table) {
+        state.require(privilege, table);
     }
 
     public RowScope emptyScope() {

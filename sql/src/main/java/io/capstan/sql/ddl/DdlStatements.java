@@ -1,5 +1,6 @@
 package io.capstan.sql.ddl;
 
+import io.capstan.sql.access.SessionAccess;
 import io.capstan.sql.error.Notice;
 import io.capstan.sql.syntax.Ddl;
 import io.capstan.sql.table.write.WriteContext;
@@ -36,8 +37,10 @@ public final class DdlStatements {
     }
 
     /// Runs the statement and returns its command tag.
-    public static String run(Ddl statement, WriteContext context, Consumer<Notice> notices) {
-        var edit = new SchemaEdit(context, notices);
+    public static String run(
+            Ddl statement, WriteContext context, SessionAccess access, Consumer<Notice> notices) {
+        access.requireFor(statement, command(statement));
+        var edit = new SchemaEdit(context, access, notices);
         OptionalLong selectedRows = OptionalLong.empty();
         switch (statement) {
             case Ddl.CreateTable create -> new TableCreation(edit).create(create);

@@ -1,5 +1,6 @@
 package io.capstan.sql.ddl;
 
+import io.capstan.sql.access.SessionAccess;
 import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
@@ -29,12 +30,16 @@ final class SchemaEdit {
     private final WriteContext context;
     private final Consumer<Notice> notices;
     private final SchemaChange change;
+    private final SessionAccess access;
+    private final CatalogNamespace namesBefore;
     private Catalog matchingStorage;
 
-    SchemaEdit(WriteContext context, Consumer<Notice> notices) {
+    SchemaEdit(WriteContext context, SessionAccess access, Consumer<Notice> notices) {
         this.context = context;
         this.notices = notices;
         this.change = context.transaction().lockCatalog();
+        this.access = access;
+        this.namesBefore = context.names();
         this.matchingStorage = context.transaction().catalog();
     }
 
@@ -72,10 +77,12 @@ final class SchemaEdit {
     }
 
     void put(CatalogEntry entry) {
+        access.requireForEdit(namesBefore, entry);
         context.transaction().editCatalog(catalog().with(entry));
     }
 
     void remove(int oid) {
+        access.requireForRemoval(namesBefore, oid);
         context.transaction().editCatalog(catalog().without(oid));
     }
 

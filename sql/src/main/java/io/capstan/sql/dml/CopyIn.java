@@ -1,5 +1,6 @@
 package io.capstan.sql.dml;
 
+import io.capstan.core.access.Privilege;
 import io.capstan.sql.api.ResultColumn;
 import io.capstan.sql.api.SqlClient;
 import io.capstan.sql.copy.CopyOptions;
@@ -41,6 +42,7 @@ public final class CopyIn {
                                 name.name(),
                                 SqlException.NO_POSITION),
                         context);
+        context.require(Privilege.WRITE, table.stored());
         List<Name> names =
                 copy.columns().stream()
                         .map(column -> new Name(column, SqlException.NO_POSITION))

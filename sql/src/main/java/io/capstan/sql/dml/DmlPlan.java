@@ -1,5 +1,6 @@
 package io.capstan.sql.dml;
 
+import io.capstan.core.access.Privilege;
 import io.capstan.sql.binder.Modification;
 import io.capstan.sql.binder.ModificationBinder;
 import io.capstan.sql.binder.StatementBinder;
@@ -24,6 +25,12 @@ public sealed interface DmlPlan extends Modification permits InsertPlan, ChangeP
             Dml statement, StatementBinder outer, WriteContext context, boolean alone) {
         StatementBinder binder = outer.with(statement.with());
         WritableTable table = TargetColumns.table(statement.table().name(), context);
+        binder.require(Privilege.WRITE, table.stored());
+        boolean onlyInserts =
+                statement instanceof Dml.Insert insert
+                        && insert.onConflict() == null
+                        && insert.returning().isEmpty();
+        if (!onlyInserts) binder.require(Privilege.READ, table.stored());
         FromItem.Alias given = statement.table().alias();
         String alias = given == null ? null : given.name();
         return switch (statement) {

@@ -8,6 +8,7 @@ final class StatementGrammar {
     private StatementGrammar() {}
 
     static Statement statement(Tokens in) {
+        if (RoleGrammar.isAt(in)) return RoleGrammar.statement(in);
         return switch (in.syntax()) {
             case "begin", "start" -> TransactionGrammar.begin(in);
             case "commit", "end" -> TransactionGrammar.commit(in);
@@ -41,7 +42,6 @@ final class StatementGrammar {
                     "checkpoint",
                     "cluster",
                     "do",
-                    "grant",
                     "import",
                     "listen",
                     "load",
@@ -50,7 +50,6 @@ final class StatementGrammar {
                     "reassign",
                     "refresh",
                     "reindex",
-                    "revoke",
                     "security" ->
                     throw in.unsupported(in.syntax().toUpperCase(Locale.ROOT));
             default -> DmlGrammar.queryOrDml(in);

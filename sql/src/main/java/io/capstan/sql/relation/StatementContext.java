@@ -1,5 +1,6 @@
 package io.capstan.sql.relation;
 
+import io.capstan.core.access.Privilege;
 import io.capstan.sql.function.FunctionContext;
 
 /// What a running statement needs of its session.
@@ -14,4 +15,7 @@ public interface StatementContext {
     /// Reports that a row of the snapshot was gone once it was locked. It may have got another
     /// primary key, so the session may throw, and start the statement again with a newer snapshot.
     default void rowVanished() {}
+
+    /// Fails with 42501 unless the session's user has the privilege now.
+    void require(Privilege privilege, Relation relation);
 }

@@ -1,5 +1,6 @@
 package io.capstan.sql.session;
 
+import io.capstan.sql.access.AccessPolicy;
 import io.capstan.sql.api.SessionRequest;
 import io.capstan.sql.api.SqlClient;
 import io.capstan.sql.api.SqlSession;
@@ -12,6 +13,7 @@ import io.capstan.sql.table.transaction.CatalogCache;
 import io.capstan.sql.table.transaction.Database;
 import io.capstan.sql.table.transaction.KeyspaceNames;
 import io.capstan.sql.table.transaction.StorageCleaner;
+import java.util.Optional;
 
 /// The SQL engine of one node. Its sessions share only the cached catalogs, and many threads may
 /// call it at once.
@@ -25,6 +27,15 @@ public final class Engine {
 
     /// Opens a session that reaches its data through `store`.
     public SqlSession open(KvDatabase store, SessionRequest request, SqlClient client) {
+        return open(store, request, client, Optional.empty());
+    }
+
+    /// With a `policy`, the session can do only what that allows.
+    public SqlSession open(
+            KvDatabase store,
+            SessionRequest request,
+            SqlClient client,
+            Optional<AccessPolicy> policy) {
         StoreErrors.run(() -> requireDatabase(store, request.database()));
         var settings = new Settings(request, client);
         var deadline = new StatementDeadline(environment, settings, client);
@@ -32,7 +43,8 @@ public final class Engine {
                 new Database(
                         store, request.database(), catalogs, deadline, environment::unixMicros);
         return new Session(
-                new SessionContext(request, environment, database, settings, deadline), client);
+                new SessionContext(request, environment, database, settings, deadline, policy),
+                client);
     }
 
     /// Removes the rows of dropped, truncated and rewritten tables, as VACUUM does. A node calls

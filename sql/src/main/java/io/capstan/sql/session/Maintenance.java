@@ -15,6 +15,7 @@ import java.util.Locale;
 record Maintenance(SessionContext context) {
     void vacuum(Command.Vacuum vacuum) {
         context.state().requireNoBlock("VACUUM");
+        context.access().requireDatabaseAdministrator();
         check("VACUUM", vacuum.tables(), vacuum.options());
         if (!new StorageCleaner(context.database()).run())
             context.settings()

@@ -1,6 +1,9 @@
 package io.capstan.sql.session;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.access.Privilege;
+import io.capstan.sql.access.AccessPolicy;
+import io.capstan.sql.access.SessionAccess;
 import io.capstan.sql.api.SessionRequest;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlState;
@@ -39,6 +42,7 @@ final class SessionContext implements WriteContext {
     private final Sequences sequences;
     private final RowIds rowIds;
     private final SessionValues values;
+    private final SessionAccess access;
     private final Map<TableDefinition, WritableTable> writableTables = new LinkedHashMap<>();
     private @Nullable CatalogNamespace names;
     private @Nullable StatementWrites writes;
@@ -52,7 +56,9 @@ final class SessionContext implements WriteContext {
             Environment environment,
             Database database,
             Settings settings,
-            StatementDeadline deadline) {
+            StatementDeadline deadline,
+            Optional<AccessPolicy> policy) {
+        this.access = new SessionAccess(policy, request.user(), this);
         this.database = database;
         this.settings = settings;
         this.deadline = deadline;
@@ -63,6 +69,15 @@ final class SessionContext implements WriteContext {
         this.sequences = new Sequences(database);
         this.rowIds = new RowIds(sessionBits);
         this.values = new SessionValues(this, request, environment);
+    }
+
+    SessionAccess access() {
+        return access;
+    }
+
+    @Override
+    public void require(Privilege privilege, Relation relation) {
+        access.require(privilege, relation);
     }
 
     Database database() {

@@ -103,7 +103,10 @@ final class SessionFunctions {
         // No retry undoes what these functions do, so the catalog is verified first.
         context(call).transaction().verifyCatalog();
         if (context(call).names().catalog().entry(call.int4(0)).orElse(null)
-                instanceof SequenceDefinition sequence) return sequence;
+                instanceof SequenceDefinition sequence) {
+            context(call).access().requireWrite(sequence);
+            return sequence;
+        }
         throw SqlErrors.of(
                 SqlState.WRONG_OBJECT_TYPE, "\"%s\" is not a sequence", call.formatted(0));
     }

@@ -1,9 +1,12 @@
 package io.capstan.sql.session;
 
+import io.capstan.core.access.Privilege;
+import io.capstan.core.access.Roles;
 import io.capstan.sql.api.SessionRequest;
 import io.capstan.sql.function.FunctionCatalog;
 import io.capstan.sql.function.FunctionContext;
 import io.capstan.sql.schema.Catalog;
+import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.system.ObjectNames;
 import io.capstan.sql.system.SystemSession;
 import io.capstan.sql.table.CatalogNamespace;
@@ -123,5 +126,15 @@ final class SessionValues implements FunctionContext, SystemSession {
     @Override
     public FunctionCatalog functionCatalog() {
         return SessionFunctions.CATALOG;
+    }
+
+    @Override
+    public Roles roles() {
+        return context.access().roles();
+    }
+
+    @Override
+    public boolean has(Privilege privilege, CatalogEntry entry) {
+        return context.access().has(privilege, entry);
     }
 }

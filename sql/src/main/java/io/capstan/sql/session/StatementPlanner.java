@@ -10,6 +10,7 @@ import io.capstan.sql.syntax.Command;
 import io.capstan.sql.syntax.Ddl;
 import io.capstan.sql.syntax.Dml;
 import io.capstan.sql.syntax.Query;
+import io.capstan.sql.syntax.RoleStatement;
 import io.capstan.sql.syntax.Statement;
 import io.capstan.sql.syntax.TransactionControl;
 import io.capstan.sql.table.transaction.AdvisoryLocks;
@@ -28,6 +29,7 @@ record StatementPlanner(Session session, @Nullable List<SqlType> parameterTypes)
             case Query _, Dml _, Ddl _, TransactionControl.SetConstraints _ -> true;
             case Command.Execute _, Command.Explain _, Command.DeclareCursor _ -> true;
             case Command.CopyFrom _, Command.CopyTo _, Command.Vacuum _, Command.Analyze _ -> true;
+            case Command.ChangeRoles _ -> true;
             case TransactionControl _, Command _ -> false;
         };
     }
@@ -86,6 +88,8 @@ record StatementPlanner(Session session, @Nullable List<SqlType> parameterTypes)
                             () ->
                                     context.settings()
                                             .notice(Notice.of(tag + " has no effect: " + reason)));
+            case Command.ChangeRoles(RoleStatement change) ->
+                    action(change.command(), () -> changeRoles(change));
             case Command.Unsupported(String feature, int position) ->
                     throw SqlException.unsupported(feature).at(position);
         };
@@ -113,7 +117,17 @@ record StatementPlanner(Session session, @Nullable List<SqlType> parameterTypes)
         context.requireReadWrite(DdlStatements.command(ddl));
         if (!DdlStatements.isTransactional(ddl))
             context.state().requireNoBlock(DdlStatements.command(ddl));
-        return StatementResult.of(DdlStatements.run(ddl, context, context.settings()::notice));
+        return StatementResult.of(
+                DdlStatements.run(ddl, context, context.access(), context.settings()::notice));
+    }
+
+    private void changeRoles(RoleStatement statement) {
+        SessionContext context = session.context();
+        Runnable change = context.access().prepare(statement);
+        context.requireReadWrite(statement.command());
+        context.state().requireNoBlock(statement.command());
+        context.forbidRepetition();
+        change.run();
     }
 
     private Plan explain(Command.Explain explain) {

@@ -63,6 +63,9 @@ public sealed interface Command extends Statement {
     /// change here. The client gets the reason as a notice.
     record WithoutEffect(String tag, String reason) implements Command {}
 
+    /// A change of the cluster's roles, which no transaction includes.
+    record ChangeRoles(RoleStatement statement) implements Command {}
+
     /// What DISCARD removes.
     enum DiscardTarget {
         ALL,

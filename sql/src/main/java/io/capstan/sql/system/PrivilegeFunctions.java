@@ -1,16 +1,21 @@
 package io.capstan.sql.system;
 
+import io.capstan.core.access.Privilege;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.function.Arguments;
 import io.capstan.sql.function.FunctionRegistry;
 import io.capstan.sql.parser.Identifiers;
+import io.capstan.sql.schema.CatalogEntry;
+import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.type.TypeKind;
 import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// `has_table_privilege` and its like. The only role owns everything, so the answer is true once
-/// the role, the object and the privilege are known to exist.
+/// `has_table_privilege` and its like. They answer for the session's user. For databases, roles and
+/// system objects, the answer is true once they are known to exist.
 final class PrivilegeFunctions {
     private PrivilegeFunctions() {}
 
@@ -52,7 +57,22 @@ final class PrivilegeFunctions {
                                 kind,
                                 kind == TypeKind.REGCLASS ? name : Identifiers.quote(name))
                         : (Long) object;
-        return ObjectNames.findName(objects, kind, oid).isPresent() ? true : null;
+        if (ObjectNames.findName(objects, kind, oid).isEmpty()) return null;
+        CatalogEntry entry = objects.session().catalog().entry((int) oid).orElse(null);
+        return entry == null
+                || Stream.of(a.text(a.count() - 1).split(",", -1))
+                        .anyMatch(word -> has(objects.session(), word.strip(), entry));
+    }
+
+    private static boolean has(SystemSession session, String word, CatalogEntry entry) {
+        return switch (word.toLowerCase(Locale.ROOT)) {
+            case "select" -> session.has(Privilege.READ, entry);
+            case "create" -> session.has(Privilege.CREATE, entry);
+            case "insert", "update", "delete", "references" -> session.has(Privilege.WRITE, entry);
+            case "usage" ->
+                    entry instanceof SchemaDefinition || session.has(Privilege.WRITE, entry);
+            default -> session.has(Privilege.ADMINISTER, entry);
+        };
     }
 
     private static boolean onDatabase(Arguments a) {

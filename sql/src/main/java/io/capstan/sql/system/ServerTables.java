@@ -2,6 +2,7 @@ package io.capstan.sql.system;
 
 import static io.capstan.sql.system.SystemTable.inPgCatalog;
 import static io.capstan.sql.type.SqlType.ACLITEM;
+import static io.capstan.sql.type.SqlType.BOOL;
 import static io.capstan.sql.type.SqlType.CHAR;
 import static io.capstan.sql.type.SqlType.INT4;
 import static io.capstan.sql.type.SqlType.NAME;
@@ -11,6 +12,8 @@ import static io.capstan.sql.type.SqlType.TEXT;
 import static io.capstan.sql.type.SqlType.TIMESTAMPTZ;
 import static io.capstan.sql.type.SqlType.XID;
 
+import io.capstan.core.access.Grant;
+import io.capstan.core.access.Roles;
 import io.capstan.sql.system.SystemSession.Setting;
 import java.util.List;
 import java.util.stream.Stream;
@@ -47,27 +50,46 @@ final class ServerTables {
                 .build();
     }
 
+    /// Objects have no owners, so the session's user appears as the owner of all.
+    private record RoleRow(long oid, String name, boolean canLogIn, boolean isAdministrator) {}
+
+    private static Stream<RoleRow> roles(CatalogObjects objects) {
+        Roles roles = objects.session().roles();
+        return roles.all().stream()
+                .map(role ->
+                        new RoleRow(
+                                role.name().equals(objects.session().user())
+                                        ? Oids.OWNER
+                                        : role.name().hashCode() & Integer.MAX_VALUE,
+                                role.name(),
+                                role.canLogIn(),
+                                roles.permissions(role.name()).include(Grant.EVERYTHING)));
+    }
+
     private static SystemTable<?> pgRoles() {
-        return inPgCatalog("pg_roles", 12_000, _ -> Stream.of(Oids.OWNER))
-                .ownerName("rolname")
-                .flags(true, "rolsuper", "rolinherit")
+        return inPgCatalog("pg_roles", 12_000, ServerTables::roles)
+                .column("rolname", NAME, RoleRow::name)
+                .column("rolsuper", BOOL, RoleRow::isAdministrator)
+                .flags(true, "rolinherit")
                 .flags(false, "rolcreaterole")
-                .flags(true, "rolcreatedb", "rolcanlogin")
+                .column("rolcreatedb", BOOL, RoleRow::isAdministrator)
+                .column("rolcanlogin", BOOL, RoleRow::canLogIn)
                 .flags(false, "rolreplication")
                 .constant("rolconnlimit", INT4, -1)
                 .constant("rolpassword", TEXT, "********")
                 .nulls(TIMESTAMPTZ, "rolvaliduntil")
                 .flags(false, "rolbypassrls")
                 .nulls(TEXT.array(), "rolconfig")
-                .column("oid", OID, oid -> oid)
+                .column("oid", OID, RoleRow::oid)
                 .build();
     }
 
     private static SystemTable<?> pgUser() {
-        return inPgCatalog("pg_user", 12_014, _ -> Stream.of(Oids.OWNER))
-                .ownerName("usename")
-                .column("usesysid", OID, oid -> oid)
-                .flags(true, "usecreatedb", "usesuper")
+        return inPgCatalog("pg_user", 12_014, objects -> roles(objects).filter(RoleRow::canLogIn))
+                .column("usename", NAME, RoleRow::name)
+                .column("usesysid", OID, RoleRow::oid)
+                .column("usecreatedb", BOOL, RoleRow::isAdministrator)
+                .column("usesuper", BOOL, RoleRow::isAdministrator)
                 .flags(false, "userepl", "usebypassrls")
                 .constant("passwd", TEXT, "********")
                 .nulls(TIMESTAMPTZ, "valuntil")

@@ -1,7 +1,10 @@
 package io.capstan.sql.system;
 
+import io.capstan.core.access.Privilege;
+import io.capstan.core.access.Roles;
 import io.capstan.sql.function.FunctionCatalog;
 import io.capstan.sql.schema.Catalog;
+import io.capstan.sql.schema.CatalogEntry;
 import java.util.List;
 
 /// What the system tables and functions need to know of the session that uses them.
@@ -16,6 +19,11 @@ public interface SystemSession {
     List<String> searchPath();
 
     String user();
+
+    Roles roles();
+
+    /// Whether the user has the privilege on a schema or relation.
+    boolean has(Privilege privilege, CatalogEntry entry);
 
     String database();
 

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// | with | client | node |
 /// | --- | --- | --- |
 /// | a certificate | [SessionSecret] | an empty message |
+/// | a node's certificate | [SessionSecret], user | an empty message |
 /// | a password | [SessionSecret], user, SCRAM's client-first | server-first |
 /// | | client-final | server-final |
 public final class ClientLogin {
@@ -40,6 +41,8 @@ public final class ClientLogin {
 
     /// The message that follows the TLS handshake.
     public Bytes firstMessage() throws SSLPeerUnverifiedException {
+        if (credentials.isOfNode())
+            return new WireWriter().raw(secret.value()).text(credentials.user()).take();
         if (credentials.password().isEmpty()) return secret.value();
         var node = (X509Certificate) engine.getSession().getPeerCertificates()[0];
         scram =

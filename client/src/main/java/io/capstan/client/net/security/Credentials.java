@@ -31,6 +31,15 @@ public final class Credentials {
         return new Credentials(user, Optional.empty(), tls);
     }
 
+    /// For a node that acts for a user whose login it has checked itself.
+    public static Credentials ofNode(TlsContext node, String user) {
+        return new Credentials(user, Optional.empty(), node);
+    }
+
+    synchronized boolean isOfNode() {
+        return password.isEmpty() && Certificates.isOfNode(tls.certificate());
+    }
+
     /// Uses only `ca.crt` of the folder.
     public static Credentials ofPassword(Path folder, String user, String password) {
         Passwords.requireValid(password);
@@ -69,7 +78,7 @@ public final class Credentials {
         SSLEngine engine = tls().jdk().createSSLEngine(host, port);
         engine.setUseClientMode(true);
         SSLParameters parameters = TlsContext.parameters();
-        parameters.setEndpointIdentificationAlgorithm("HTTPS");
+        if (!isOfNode()) parameters.setEndpointIdentificationAlgorithm("HTTPS");
         engine.setSSLParameters(parameters);
         return engine;
     }

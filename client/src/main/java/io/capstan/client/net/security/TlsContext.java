@@ -15,6 +15,7 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
 
 /// The checked content of a folder of certificates at one time, ready for TLS 1.3. Loading throws a
@@ -25,6 +26,7 @@ public final class TlsContext {
     private final List<X509Certificate> authorities;
     private final List<X509Certificate> chain;
     private final SSLContext jdk;
+    private final SSLSocketFactory sockets;
 
     /// `own`: what this side presents; empty if it only checks the other side.
     public TlsContext(Path folder, Optional<CertificateFiles> own) {
@@ -39,6 +41,7 @@ public final class TlsContext {
                     own.isPresent() ? keys(own.get(), trust) : new KeyManager[0],
                     new TrustManager[] {trust},
                     null);
+            sockets = jdk.getSocketFactory();
         } catch (GeneralSecurityException | IOException e) {
             throw new CredentialsException(
                     "the certificates in " + folder + " cannot be used: " + e.getMessage(), e);
@@ -71,6 +74,11 @@ public final class TlsContext {
                         && chain.equals(
                                 own.map(CertificateFiles::readCertificates).orElse(List.of()));
         return same ? Optional.empty() : Optional.of(new TlsContext(folder, own));
+    }
+
+    /// Always the same object, because HTTP connections are reused only for the same factory.
+    public SSLSocketFactory sockets() {
+        return sockets;
     }
 
     public SSLContext jdk() {

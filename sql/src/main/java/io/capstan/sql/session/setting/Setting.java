@@ -86,7 +86,9 @@ public enum Setting {
     INTEGER_DATETIMES("integer_datetimes", "on", READ_ONLY, "Times are counts of microseconds."),
     INTERVAL_STYLE(
             "IntervalStyle", "postgres", SettingType.INTERVAL_STYLE, "How intervals are printed."),
-    IS_SUPERUSER("is_superuser", "on", READ_ONLY, "Every user may do everything."),
+    IS_SUPERUSER("is_superuser", "on", READ_ONLY, "Always on; see pg_roles.rolsuper."),
+    PASSWORD_ENCRYPTION(
+            "password_encryption", "scram-sha-256", READ_ONLY, "How passwords are stored."),
     JIT("jit", "off", SettingType.FIXED_BOOLEAN, "Queries are not compiled."),
     LC_COLLATE("lc_collate", "C", READ_ONLY, "Text is ordered by its bytes."),
     LC_CTYPE("lc_ctype", "C", READ_ONLY, "The locale of character classes."),

@@ -1,0 +1,168 @@
+package io.capstan.cli.security;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.capstan.core.access.Grant;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.postgresql.PGConnection;
+
+/// Roles and privileges in SQL, through the JDBC driver's own TLS and SCRAM.
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+abstract class SqlAccessCases {
+    private final SecureCluster cluster;
+    private final Connection admin;
+    private final Connection app;
+
+    SqlAccessCases(SecureCluster cluster) throws SQLException {
+        this.cluster = cluster;
+        cluster.user("dba", Grant.EVERYTHING);
+        admin = connect("dba", SecureCluster.PASSWORD);
+        run(
+                admin,
+                """
+                create table hidden (id serial primary key, note text);
+                create table shown (id serial primary key, note text);
+                create table inbox (id serial primary key);
+                create schema own; create schema spare;
+                create table own.base (id int primary key);
+                create view report as select * from own.base\
+                """);
+        run(
+                admin,
+                """
+                create role viewers;
+                create user shop password 'first' in role viewers;
+                grant select on shown to viewers;
+                grant insert, update, delete on inbox to shop;
+                grant administer on schema own, spare to shop\
+                """);
+        app = connect("shop", "first");
+    }
+
+    @AfterAll
+    void disconnect() throws SQLException {
+        app.close();
+        admin.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "select * from hidden",
+                "select * from orders",
+                "select (select max(id) from hidden) from shown",
+                "copy hidden to stdout",
+                "copy shown from stdin",
+                "explain analyze select * from hidden",
+                "select * from shown for update",
+                "insert into shown default values",
+                "update shown set note = ''",
+                "with gone as (delete from shown returning id) select * from gone",
+                "insert into inbox default values returning id",
+                "delete from inbox where id = 1",
+                "select nextval('shown_id_seq')",
+                "select * from hidden_id_seq",
+                "truncate shown",
+                "drop table shown",
+                "create index on shown (note)",
+                "alter index hidden_pkey rename to other",
+                "alter table hidden alter note type int using note::int",
+                "comment on table shown is ''",
+                "create table other (id int)",
+                "create table own.copied as select * from hidden",
+                "create view own.through as select * from hidden; select * from own.through",
+                "create table own.child (id int references hidden)",
+                "drop table own.base cascade",
+                "alter schema spare rename to other",
+                "create database other",
+                "drop database postgres",
+                "vacuum",
+                "create role other",
+                "grant select on hidden to shop",
+                "alter role shop superuser",
+                "alter role dba password 'mine'"
+            })
+    void whatNoGrantIncludesIsRefused(String sql) {
+        assertFails("42501", () -> run(app, sql));
+    }
+
+    @Test
+    void whatIsGrantedWorks() throws SQLException {
+        run(
+                app,
+                "insert into inbox default values; create table own.items (id serial primary key,"
+                        + " base int references own.base)");
+        assertThat(run(app, "insert into own.items default values returning id")).isEqualTo("1");
+        run(app, "alter table own.items rename to things; drop table own.things");
+        assertThat(
+                        run(
+                                app,
+                                "select (has_table_privilege('shown', 'select'),"
+                                        + " has_table_privilege('shown', 'insert'), rolsuper) from"
+                                        + " pg_roles where rolname = user"))
+                .isEqualTo("(t,f,f)");
+        cluster.awaitAudit("started: DROP TABLE capstan/own/things");
+    }
+
+    @Test
+    void aRevocationStopsAPreparedStatement() throws SQLException {
+        run(admin, "grant all on orders to shop");
+        run(app, "prepare one as select * from orders where key = 'a'; execute one");
+        run(admin, "revoke all on orders from shop");
+        assertFails("42501", () -> run(app, "execute one"));
+    }
+
+    @Test
+    void usersChangeTheirOwnPassword() throws SQLException {
+        app.unwrap(PGConnection.class).alterUserPassword("shop", "second".toCharArray(), null);
+        connect("shop", "second").close();
+        assertFails("28P01", () -> connect("shop", "first").close());
+    }
+
+    @Test
+    void whatCannotBeDoneExactlyIsRefused() throws SQLException {
+        run(admin, "drop role if exists missing");
+        assertFails("42704", () -> run(admin, "grant select on shown to missing"));
+        assertFails("42710", () -> run(admin, "create role viewers"));
+        assertFails("0A000", () -> run(admin, "grant insert on shown to shop"));
+        assertFails("0A000", () -> run(admin, "create user late valid until '2030-01-01'"));
+        assertFails("25001", () -> run(admin, "begin; grant select on hidden to shop"));
+        run(admin, "rollback");
+    }
+
+    private Connection connect(String user, String password) throws SQLException {
+        return DriverManager.getConnection(
+                "jdbc:"
+                        + cluster.sqlUrl()
+                        + "?sslmode=verify-full&channelBinding=require&sslrootcert="
+                        + cluster.certs.resolve("ca.crt"),
+                user,
+                password);
+    }
+
+    /// The first value of the result, if there is one.
+    private static String run(Connection connection, String sql) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            return statement.execute(sql) && statement.getResultSet().next()
+                    ? statement.getResultSet().getString(1)
+                    : "";
+        }
+    }
+
+    private static void assertFails(String state, ThrowingCallable action) {
+        assertThatThrownBy(action)
+                .isInstanceOfSatisfying(
+                        SQLException.class,
+                        error -> assertThat(error.getSQLState()).as("%s", error).isEqualTo(state));
+    }
+}

@@ -1,0 +1,24 @@
+package io.capstan.sql.access;
+
+import io.capstan.core.access.Grant;
+import io.capstan.core.access.PasswordVerifier;
+import io.capstan.core.access.RoleChange;
+import io.capstan.core.access.Roles;
+import java.util.List;
+
+/// The users of a secure cluster, as one session sees them. Failures are SQL errors.
+public interface AccessPolicy {
+    /// The node's present copy.
+    Roles roles();
+
+    /// Fails with 42501 unless the session's user has the grant.
+    void require(Grant needed);
+
+    /// Applies all changes or none, as the session's user.
+    void change(List<RoleChange> changes);
+
+    /// `password` may already be a verifier in PostgreSQL's notation.
+    PasswordVerifier verifier(String password);
+
+    void auditSchemaChange(String description);
+}

@@ -1,0 +1,94 @@
+package io.capstan.sql.access;
+
+import static io.capstan.core.access.Privilege.ADMINISTER;
+import static io.capstan.core.access.Privilege.CREATE;
+import static io.capstan.core.access.Privilege.READ;
+import static io.capstan.core.access.Privilege.WRITE;
+
+import io.capstan.core.access.Grant;
+import io.capstan.sql.schema.CatalogEntry;
+import io.capstan.sql.schema.ForeignKey;
+import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.syntax.Ddl;
+import io.capstan.sql.syntax.QualifiedName;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// The grants that a schema change needs: first for what the statement names, then for each entry
+/// of the catalog that it turns out to change, as with CASCADE.
+///
+/// @param before the names when the statement began
+record SchemaRules(GrantNames before) {
+    List<Grant> forStatement(Ddl statement) {
+        return switch (statement) {
+            case Ddl.CreateTable create -> create(before.ofNew(create.name()));
+            case Ddl.CreateTableAs create -> create(before.ofNew(create.name()));
+            case Ddl.CreateView create -> create(before.ofNew(create.name()));
+            case Ddl.CreateSequence create -> create(before.ofNew(create.name()));
+            case Ddl.CreateSchema create -> create(before.ofSchema(create.name()));
+            case Ddl.CreateDatabase create -> create(GrantNames.allIn(create.name()));
+            case Ddl.CreateIndex create -> administer(create.table());
+            case Ddl.AlterTable alter -> administer(alter.name());
+            case Ddl.AlterSequence alter -> administer(alter.name());
+            case Ddl.CommentOnColumn comment -> administer(comment.table());
+            case Ddl.CommentOnConstraint comment -> administer(comment.table());
+            case Ddl.Comment comment -> administer(comment.kind(), List.of(comment.name()));
+            case Ddl.Rename rename -> administer(rename.kind(), List.of(rename.name()));
+            case Ddl.Drop drop -> administer(drop.kind(), drop.names());
+            case Ddl.Truncate truncate -> administer(Ddl.ObjectKind.TABLE, truncate.tables());
+        };
+    }
+
+    List<Grant> forRemoval(int oid) {
+        return oldName(oid).map(name -> Grant.on(ADMINISTER, name)).stream().toList();
+    }
+
+    List<Grant> forEdit(CatalogEntry entry, GrantNames now) {
+        List<Grant> needed = new ArrayList<>(forRemoval(entry.oid()));
+        Optional<String> name = now.ofEntry(entry);
+        if (name.isPresent() && !name.equals(oldName(entry.oid())))
+            needed.addAll(create(name.get()));
+        // A foreign key reveals the parent's keys, and keeps others from deleting them.
+        if (entry instanceof TableDefinition table)
+            for (ForeignKey key : table.foreignKeys())
+                if (isNew(key))
+                    oldName(key.parentOid())
+                            .ifPresent(parent ->
+                                    needed.addAll(
+                                            List.of(
+                                                    Grant.on(READ, parent),
+                                                    Grant.on(WRITE, parent))));
+        return needed;
+    }
+
+    private boolean isNew(ForeignKey key) {
+        return before.names().catalog().referencesTo(key.parentOid()).stream()
+                .noneMatch(known -> known.key().oid() == key.oid());
+    }
+
+    private Optional<String> oldName(int oid) {
+        return before.names().catalog().entry(oid).flatMap(before::ofEntry);
+    }
+
+    private static List<Grant> create(String name) {
+        return List.of(Grant.on(CREATE, name));
+    }
+
+    private List<Grant> administer(QualifiedName name) {
+        return administer(Ddl.ObjectKind.TABLE, List.of(name));
+    }
+
+    private List<Grant> administer(Ddl.ObjectKind kind, List<QualifiedName> names) {
+        return names.stream()
+                .flatMap(name ->
+                        switch (kind) {
+                            case TABLE, INDEX, VIEW, SEQUENCE -> before.ofExisting(name).stream();
+                            case SCHEMA -> Stream.of(before.ofSchema(name.name()));
+                            case DATABASE -> Stream.of(GrantNames.allIn(name.name()));
+                        })
+                .map(name -> Grant.on(ADMINISTER, name))
+                .toList();
+    }
+}
