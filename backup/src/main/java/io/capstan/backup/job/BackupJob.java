@@ -1,6 +1,7 @@
 package io.capstan.backup.job;
 
 import io.capstan.backup.BackupException;
+import io.capstan.backup.cluster.SavedUsers;
 import io.capstan.backup.cluster.Snapshot;
 import io.capstan.backup.cluster.SqlCatalog;
 import io.capstan.backup.cluster.TableSelection;
@@ -67,6 +68,7 @@ public final class BackupJob {
             }
             saved.keySet().retainAll(snapshot.tables().stream().map(TableEntry::name).toList());
             if (at.isPresent()) requireSqlStorage();
+            if (selection.equals(TableSelection.ALL)) saveUsers(writer);
             return writer.commit(snapshot.time(), List.copyOf(saved.values()));
         }
     }
@@ -109,6 +111,12 @@ public final class BackupJob {
             }
         }
         return snapshot.inconsistency();
+    }
+
+    private void saveUsers(BackupWriter writer) {
+        SavedTable empty = SavedTable.empty(SavedUsers.TABLE.name(), SavedUsers.TABLE.policy());
+        SavedUsers.of(client, progress::notice)
+                .ifPresent(users -> saved.put(empty.name(), save(empty, users.rows(), writer)));
     }
 
     /// Any earlier table of this name will do, if its rows are in the same order.

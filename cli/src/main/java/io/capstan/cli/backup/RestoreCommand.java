@@ -1,6 +1,7 @@
 package io.capstan.cli.backup;
 
 import io.capstan.backup.BackupException;
+import io.capstan.backup.cluster.SavedUsers;
 import io.capstan.backup.cluster.TableSelection;
 import io.capstan.backup.format.Backups;
 import io.capstan.backup.format.Manifest;
@@ -73,12 +74,26 @@ final class RestoreCommand implements Callable<Integer> {
             description = "Restore the intact files of a damaged backup, and exit with 1.")
     private boolean skipDamaged;
 
+    @Option(
+            names = "--users",
+            description = "Instead of tables, restore the users and roles that the cluster lacks.")
+    private boolean users;
+
     RestoreCommand(Terminal terminal) {
         this.terminal = terminal;
     }
 
     @Override
     public Integer call() {
+        boolean hasTableOptions =
+                !tables.isEmpty()
+                        || !newNames.isEmpty()
+                        || replicas.isPresent()
+                        || shards.isPresent()
+                        || replace
+                        || skipDamaged;
+        if (users && hasTableOptions)
+            throw server.usage("--users restores no tables; restore them with a second command");
         if (replace && skipDamaged)
             throw server.usage(
                     "--replace would delete the rows that --skip-damaged leaves out; use --rename");
@@ -92,9 +107,35 @@ final class RestoreCommand implements Callable<Integer> {
         folder.damage()
                 .forEach(
                         text -> terminal.err().println("note: " + text + "; using the other copy"));
-        List<SavedTable> selected =
-                new TableSelection(tables)
-                        .select(backup.tables(), SavedTable::name, "backup " + folder.id());
+        if (users) return restoreUsers(client, target, backup);
+        List<SavedTable> all = new ArrayList<>(backup.tables());
+        if (all.removeIf(RestoreCommand::holdsUsers))
+            terminal.err().println("note: the backup also has users; --users restores them");
+        return restoreTables(
+                client,
+                target,
+                backup,
+                new TableSelection(tables).select(all, SavedTable::name, "backup " + folder.id()));
+    }
+
+    private static boolean holdsUsers(SavedTable table) {
+        return table.name().equals(SavedUsers.TABLE.name());
+    }
+
+    private int restoreUsers(CapstanClient client, Target target, Manifest backup) {
+        Optional<SavedTable> saved =
+                backup.tables().stream().filter(RestoreCommand::holdsUsers).findAny();
+        if (saved.isEmpty())
+            throw new BackupException(
+                    "backup %s has no users; use one that an administrator created without --table",
+                    backup.id());
+        int created = SavedUsers.read(saved.get().read(target)).restore(client);
+        terminal.out().println("users and roles: " + created + " created, the others unchanged");
+        return ExitCode.OK;
+    }
+
+    private int restoreTables(
+            CapstanClient client, Target target, Manifest backup, List<SavedTable> selected) {
         Verification files =
                 rate.withProgress(
                         terminal, progress -> Verification.run(target, selected, progress));

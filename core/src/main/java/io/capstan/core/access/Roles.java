@@ -44,6 +44,11 @@ public final class Roles {
 
     /// The role itself, and those that it is a member of, directly or not.
     public List<Role> withInherited(String name) {
+        return withInherited(byName, name);
+    }
+
+    /// The same among roles that are being edited.
+    public static List<Role> withInherited(Map<String, Role> byName, String name) {
         Map<String, Role> found = new LinkedHashMap<>();
         ArrayDeque<String> open = new ArrayDeque<>(List.of(name));
         while (!open.isEmpty()) {

@@ -102,7 +102,7 @@ final class RoleEditor {
 
     private Optional<Outcome.Refused> addMembership(Role role, String other) {
         if (!roles.containsKey(other)) return unknown(other);
-        if (result().withInherited(other).contains(role))
+        if (Roles.withInherited(roles, other).contains(role))
             return invalid(
                     role.name()
                             + " would be a member of itself through "

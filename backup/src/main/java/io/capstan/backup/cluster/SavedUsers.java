@@ -1,0 +1,76 @@
+package io.capstan.backup.cluster;
+
+import io.capstan.backup.row.RowCursor;
+import io.capstan.backup.row.SavedRow;
+import io.capstan.client.net.CapstanClient;
+import io.capstan.client.net.CapstanException;
+import io.capstan.core.access.Grant;
+import io.capstan.core.access.Role;
+import io.capstan.core.access.RoleChange;
+import io.capstan.core.access.Roles;
+import io.capstan.core.catalog.CatalogKeys;
+import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.id.TableId;
+import io.capstan.core.request.ErrorCode;
+import io.capstan.core.time.HybridTime;
+import io.capstan.core.wire.RoleCodec;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/// The users, roles and grants in a backup. They are the only row of a saved table `system`, so
+/// they are checksummed and verified like all other rows.
+public record SavedUsers(Roles roles) {
+    public static final TableEntry TABLE =
+            new TableEntry(TableId.SYSTEM, "system", TablePolicy.DEFAULT);
+
+    /// The present ones; empty if the cluster never had any, or the client may not read them.
+    public static Optional<SavedUsers> of(CapstanClient client, Consumer<String> notices) {
+        try {
+            return Optional.of(Calls.read(client::roles))
+                    .filter(roles -> !roles.all().equals(Roles.INITIAL.all()))
+                    .map(SavedUsers::new);
+        } catch (CapstanException e) {
+            if (!e.code().equals(Optional.of(ErrorCode.PERMISSION_DENIED))) throw e;
+            notices.accept("users and grants are not saved: that needs administer on *");
+            return Optional.empty();
+        }
+    }
+
+    public static SavedUsers read(RowCursor rows) {
+        return new SavedUsers(
+                RoleCodec.decodeAll(
+                        Optional.ofNullable(rows.next())
+                                .map(row -> row.values().getFirst().bytes())));
+    }
+
+    public RowCursor rows() {
+        var row =
+                new SavedRow(
+                        TABLE.policy().partitioning().routingKey(CatalogKeys.ROLES),
+                        List.of(new SavedRow.Value(RoleCodec.encodeAll(roles), HybridTime.ZERO)));
+        return new ArrayDeque<>(List.of(row))::poll;
+    }
+
+    /// Creates those that the cluster lacks, all or none, and returns their number. The others stay
+    /// as they are, so that no old password or revoked grant returns to them.
+    public int restore(CapstanClient client) {
+        Roles present = client.roles();
+        List<Role> missing =
+                roles.all().stream().filter(role -> present.find(role.name()).isEmpty()).toList();
+        List<RoleChange> changes = new ArrayList<>();
+        for (Role role : missing) changes.add(new RoleChange.Create(role.name(), role.canLogIn()));
+        for (Role role : missing) {
+            changes.add(new RoleChange.SetPassword(role.name(), role.password()));
+            for (Grant grant : role.grants())
+                changes.add(new RoleChange.AddGrant(role.name(), grant));
+            for (String other : role.memberOf())
+                changes.add(new RoleChange.AddMembership(role.name(), other));
+        }
+        client.changeRoles(changes);
+        return missing.size();
+    }
+}
