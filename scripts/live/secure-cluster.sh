@@ -67,6 +67,17 @@ says '"n4"' page status
 says safe page safe-to-stop
 trace=$(on 1 kv get 1 --table orders --user ann --trace 2>&1 | grep -oE -m 1 '[0-9a-f]{32}' | head -n 1)
 says "$trace" page "traces/$trace"
+
+says 'version' on 1 upgrade status --user ann
+says 'belongs to another session' on 1 txn show "$(printf %x "$(date +%s%3N)")-0123456789abcdef" --user ann
+on 1 grant read --table '*' --to ann >/dev/null
+says 'users and grants are not saved' on 1 backup create "$work/backups" --user ann
+says created on 1 backup create "$work/backups" --since latest
+on 1 user drop ann
+on 1 kv put 1 plums --table orders
+says restored on 1 backup restore "$work/backups" --replace
+says '1 created' on 1 backup restore "$work/backups" --users
+says apples on 3 kv get 1 --table orders --user ann
 for n in 1 2 3 4; do ps -ww -o args= -p "${pid[$n]}" >>"$work/outputs"; done
 
 for n in 1 2 4; do kill_node "$n"; done

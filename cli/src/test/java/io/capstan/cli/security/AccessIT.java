@@ -10,10 +10,13 @@ import io.capstan.cli.status.ConsoleSummary;
 import io.capstan.client.ReadOptions;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.Table;
+import io.capstan.client.net.Transaction;
 import io.capstan.client.net.security.Credentials;
 import io.capstan.console.Console;
 import io.capstan.core.Bytes;
 import io.capstan.core.access.Grant;
+import io.capstan.core.access.Privilege;
+import io.capstan.core.access.Role;
 import io.capstan.core.access.RoleChange;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.TablePolicy;
@@ -42,9 +45,11 @@ import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.Attempt;
 import io.capstan.core.transaction.KeyRead;
+import io.capstan.core.transaction.LockMode;
+import io.capstan.core.transaction.LockRequest;
 import io.capstan.core.transaction.ReadTarget;
 import io.capstan.core.transaction.ReadTime;
-import io.capstan.core.transaction.TransactionId;
+import io.capstan.core.transaction.WaitPolicy;
 import io.capstan.server.config.ConsoleSettings;
 import java.io.IOException;
 import java.net.URI;
@@ -71,7 +76,6 @@ class AccessIT {
     private static final Bytes PREFIX = Bytes.utf8("eu/");
     private static final RequestTag TAG =
             new RequestTag(new RequestId(new ClientId(0), 0), 0, HybridTime.ZERO);
-    private static final Attempt ATTEMPT = Attempt.first(new TransactionId(1, 1));
 
     private static SecureCluster cluster;
 
@@ -122,49 +126,47 @@ class AccessIT {
     @Test
     void aUserWithoutGrantsIsRefusedEveryKindOfRequest() {
         ShardDescriptor shard = shardOf("events");
-        List<Mutation> writes = List.of(new Mutation.Put(OWN, OWN));
-        List<Operation> operations =
-                List.of(
-                        new Query.Get(List.of(OWN)),
-                        new Query.Scan(Bytes.EMPTY, Bytes.EMPTY, 1, Bytes.EMPTY),
-                        new Query.Digest(ReplicaId.NONE, HybridTime.ZERO, Bytes.EMPTY, 1),
-                        new Command.ConditionalWrite(TAG, List.of(), writes),
-                        new Command.EvaluatedWrite(TAG, writes),
-                        read(new ReadTarget.Keys(List.of(OWN))),
-                        read(new ReadTarget.Page(KeyRange.ALL, Bytes.EMPTY, 1)),
-                        read(
-                                new ReadTarget.Recheck(
-                                        List.of(new KeyRead(OWN, HybridTime.ZERO)), List.of())),
-                        new TransactionQuery.ListActivity(),
-                        new TransactionQuery.ReleaseLocks(ATTEMPT),
-                        new TransactionQuery.RenewLocks(ATTEMPT, List.of(), false),
-                        new TransactionCommand.Abort(
-                                TAG,
-                                ATTEMPT,
-                                new TransactionResult.Aborted(ErrorCode.DEADLOCK, "")),
-                        new CommitRequest(
-                                ATTEMPT,
-                                0,
-                                true,
-                                List.of(),
-                                List.of(shard.shard()),
-                                HybridTime.ZERO,
-                                false),
-                        new AdminOperation.CreateTable("new", TablePolicy.DEFAULT),
-                        new AdminOperation.DropTable("events"),
-                        new AdminOperation.ChangeMembers(0, List.of()),
-                        new AdminOperation.TransferLeadership(ReplicaId.NONE),
-                        new AdminOperation.RemoveNode(NodeId.NONE),
-                        new AdminOperation.ReplaceNode(NodeId.NONE, NodeId.NONE),
-                        new AdminOperation.RaiseVersion(1),
-                        new AdminOperation.ChangeRoles(
-                                List.of(new RoleChange.AddGrant("nobody", Grant.EVERYTHING))),
-                        new AdminOperation.ChangeRoles(
-                                List.of(new RoleChange.SetPassword("root", Optional.empty()))));
-        try (CapstanClient client = cluster.client(cluster.user("nobody"))) {
-            for (Operation operation : operations)
+        try (CapstanClient client = cluster.client(cluster.user("nobody"));
+                Transaction own = client.begin()) {
+            for (Operation operation : everyKindOfRequest(shard, Attempt.first(own.id())))
                 assertDenied(client, shard.table(), shard.shard(), operation);
         }
+    }
+
+    private static List<Operation> everyKindOfRequest(ShardDescriptor shard, Attempt attempt) {
+        List<Mutation> writes = List.of(new Mutation.Put(OWN, OWN));
+        return List.of(
+                new Query.Get(List.of(OWN)),
+                new Query.Scan(Bytes.EMPTY, Bytes.EMPTY, 1, Bytes.EMPTY),
+                new Query.Digest(ReplicaId.NONE, HybridTime.ZERO, Bytes.EMPTY, 1),
+                new Command.ConditionalWrite(TAG, List.of(), writes),
+                new Command.EvaluatedWrite(TAG, writes),
+                read(new ReadTarget.Keys(List.of(OWN))),
+                read(new ReadTarget.Page(KeyRange.ALL, Bytes.EMPTY, 1)),
+                read(new ReadTarget.Recheck(List.of(new KeyRead(OWN, HybridTime.ZERO)), List.of())),
+                new TransactionQuery.ListActivity(),
+                new TransactionQuery.RenewLocks(attempt, List.of(), false),
+                new TransactionCommand.Abort(
+                        TAG, attempt, new TransactionResult.Aborted(ErrorCode.DEADLOCK, "")),
+                new CommitRequest(
+                        attempt,
+                        0,
+                        true,
+                        List.of(),
+                        List.of(shard.shard()),
+                        HybridTime.ZERO,
+                        false),
+                new AdminOperation.CreateTable("new", TablePolicy.DEFAULT),
+                new AdminOperation.DropTable("events"),
+                new AdminOperation.ChangeMembers(0, List.of()),
+                new AdminOperation.TransferLeadership(ReplicaId.NONE),
+                new AdminOperation.RemoveNode(NodeId.NONE),
+                new AdminOperation.ReplaceNode(NodeId.NONE, NodeId.NONE),
+                new AdminOperation.RaiseVersion(1),
+                new AdminOperation.ChangeRoles(
+                        List.of(new RoleChange.AddGrant("nobody", Grant.EVERYTHING))),
+                new AdminOperation.ChangeRoles(
+                        List.of(new RoleChange.SetPassword("root", Optional.empty()))));
     }
 
     @Test
@@ -213,6 +215,61 @@ class AccessIT {
                             List.of(new Mutation.Delete(OWN))));
             assertThat(events.get(OWN).map(Row::value)).contains(OWN);
         }
+    }
+
+    @Test
+    void onlyItsSessionAndAdministratorsEndATransaction() {
+        ShardDescriptor shard = shardOf("events");
+        Grant all = Grant.on(Privilege.ADMINISTER, "events");
+        try (CapstanClient owner = cluster.client(cluster.user("owner", all));
+                CapstanClient other = cluster.client(cluster.user("other", all));
+                Transaction open = owner.begin()) {
+            open.getForUpdate(owner.table("events"), OTHER);
+            open.put(owner.table("events"), OTHER, OTHER);
+            Attempt attempt = Attempt.first(open.id());
+            var lock =
+                    new LockRequest(
+                            attempt, LockMode.EXCLUSIVE, WaitPolicy.WAIT, 1, HybridTime.ZERO);
+            for (Operation operation :
+                    List.of(
+                            new TransactionQuery.Read(
+                                    new ReadTarget.Keys(List.of(OTHER)),
+                                    ReadTime.atLeast(HybridTime.ZERO),
+                                    Optional.of(lock)),
+                            new TransactionQuery.ReleaseLocks(attempt),
+                            new TransactionQuery.RenewLocks(attempt, List.of(), false),
+                            new CommitRequest(
+                                    attempt,
+                                    1,
+                                    true,
+                                    List.of(),
+                                    List.of(shard.shard()),
+                                    HybridTime.ZERO,
+                                    false)))
+                assertDenied(other, shard.table(), shard.shard(), operation);
+            assertDenied(() -> other.transactions().resolve(open.id()));
+            assertThat(other.transactions().list().silentShards()).isEmpty();
+            open.commit();
+            assertThat(other.transactions().resolve(open.id())).isPresent();
+            for (CapstanClient allowed : List.of(owner, cluster.root))
+                try (Transaction unfinished = owner.begin()) {
+                    assertThat(allowed.transactions().resolve(unfinished.id())).isEmpty();
+                }
+        }
+    }
+
+    @Test
+    void aBackupBringsBackDroppedUsersButNoRevokedGrants(@TempDir Path target) {
+        cluster.user("lost", new Grant(READ, "events", PREFIX));
+        cluster.user("kept", Grant.on(READ, "orders"));
+        cluster.run("grant --role kept --to lost");
+        Role before = cluster.root.roles().find("lost").orElseThrow();
+        assertThat(cluster.run("backup create " + target).text()).contains("created");
+        cluster.run("user drop lost");
+        cluster.run("revoke read --table orders --from kept");
+        assertThat(cluster.run("backup restore --users " + target).text()).contains("1 created");
+        assertThat(cluster.root.roles().find("lost")).contains(before);
+        assertThat(cluster.root.roles().permissions("kept").grants()).isEmpty();
     }
 
     @Test

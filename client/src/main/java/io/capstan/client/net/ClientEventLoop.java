@@ -9,6 +9,7 @@ import io.capstan.client.SessionTokenText;
 import io.capstan.client.net.security.ClientLogin;
 import io.capstan.client.net.security.Credentials;
 import io.capstan.client.net.security.SessionSecret;
+import io.capstan.client.net.security.SessionTransactionIds;
 import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
 import io.capstan.core.consistency.Consistency;
@@ -19,6 +20,7 @@ import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.trace.TraceContext;
+import io.capstan.core.transaction.TransactionId;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
@@ -45,6 +47,8 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -73,6 +77,7 @@ final class ClientEventLoop implements NodeConnection.Listener, AutoCloseable {
 
     private final io.netty.channel.EventLoop loop;
     private final Supplier<TraceContext> callerTrace;
+    private final LongFunction<TransactionId> transactionIds;
     private final long origin = System.nanoTime();
 
     /// When everything that this client does must be over, on the clock of [#now].
@@ -125,6 +130,10 @@ final class ClientEventLoop implements NodeConnection.Listener, AutoCloseable {
             connections.put(id, new NodeConnection(id, common, loop, address, this, logins));
         }
         core = newCore(secret, ids, options);
+        transactionIds =
+                credentials.isPresent()
+                        ? new SessionTransactionIds(secret.clientId())::next
+                        : countedIds();
     }
 
     ClientEventLoop(
@@ -141,8 +150,19 @@ final class ClientEventLoop implements NodeConnection.Listener, AutoCloseable {
         NodeId sender = secret.endpoint();
         NodeId contact = new NodeId(FIRST_CONTACT);
         core = newCore(secret, List.of(contact), options);
+        transactionIds = countedIds();
         connections.put(contact, new LocalConnection(node, sender));
         node.connect(sender, frame -> received(contact, frame));
+    }
+
+    private static LongFunction<TransactionId> countedIds() {
+        AtomicLong nonces = new AtomicLong(new SecureRandom().nextLong());
+        return nowMillis -> new TransactionId(nowMillis, nonces.incrementAndGet());
+    }
+
+    /// From any thread.
+    TransactionId newTransactionId(long nowMillis) {
+        return transactionIds.apply(nowMillis);
     }
 
     private static ClientCore newCore(

@@ -23,7 +23,6 @@ import io.capstan.core.transaction.Attempt;
 import io.capstan.core.transaction.TransactionActivity;
 import io.capstan.core.transaction.TransactionId;
 import io.capstan.core.transaction.TransactionLimits;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -33,7 +32,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -49,6 +47,11 @@ public final class Transactions {
         @Nullable Result result() {
             return outcome instanceof Outcome.Done done ? done.result() : null;
         }
+
+        boolean isDenied() {
+            return outcome instanceof Outcome.Refused refused
+                    && refused.code() == ErrorCode.PERMISSION_DENIED;
+        }
     }
 
     private static final TransactionResult.Aborted RESOLVED =
@@ -61,7 +64,6 @@ public final class Transactions {
     private final ClientEventLoop connection;
     private final Duration requestDeadline;
     private volatile boolean hasClusterTime;
-    private final AtomicLong nonces = new AtomicLong(new SecureRandom().nextLong());
 
     Transactions(CapstanClient client, ClientEventLoop connection, Duration requestDeadline) {
         this.client = client;
@@ -71,7 +73,7 @@ public final class Transactions {
 
     Transaction begin(TransactionOptions options) {
         EventLoopPort port = new EventLoopPort(connection, requestDeadline);
-        TransactionId id = new TransactionId(clusterMillis(), nonces.incrementAndGet());
+        TransactionId id = connection.newTransactionId(clusterMillis());
         return new Transaction(
                 port,
                 port.call(() ->
@@ -120,7 +122,7 @@ public final class Transactions {
     }
 
     /// The transactions that hold locks, wait, or are committing. Others exist only in their
-    /// clients.
+    /// clients. Tables that the user may not read are left out.
     public ActivityReport list() {
         List<ShardActivity> activities = new ArrayList<>();
         List<ShardId> silent = new ArrayList<>();
@@ -133,7 +135,7 @@ public final class Transactions {
             else if (answer.outcome() instanceof Outcome.Refused refused
                     && refused.code() == ErrorCode.INCOMPATIBLE_VERSION)
                 throw CapstanException.of(refused);
-            else silent.add(answer.shard());
+            else if (!answer.isDenied()) silent.add(answer.shard());
         }
         activities.sort(Comparator.comparing(each -> each.activity().transaction()));
         return new ActivityReport(activities, silent);
@@ -146,7 +148,8 @@ public final class Transactions {
     }
 
     /// Settles an unknown outcome: like [#findCommit], but if the result is empty, the transaction
-    /// can never commit any more.
+    /// can never commit any more. In a secure cluster, only the client that began it and
+    /// administrators of all tables can abort it.
     public Optional<HybridTime> resolve(TransactionId id) {
         return findCommit(id)
                 .or(() ->

@@ -133,7 +133,7 @@ public final class ClientAccess implements AccessControl {
             return denied(user + " is no longer a user; log in as another one");
         if (!session.owns(request))
             return denied("the request has the id of another session; use your own");
-        return new RequestRules(user, permissions.get(), catalog).refusal(request);
+        return new RequestRules(user, permissions.get(), catalog, request).refusal();
     }
 
     private static Optional<Outcome.Refused> denied(String why) {

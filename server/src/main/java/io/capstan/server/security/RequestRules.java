@@ -5,6 +5,7 @@ import static io.capstan.core.access.Privilege.CREATE;
 import static io.capstan.core.access.Privilege.READ;
 import static io.capstan.core.access.Privilege.WRITE;
 
+import io.capstan.client.net.security.SessionTransactionIds;
 import io.capstan.core.Bytes;
 import io.capstan.core.access.Grant;
 import io.capstan.core.access.Permissions;
@@ -26,6 +27,7 @@ import io.capstan.core.request.Request;
 import io.capstan.core.request.TransactionCommand;
 import io.capstan.core.request.TransactionQuery;
 import io.capstan.core.shard.Partitioning;
+import io.capstan.core.transaction.Attempt;
 import io.capstan.core.transaction.KeyRead;
 import io.capstan.core.transaction.LockMode;
 import io.capstan.core.transaction.PageRead;
@@ -54,16 +56,19 @@ final class RequestRules {
     private final String user;
     private final Permissions permissions;
     private final Catalog catalog;
+    private final Request request;
 
-    RequestRules(String user, Permissions permissions, Catalog catalog) {
+    /// The caller has checked that the request has the id of its session.
+    RequestRules(String user, Permissions permissions, Catalog catalog, Request request) {
+        this.request = request;
         this.user = user;
         this.permissions = permissions;
         this.catalog = catalog;
     }
 
-    Optional<Outcome.Refused> refusal(Request request) {
+    Optional<Outcome.Refused> refusal() {
         try {
-            if (!permissions.include(Grant.EVERYTHING)) check(request);
+            if (!permissions.include(Grant.EVERYTHING)) check();
             return Optional.empty();
         } catch (Denied denied) {
             return Optional.of(
@@ -71,11 +76,11 @@ final class RequestRules {
         }
     }
 
-    private void check(Request request) {
+    private void check() {
         switch (request.operation()) {
-            case Query query when isOpenCatalogRead(target(request), query) -> {}
-            case Query query -> query(table(target(request)), query);
-            case Command command -> command(table(target(request)), command);
+            case Query query when isOpenCatalogRead(target(), query) -> {}
+            case Query query -> query(table(target()), query);
+            case Command command -> command(table(target()), command);
             case CommitRequest commit -> commit(commit);
             case AdminOperation operation -> administer(operation);
         }
@@ -96,14 +101,19 @@ final class RequestRules {
             case Query.Digest _, TransactionQuery.ListActivity _ ->
                     require(Grant.on(READ, table.name()));
             case TransactionQuery.Read read -> read(table, read);
-            case TransactionQuery.RenewLocks _, TransactionQuery.ReleaseLocks _ ->
-                    requireSomeKeys(table);
+            case TransactionQuery.RenewLocks renew -> {
+                requireOwn(renew.attempt());
+                requireSomeKeys(table);
+            }
+            // A user who has just lost its grants should still release its locks.
+            case TransactionQuery.ReleaseLocks release -> requireOwn(release.attempt());
             // A client does not know which shard decided its transaction, and asks all.
             case TransactionQuery.FindOutcome _ -> {}
         }
     }
 
     private void read(TableEntry table, TransactionQuery.Read read) {
+        read.lock().ifPresent(lock -> requireOwn(lock.attempt()));
         if (read.lock().filter(lock -> lock.mode() == LockMode.EXCLUSIVE).isPresent()) {
             if (read.target() instanceof ReadTarget.Keys keys)
                 keys.keys().forEach(key -> require(WRITE, table, key));
@@ -128,7 +138,8 @@ final class RequestRules {
                     write.conditions().forEach(each -> require(READ, table, each.key()));
             case Command.EvaluatedWrite _ -> {}
             // Like FindOutcome, it goes to the shards of all tables.
-            case TransactionCommand.Abort _ -> {
+            case TransactionCommand.Abort abort -> {
+                requireOwn(abort.attempt());
                 if (!permissions.includeSomeTable(WRITE)) require(Grant.on(WRITE, table.name()));
             }
             case Command.Merge _,
@@ -141,6 +152,7 @@ final class RequestRules {
     }
 
     private void commit(CommitRequest commit) {
+        requireOwn(commit.attempt());
         for (CommitRequest.TablePart part : commit.tables()) rows(table(part.table()), part.rows());
         for (ShardId shard : commit.preparedShards()) requireSomeKeys(table(tableOf(shard)));
     }
@@ -184,6 +196,17 @@ final class RequestRules {
                             + Permissions.denial(user, whole));
     }
 
+    private void requireOwn(Attempt attempt) {
+        if (!SessionTransactionIds.belongsTo(request.id().client(), attempt.transaction()))
+            throw new Denied(
+                    ErrorCode.PERMISSION_DENIED,
+                    "transaction "
+                            + attempt.transaction()
+                            + " belongs to another session; an administrator of all tables can"
+                            + " settle it with: capstan txn show "
+                            + attempt.transaction());
+    }
+
     private void requireSomeKeys(TableEntry table) {
         if (!permissions.includeSomeKeys(READ, table.name())
                 && !permissions.includeSomeKeys(WRITE, table.name()))
@@ -200,7 +223,7 @@ final class RequestRules {
     }
 
     /// The router goes by the shard and the coordinator by the table, so the two must agree.
-    private TableId target(Request request) {
+    private TableId target() {
         if (request.shard().isNone()) return request.table();
         TableId table = tableOf(request.shard());
         if (request.table().equals(table) || request.table().equals(NO_TABLE)) return table;

@@ -21,14 +21,14 @@ public record SessionSecret(Bytes value) {
     }
 
     public NodeId endpoint() {
-        return NodeId.client(hash().longAt(0));
+        return NodeId.client(hash(value).longAt(0));
     }
 
     public ClientId clientId() {
-        return new ClientId(hash().longAt(Long.BYTES));
+        return new ClientId(hash(value).longAt(Long.BYTES));
     }
 
-    private Bytes hash() {
+    static Bytes hash(Bytes value) {
         try {
             return Bytes.wrap(MessageDigest.getInstance("SHA-256").digest(value.toArray()));
         } catch (NoSuchAlgorithmException e) {
