@@ -9,8 +9,8 @@ import java.util.stream.Stream;
 /// A privilege on the keys with `prefix` in some tables.
 ///
 /// `tables` is the name of a key-value table, or `DATABASE/SCHEMA/TABLE` for SQL. A final `*`
-/// stands for any rest of such a name. Only [#ALL_TABLES] covers both kinds, and the key-value
-/// tables in which SQL stores its rows.
+/// stands for any rest of such a name. Only [#ALL_TABLES] covers both kinds, `system`, and the
+/// key-value tables in which SQL stores its rows.
 public record Grant(Privilege privilege, String tables, Bytes prefix) {
     public static final String ALL_TABLES = "*";
 
@@ -48,7 +48,8 @@ public record Grant(Privilege privilege, String tables, Bytes prefix) {
         return tables.endsWith("*")
                 && name.regionMatches(0, tables, 0, tables.length() - 1)
                 && name.contains("/") == tables.contains("/")
-                && !name.startsWith(SQL_STORAGE);
+                && !name.startsWith(SQL_STORAGE)
+                && !name.equals(MONITORING.tables);
     }
 
     /// Why this cannot be granted; empty if it can.

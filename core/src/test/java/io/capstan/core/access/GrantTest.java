@@ -18,6 +18,7 @@ class GrantTest {
         "*, shop/public/t, true",
         "*, sql.shop, true",
         "s*, sql.shop, false",
+        "s*, system, false",
         "s*, shop/public/t, false",
         "shop/*, shop/public/t, true",
         "shop/*, shop2/public/t, false",
