@@ -42,10 +42,12 @@ final class NodeProcess {
     /// Starts it; does not wait.
     synchronized void start(List<String> command) {
         try {
-            Process started =
+            ProcessBuilder builder =
                     new ProcessBuilder(command)
-                            .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()))
-                            .start();
+                            .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()));
+            // The user's shell may be set up for a secure cluster, and this one is not.
+            builder.environment().remove("CAPSTAN_CERTS");
+            Process started = builder.start();
             started.getOutputStream().close();
             process = started;
             stopped = false;
