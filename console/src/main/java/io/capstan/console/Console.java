@@ -33,8 +33,8 @@ public final class Console implements ConsoleHandler {
     /// Only the console's own files may run, and no script may turn text into markup.
     private static final String CONTENT_POLICY =
             "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src"
-                + " 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none';"
-                + " require-trusted-types-for 'script'";
+                    + " 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none';"
+                    + " require-trusted-types-for 'script'";
 
     private final RequestGuard guard;
     private final Routes routes;

@@ -86,7 +86,7 @@ public record DemoSecurity(Path folder) {
         return List.of(
                 "export CAPSTAN_CERTS=" + quoted(folder) + " PGSSLMODE=verify-full",
                 "export PGSSLROOTCERT=\"$CAPSTAN_CERTS/ca.crt\" PGPASSWORD=$(cat"
-                    + " \"$CAPSTAN_CERTS/password\")",
+                        + " \"$CAPSTAN_CERTS/password\")",
                 "export CAPSTAN_PASSWORD=$PGPASSWORD   # of the user "
                         + USER
                         + ", also for the console");

@@ -102,7 +102,7 @@ public final class ClusterAccess implements AutoCloseable {
         if (node.state() != RestartableNode.State.RUNNING)
             throw Refusal.silent(
                     "the fault lab has stopped or paused this node; heal it, or use another node's"
-                        + " console");
+                            + " console");
         var session =
                 new SessionRequest(
                         tls().isPresent() ? request.caller().user() : SQL_USER,

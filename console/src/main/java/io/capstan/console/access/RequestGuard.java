@@ -76,7 +76,7 @@ public final class RequestGuard {
                 if (!settings.faultsAllowed())
                     throw Refusal.forbidden(
                             "this node does not allow faults; use `capstan demo`, or start every"
-                                + " node of a test cluster with --faults-allowed");
+                                    + " node of a test cluster with --faults-allowed");
             }
         }
     }
@@ -95,8 +95,8 @@ public final class RequestGuard {
                 if ((proxied || !listensOnLoopback) && security.get().isEmpty())
                     throw Refusal.forbidden(
                             "the console shows no rows, because other machines can reach this admin"
-                                + " port; set console.rows = on if all who reach it may read and"
-                                + " change all data");
+                                    + " port; set console.rows = on if all who reach it may read and"
+                                    + " change all data");
             }
         }
     }

@@ -26,7 +26,7 @@ public record ConsoleSettings(RowAccess rows, boolean faultsAllowed, List<String
                     new EnumType<>(RowAccess.class),
                     RowAccess.LOCAL,
                     "Whether the web console reads and changes rows and runs SQL. local: only if"
-                        + " admin.listen is a loopback address or the node is secure.");
+                            + " admin.listen is a loopback address or the node is secure.");
 
     private static final Setting<String> URL =
             Setting.of(
@@ -35,7 +35,7 @@ public record ConsoleSettings(RowAccess rows, boolean faultsAllowed, List<String
                     new HttpUrlType(),
                     new DefaultValue.None<>(),
                     "The URL of the web console, if its host is not localhost, an IP address or the"
-                        + " name that the node publishes.");
+                            + " name that the node publishes.");
 
     private static final Setting<Boolean> FAULTS_ALLOWED =
             Setting.of(
@@ -44,7 +44,7 @@ public record ConsoleSettings(RowAccess rows, boolean faultsAllowed, List<String
                     new SwitchType(),
                     new DefaultValue.Fixed<>(false),
                     "Allow the console's fault lab to stop this node and to cut its links. For test"
-                        + " clusters only.");
+                            + " clusters only.");
 
     static final List<Setting<?>> ALL = List.of(ROWS, URL, FAULTS_ALLOWED);
 

@@ -38,7 +38,7 @@ public final class Logins {
                                         new ConnectionRefused(
                                                 RefusalReason.LOGIN,
                                                 "log in with a password, or with a certificate"
-                                                    + " from: capstan cert create-client USER")));
+                                                        + " from: capstan cert create-client USER")));
         if (roles.current().user(caller.user()).isPresent()) return caller;
         throw refusal(
                 caller,

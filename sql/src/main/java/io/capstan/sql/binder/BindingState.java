@@ -148,11 +148,11 @@ final class BindingState {
         return slots.allocate();
     }
 
-    /// A relation behind a view is found in that view's namespace.
     void require(Privilege privilege, Relation relation) {
         requirements.add(new BoundStatement.Requirement(privilege, relation));
     }
 
+    /// A relation behind a view is found in that view's namespace.
     void noteRelation(Relation relation, Namespace foundIn) {
         require(Privilege.READ, relation);
         relations.put(relation.oid(), relation);
