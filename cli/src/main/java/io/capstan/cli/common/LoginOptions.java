@@ -80,7 +80,7 @@ public final class LoginOptions {
         throw new CredentialsException(
                 "there is neither "
                         + certificate
-                        + " nor a password; use --password-file or CAPSTAN_PASSWORD, or another"
-                        + " --user");
+                        + " nor a password, and no prompt with redirected input or output;"
+                        + " use --password-file or CAPSTAN_PASSWORD, or another --user");
     }
 }

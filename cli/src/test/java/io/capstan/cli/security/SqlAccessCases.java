@@ -82,6 +82,10 @@ abstract class SqlAccessCases {
                 "create table own.copied as select * from hidden",
                 "create view own.through as select * from hidden; select * from own.through",
                 "create table own.child (id int references hidden)",
+                "create table own.counted (id int default nextval('hidden_id_seq'))",
+                "alter table own.base alter id set default nextval('hidden_id_seq')",
+                "alter table own.base add n int default nextval('hidden_id_seq') + 1;"
+                        + " insert into own.base values (1)",
                 "drop table own.base cascade",
                 "alter schema spare rename to other",
                 "create database other",
@@ -112,6 +116,17 @@ abstract class SqlAccessCases {
                                         + " pg_roles where rolname = user"))
                 .isEqualTo("(t,f,f)");
         cluster.awaitAudit("started: DROP TABLE capstan/own/things");
+    }
+
+    @Test
+    void privilegeFunctionsAnswerForOtherRoles() throws SQLException {
+        assertThat(
+                        run(
+                                admin,
+                                "select (has_table_privilege('shop', 'hidden', 'select'),"
+                                        + " pg_has_role('shop', 'viewers', 'member'),"
+                                        + " pg_has_role('shop', 'dba', 'member'))"))
+                .isEqualTo("(f,t,f)");
     }
 
     @Test

@@ -6,8 +6,11 @@ import static io.capstan.core.access.Privilege.READ;
 import static io.capstan.core.access.Privilege.WRITE;
 
 import io.capstan.core.access.Grant;
+import io.capstan.core.access.Privilege;
 import io.capstan.sql.schema.CatalogEntry;
+import io.capstan.sql.schema.ColumnDefault;
 import io.capstan.sql.schema.ForeignKey;
+import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.syntax.Ddl;
 import io.capstan.sql.syntax.QualifiedName;
@@ -42,7 +45,7 @@ record SchemaRules(GrantNames before) {
     }
 
     List<Grant> forRemoval(int oid) {
-        return oldName(oid).map(name -> Grant.on(ADMINISTER, name)).stream().toList();
+        return onExisting(oid, ADMINISTER);
     }
 
     List<Grant> forEdit(CatalogEntry entry, GrantNames now) {
@@ -50,17 +53,36 @@ record SchemaRules(GrantNames before) {
         Optional<String> name = now.ofEntry(entry);
         if (name.isPresent() && !name.equals(oldName(entry.oid())))
             needed.addAll(create(name.get()));
-        // A foreign key reveals the parent's keys, and keeps others from deleting them.
-        if (entry instanceof TableDefinition table)
+        if (entry instanceof TableDefinition table) {
+            // A foreign key reveals the parent's keys, and keeps others from deleting them.
             for (ForeignKey key : table.foreignKeys())
-                if (isNew(key))
-                    oldName(key.parentOid())
-                            .ifPresent(parent ->
-                                    needed.addAll(
-                                            List.of(
-                                                    Grant.on(READ, parent),
-                                                    Grant.on(WRITE, parent))));
+                if (isNew(key)) needed.addAll(onExisting(key.parentOid(), READ, WRITE));
+            // Inserts draw from a default's sequence without a further check.
+            for (int oid : newDefaultSequences(table)) needed.addAll(onExisting(oid, WRITE));
+        }
         return needed;
+    }
+
+    private List<Integer> newDefaultSequences(TableDefinition table) {
+        List<Integer> oids = defaultSequences(table);
+        if (before.names().catalog().entry(table.oid()).orElse(null) instanceof TableDefinition old)
+            oids.removeAll(defaultSequences(old));
+        return oids;
+    }
+
+    private static List<Integer> defaultSequences(TableDefinition table) {
+        List<Integer> oids = new ArrayList<>();
+        for (TableColumn column : table.columns())
+            if (column.defaultValue() instanceof ColumnDefault.Value value
+                    && value.sequenceOid() != 0) oids.add(value.sequenceOid());
+        return oids;
+    }
+
+    /// None for an entry that the statement itself creates.
+    private List<Grant> onExisting(int oid, Privilege... privileges) {
+        return oldName(oid).stream()
+                .flatMap(name -> Stream.of(privileges).map(each -> Grant.on(each, name)))
+                .toList();
     }
 
     private boolean isNew(ForeignKey key) {

@@ -71,11 +71,11 @@ public final class SessionAccess {
         if (policy != null) rules(before).forRemoval(oid).forEach(policy::require);
     }
 
-    public boolean has(Privilege privilege, CatalogEntry entry) {
+    public boolean has(String role, Privilege privilege, CatalogEntry entry) {
         return policy == null
                 || names().ofEntry(entry)
                         .filter(name ->
-                                roles().permissions(user).include(Grant.on(privilege, name)))
+                                roles().permissions(role).include(Grant.on(privilege, name)))
                         .isPresent();
     }
 

@@ -134,7 +134,7 @@ final class SessionValues implements FunctionContext, SystemSession {
     }
 
     @Override
-    public boolean has(Privilege privilege, CatalogEntry entry) {
-        return context.access().has(privilege, entry);
+    public boolean has(String role, Privilege privilege, CatalogEntry entry) {
+        return context.access().has(role, privilege, entry);
     }
 }

@@ -1,6 +1,9 @@
 package io.capstan.sql.system;
 
+import io.capstan.core.access.Grant;
 import io.capstan.core.access.Privilege;
+import io.capstan.core.access.Role;
+import io.capstan.core.access.Roles;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.function.Arguments;
@@ -14,8 +17,8 @@ import java.util.Locale;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// `has_table_privilege` and its like. They answer for the session's user. For databases, roles and
-/// system objects, the answer is true once they are known to exist.
+/// `has_table_privilege` and its like. For databases and system objects, the answer is true once
+/// they are known to exist.
 final class PrivilegeFunctions {
     private PrivilegeFunctions() {}
 
@@ -50,6 +53,9 @@ final class PrivilegeFunctions {
         CatalogObjects objects = CatalogObjects.of(a.context());
         checkRoleAndPrivileges(objects.session(), a, privileges);
         Object object = a.value(a.count() - 2);
+        String role = a.count() == 3 ? a.text(0) : objects.session().user();
+        if (kind == TypeKind.REGROLE && object instanceof String other)
+            return isMember(objects.session().roles(), role, other);
         long oid =
                 object instanceof String name
                         ? ObjectNames.oid(
@@ -58,20 +64,34 @@ final class PrivilegeFunctions {
                                 kind == TypeKind.REGCLASS ? name : Identifiers.quote(name))
                         : (Long) object;
         if (ObjectNames.findName(objects, kind, oid).isEmpty()) return null;
+        // Only the session's user can be found by its oid.
+        if (kind == TypeKind.REGROLE)
+            return isMember(objects.session().roles(), role, objects.session().user());
         CatalogEntry entry = objects.session().catalog().entry((int) oid).orElse(null);
         return entry == null
                 || Stream.of(a.text(a.count() - 1).split(",", -1))
-                        .anyMatch(word -> has(objects.session(), word.strip(), entry));
+                        .anyMatch(word -> has(objects.session(), role, word.strip(), entry));
     }
 
-    private static boolean has(SystemSession session, String word, CatalogEntry entry) {
+    private static boolean isMember(Roles roles, String role, String other) {
+        Role wanted =
+                roles.find(other)
+                        .orElseThrow(() ->
+                                ObjectNames.missing(SqlState.UNDEFINED_OBJECT, "role", other));
+        return roles.withInherited(role).contains(wanted)
+                || roles.permissions(role).include(Grant.EVERYTHING);
+    }
+
+    private static boolean has(
+            SystemSession session, String role, String word, CatalogEntry entry) {
         return switch (word.toLowerCase(Locale.ROOT)) {
-            case "select" -> session.has(Privilege.READ, entry);
-            case "create" -> session.has(Privilege.CREATE, entry);
-            case "insert", "update", "delete", "references" -> session.has(Privilege.WRITE, entry);
+            case "select" -> session.has(role, Privilege.READ, entry);
+            case "create" -> session.has(role, Privilege.CREATE, entry);
+            case "insert", "update", "delete", "references" ->
+                    session.has(role, Privilege.WRITE, entry);
             case "usage" ->
-                    entry instanceof SchemaDefinition || session.has(Privilege.WRITE, entry);
-            default -> session.has(Privilege.ADMINISTER, entry);
+                    entry instanceof SchemaDefinition || session.has(role, Privilege.WRITE, entry);
+            default -> session.has(role, Privilege.ADMINISTER, entry);
         };
     }
 
@@ -86,7 +106,7 @@ final class PrivilegeFunctions {
     }
 
     private static void checkRoleAndPrivileges(SystemSession session, Arguments a, String known) {
-        if (a.count() == 3 && !a.text(0).equals(session.user())) {
+        if (a.count() == 3 && session.roles().find(a.text(0)).isEmpty()) {
             throw ObjectNames.missing(SqlState.UNDEFINED_OBJECT, "role", a.text(0));
         }
         for (String privilege : a.text(a.count() - 1).split(",", -1)) {

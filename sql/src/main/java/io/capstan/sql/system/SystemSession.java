@@ -22,8 +22,8 @@ public interface SystemSession {
 
     Roles roles();
 
-    /// Whether the user has the privilege on a schema or relation.
-    boolean has(Privilege privilege, CatalogEntry entry);
+    /// Whether the role has the privilege on a schema or relation.
+    boolean has(String role, Privilege privilege, CatalogEntry entry);
 
     String database();
 
