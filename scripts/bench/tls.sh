@@ -1,10 +1,11 @@
 #!/usr/bin/env bash
 # The price of security: puts and gets with 64 in flight, on three insecure processes and on three with TLS whose
-# client has a password and a grant on one table. The clusters take turns. Takes under three minutes.
-#   scripts/bench/tls.sh [ROUNDS [SECONDS]]    rounds (2); each cell warms up and then counts this long (4)
+# client has a password and a grant on one table. The clusters take turns. Takes about four minutes.
+#   scripts/bench/tls.sh [ROUNDS [SECONDS]]    rounds (2); each cell warms up this long (10), and counts for 4 s
+# Each cell has a new client, whose AES-GCM is slow until the optimizing compiler has reached it.
 set -eu
 . "$(dirname "${BASH_SOURCE[0]}")/cluster.sh"
-rounds=${1:-2} seconds=${2:-4}
+rounds=${1:-2} seconds=${2:-10}
 unset CAPSTAN_CERTS
 declare -A leader=()
 
@@ -18,7 +19,7 @@ cell() { # KIND OP
     local certs=
     [ "$1" = plain ] || certs=$CAPSTAN_CERTS
     CAPSTAN_CERTS=$certs CAPSTAN_USER=app on "${leader[$1]}" bench kv --table bench --op "$2" --json --in-flight 64 \
-        --keys 10000 --warm "${seconds}s" --count "${seconds}s"
+        --keys 10000 --warm "${seconds}s" --count 4s
 }
 
 CAPSTAN_JAVA_OPTS=${CAPSTAN_JAVA_OPTS:--Xms512m -Xmx512m}
@@ -41,8 +42,8 @@ on 4 grant read,write --table bench --to app >/dev/null
 machine
 echo '| round | operation | ops/s without TLS | with TLS and password | ratio | errors |'
 echo '| --- | --- | --- | --- | --- | --- |'
-for round in warm-up $(seq "$rounds"); do
-    for op in put get; do
+for op in put get; do
+    for round in warm-up $(seq "$rounds"); do
         plain=$(cell plain "$op") secure=$(cell secure "$op")
         without=$(figure %.0f throughput "$plain") with=$(figure %.0f throughput "$secure")
         printf '| %s | %s | %s | %s | %s | %s, %s |\n' "$round" "$op" "$without" "$with" \
