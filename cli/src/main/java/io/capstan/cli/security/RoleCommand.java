@@ -22,7 +22,9 @@ public final class RoleCommand extends RoleSubcommands {
             name = "create",
             description = "Creates a role, which cannot log in.",
             mixinStandardHelpOptions = true)
-    int create(@Mixin ServerOptions server, @Parameters(paramLabel = "NAME") String name) {
+    int create(
+            @Mixin ServerOptions server,
+            @Parameters(paramLabel = "NAME", description = "The new role.") String name) {
         return change(server, "created role " + name, new RoleChange.Create(name, false));
     }
 }

@@ -30,7 +30,9 @@ abstract class RoleSubcommands {
             name = "drop",
             description = "Drops a user or role. Open connections lose its grants.",
             mixinStandardHelpOptions = true)
-    int drop(@Mixin ServerOptions server, @Parameters(paramLabel = "NAME") String name) {
+    int drop(
+            @Mixin ServerOptions server,
+            @Parameters(paramLabel = "NAME", description = "The user or role.") String name) {
         return change(server, "dropped " + name, new RoleChange.Drop(name, false));
     }
 

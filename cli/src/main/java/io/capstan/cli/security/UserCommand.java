@@ -66,7 +66,7 @@ public final class UserCommand extends RoleSubcommands {
     int create(
             @Mixin ServerOptions server,
             @Mixin NewPassword password,
-            @Parameters(paramLabel = "NAME") String name) {
+            @Parameters(paramLabel = "NAME", description = "The user.") String name) {
         return change(
                 server,
                 "created user " + name,
@@ -81,7 +81,7 @@ public final class UserCommand extends RoleSubcommands {
     int password(
             @Mixin ServerOptions server,
             @Mixin NewPassword password,
-            @Parameters(paramLabel = "NAME") String name) {
+            @Parameters(paramLabel = "NAME", description = "The user.") String name) {
         return change(server, "changed the password of " + name, password.changeFor(name));
     }
 }
