@@ -158,6 +158,7 @@ class AccessIT {
                         false),
                 new AdminOperation.CreateTable("new", TablePolicy.DEFAULT),
                 new AdminOperation.DropTable("events"),
+                new AdminOperation.AlterTable("events", TablePolicy.DEFAULT, TablePolicy.DEFAULT),
                 new AdminOperation.ChangeMembers(0, List.of()),
                 new AdminOperation.TransferLeadership(ReplicaId.NONE),
                 new AdminOperation.RemoveNode(NodeId.NONE),

@@ -24,6 +24,10 @@ public sealed interface ActorEvent {
     /// another replica. The cause is a bug or a disk that loses data.
     record RowsRepaired(int rows, ReplicaId from) implements ActorEvent {}
 
+    /// For this step of a policy change, the publisher has durably copied what it lacked from all
+    /// other members.
+    record RowsCompared(long step) implements ActorEvent {}
+
     record TraceRecorded(TraceEvent event) implements ActorEvent {}
 
     record MarkReached(CoverageMark mark) implements ActorEvent {}

@@ -3,6 +3,7 @@ package io.capstan.core.actor;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.log.FetchResult;
+import io.capstan.core.policy.PolicyChange;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Request;
 import io.capstan.core.shard.Position;
@@ -43,6 +44,10 @@ public sealed interface Input<M extends Message> {
     /// The system group has changed this shard's descriptor. Only for protocols whose members the
     /// system group decides.
     record DescriptorChanged<M extends Message>(ShardDescriptor descriptor) implements Input<M> {}
+
+    /// The change of the table's policy has reached another stage. A replica of a table that was
+    /// ever altered also gets this when it starts, before any request or message.
+    record PolicyChanged<M extends Message>(PolicyChange change) implements Input<M> {}
 
     record PressureChanged<M extends Message>(ResourcePressure pressure) implements Input<M> {}
 }

@@ -3,6 +3,7 @@ package io.capstan.core.catalog;
 import io.capstan.core.Bytes;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
+import io.capstan.core.id.TableId;
 
 /// The keys of the system table.
 ///
@@ -10,6 +11,8 @@ import io.capstan.core.id.ShardId;
 /// | --- | --- |
 /// | `table/` name | [TableEntry] |
 /// | `table_commit_wait/` name | empty; the row exists if the table has `commit_wait=on` |
+/// | `table_policy/` id in eight bytes | the table's latest [io.capstan.core.policy.PolicyChange] |
+/// | `confirmed/` node id in eight bytes | [ConfirmedSteps] |
 /// | `shard/` id in eight bytes | a [io.capstan.core.shard.ShardDescriptor] |
 /// | `node/` id in eight bytes | [NodeEntry] |
 /// | `gone/` id in eight bytes | the [NodeEntry] of a node that was removed; never deleted |
@@ -25,6 +28,12 @@ public final class CatalogKeys {
     /// The prefix of the keys that mark tables with commit wait. It sorts after [#TABLES], so a
     /// scan that has found a new table also finds its mark.
     public static final Bytes COMMIT_WAIT = Bytes.utf8("table_commit_wait/");
+
+    /// The prefix of the keys of policy changes.
+    public static final Bytes POLICY_CHANGES = Bytes.utf8("table_policy/");
+
+    /// The prefix of the keys under which nodes confirm the steps of policy changes.
+    public static final Bytes CONFIRMED = Bytes.utf8("confirmed/");
 
     /// The prefix of shard keys.
     public static final Bytes SHARDS = Bytes.utf8("shard/");
@@ -53,6 +62,14 @@ public final class CatalogKeys {
 
     public static Bytes commitWait(String table) {
         return COMMIT_WAIT.concat(Bytes.utf8(table));
+    }
+
+    public static Bytes policyChange(TableId table) {
+        return POLICY_CHANGES.concat(Bytes.ofLong(table.value()));
+    }
+
+    public static Bytes confirmed(NodeId node) {
+        return CONFIRMED.concat(Bytes.ofLong(node.value()));
     }
 
     public static Bytes shard(ShardId shard) {
@@ -89,5 +106,10 @@ public final class CatalogKeys {
 
     public static boolean isJob(Bytes key) {
         return key.startsWith(JOBS) && key.length() == JOBS.length() + Long.BYTES;
+    }
+
+    public static boolean isPolicyChange(Bytes key) {
+        return key.startsWith(POLICY_CHANGES)
+                && key.length() == POLICY_CHANGES.length() + Long.BYTES;
     }
 }

@@ -25,7 +25,10 @@ public enum Feature {
     COMMIT_WAIT(4),
 
     /// Puts with an expiry of their own, their stored versions, and results with such rows.
-    ROW_EXPIRY(4);
+    ROW_EXPIRY(4),
+
+    /// Changes of a table's policy. An older node would keep the policy that it read first.
+    POLICY_CHANGES(5);
 
     private final int since;
 

@@ -39,6 +39,12 @@ public sealed interface AdminOperation extends Operation {
         }
     }
 
+    /// Begins to change a table's policy, if that still is `from`. The answer is [Result.Rows] with
+    /// the row `table_policy/<id>`; the change continues after it. A request for the policy that
+    /// the latest change leads to returns that change.
+    record AlterTable(String name, TablePolicy from, TablePolicy to)
+            implements ClusterAdminOperation {}
+
     /// Drops a table by deleting its row and those of its shards. Every node then closes its
     /// replicas and frees their storage. The answer is [Result.Rows] with the deleted row.
     record DropTable(String name) implements ClusterAdminOperation {}

@@ -134,6 +134,11 @@ public enum ErrorCode {
             Retry.AFTER_CHECK,
             "The node cannot replace the other: it is not alive, or it holds the same shards.",
             "Choose a node that is alive and has just joined."),
+    ALTER_REFUSED(
+            1309,
+            Retry.AFTER_CHECK,
+            "The table's policy cannot change now: another change came first, or a node is down.",
+            "Check `capstan table show` and `capstan status`, then retry."),
     KEY_TOO_LARGE(
             1401, Retry.NEVER, "A key exceeds the limit in the message.", "Use a shorter key."),
     VALUE_TOO_LARGE(

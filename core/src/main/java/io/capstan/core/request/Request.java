@@ -57,6 +57,10 @@ public record Request(
                 tag, relay, table, shard, epoch, level, replicaCount, token, trace, operation);
     }
 
+    public Request withReplicaCount(ReplicaCount count) {
+        return new Request(tag, origin, table, shard, epoch, level, count, token, trace, operation);
+    }
+
     /// The same request, recorded in this trace.
     public Request withTrace(TraceContext context) {
         return new Request(

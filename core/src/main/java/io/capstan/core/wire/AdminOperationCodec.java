@@ -18,6 +18,7 @@ public enum AdminOperationCodec implements Codec<AdminOperation> {
     private static final int REMOVE_NODE = 6;
     private static final int RAISE_VERSION = 7;
     private static final int CHANGE_ROLES = 9;
+    private static final int ALTER_TABLE = 10;
 
     @Override
     public void write(AdminOperation value, WireWriter out) {
@@ -34,6 +35,10 @@ public enum AdminOperationCodec implements Codec<AdminOperation> {
                             boolean levelNamed) -> {
                 TablePolicyCodec.INSTANCE.write(policy, out.u8(CREATE_TABLE).text(name));
                 out.bool(levelNamed);
+            }
+            case AdminOperation.AlterTable(String name, TablePolicy from, TablePolicy to) -> {
+                TablePolicyCodec.INSTANCE.write(from, out.u8(ALTER_TABLE).text(name));
+                TablePolicyCodec.INSTANCE.write(to, out);
             }
             case AdminOperation.DropTable(String name) -> out.u8(DROP_TABLE).text(name);
             case AdminOperation.ReplaceNode(NodeId node, NodeId replacement) ->
@@ -58,6 +63,11 @@ public enum AdminOperationCodec implements Codec<AdminOperation> {
             case CREATE_TABLE ->
                     new AdminOperation.CreateTable(
                             in.text(), TablePolicyCodec.INSTANCE.read(in), in.bool());
+            case ALTER_TABLE ->
+                    new AdminOperation.AlterTable(
+                            in.text(),
+                            TablePolicyCodec.INSTANCE.read(in),
+                            TablePolicyCodec.INSTANCE.read(in));
             case DROP_TABLE -> new AdminOperation.DropTable(in.text());
             case REPLACE_NODE ->
                     new AdminOperation.ReplaceNode(new NodeId(in.i64()), new NodeId(in.i64()));

@@ -6,6 +6,7 @@ import io.capstan.core.catalog.JobEntry;
 import io.capstan.core.catalog.JobEntryCodec;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.NodeEntryCodec;
+import io.capstan.core.catalog.PolicyChangeCodec;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.catalog.TableEntryCodec;
 import io.capstan.core.consistency.Consistency;
@@ -13,6 +14,7 @@ import io.capstan.core.consistency.SessionToken;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.log.Entry;
 import io.capstan.core.log.SnapshotChunk;
+import io.capstan.core.policy.PolicyChange;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.CommitRequest;
@@ -49,6 +51,7 @@ final class CodecCases {
                     new CodecCase<>(Mutation.class, MutationCodec.INSTANCE),
                     new CodecCase<>(Query.class, QueryCodec.INSTANCE),
                     new CodecCase<>(AdminOperation.class, AdminOperationCodec.INSTANCE),
+                    new CodecCase<>(PolicyChange.class, PolicyChangeCodec.INSTANCE),
                     new CodecCase<>(Role.class, RoleCodec.INSTANCE),
                     new CodecCase<>(RoleChange.class, RoleChangeCodec.INSTANCE),
                     new CodecCase<>(

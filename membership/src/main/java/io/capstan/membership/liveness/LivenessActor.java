@@ -149,6 +149,7 @@ public final class LivenessActor implements Actor<LivenessMessage> {
                     Input.FetchCompleted<LivenessMessage> _,
                     Input.PeerLivenessChanged<LivenessMessage> _,
                     Input.DescriptorChanged<LivenessMessage> _,
+                    Input.PolicyChanged<LivenessMessage> _,
                     Input.PressureChanged<LivenessMessage> _ -> {
                 // It asks for nothing and persists nothing; a pressed disk does not make it mute.
             }

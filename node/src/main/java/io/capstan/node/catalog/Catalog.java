@@ -2,20 +2,24 @@ package io.capstan.node.catalog;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.CatalogKeys;
+import io.capstan.core.catalog.ConfirmedSteps;
 import io.capstan.core.catalog.JobEntry;
 import io.capstan.core.catalog.JobEntryCodec;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.NodeEntryCodec;
+import io.capstan.core.catalog.PolicyChangeCodec;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.catalog.TableEntryCodec;
 import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.consistency.QuorumPolicy;
+import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.format.ClusterVersion;
 import io.capstan.core.format.Feature;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.policy.Guarantees;
+import io.capstan.core.policy.PolicyChange;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.shard.ShardDescriptor;
@@ -23,6 +27,7 @@ import io.capstan.core.wire.MalformedDataException;
 import io.capstan.core.wire.ShardDescriptorCodec;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -36,7 +41,7 @@ import java.util.TreeMap;
 ///
 /// Invariants
 /// 1. The version never falls.
-/// 2. A shard's row never returns to an older epoch.
+/// 2. A shard's row never returns to an older epoch, nor a policy change to an earlier step.
 /// 3. A removed node stays removed: an older state of the table, read again after a restart, does
 ///    not bring it back.
 public final class Catalog {
@@ -49,6 +54,7 @@ public final class Catalog {
     private final SortedMap<NodeId, NodeEntry> nodes = new TreeMap<>();
     private final SortedMap<NodeId, NodeEntry> removed = new TreeMap<>();
     private final SortedMap<Long, JobEntry> jobs = new TreeMap<>();
+    private final SortedMap<TableId, PolicyChange> policyChanges = new TreeMap<>();
     private long version;
     private long changes;
 
@@ -119,6 +125,28 @@ public final class Catalog {
     /// version cannot read its policy.
     public Optional<Guarantees> guarantees(TableId id) {
         return Optional.ofNullable(guarantees.get(id));
+    }
+
+    /// The latest change of the table's policy; empty if it was never altered.
+    public Optional<PolicyChange> policyChange(TableId id) {
+        return Optional.ofNullable(policyChanges.get(id));
+    }
+
+    public List<PolicyChange> runningPolicyChanges() {
+        return policyChanges.values().stream()
+                .filter(change -> change.isRunning() && tablesById.containsKey(change.table()))
+                .toList();
+    }
+
+    /// The policy that the table's replicas use. During a change it differs from the table's own.
+    public Optional<TablePolicy> replicaPolicy(TableId id) {
+        return table(id)
+                .map(table ->
+                        policyChange(id).map(PolicyChange::replicaPolicy).orElse(table.policy()));
+    }
+
+    ConfirmedSteps confirmedBy(NodeId node) {
+        return new ConfirmedSteps(row(CatalogKeys.confirmed(node)).orElse(Bytes.EMPTY));
     }
 
     public Collection<TableEntry> tables() {
@@ -245,6 +273,8 @@ public final class Catalog {
         try {
             if (CatalogKeys.isShard(key) && !putShard(ShardDescriptorCodec.INSTANCE.decode(value)))
                 return false;
+            if (CatalogKeys.isPolicyChange(key)
+                    && !putPolicyChange(PolicyChangeCodec.INSTANCE.decode(value))) return false;
             if (CatalogKeys.isTable(key)) putTable(TableEntryCodec.INSTANCE.decode(value));
             if (CatalogKeys.isNode(key)) putNode(NodeEntryCodec.INSTANCE.decode(value));
             if (CatalogKeys.isJob(key)) putJob(JobEntryCodec.INSTANCE.decode(value));
@@ -264,6 +294,13 @@ public final class Catalog {
         shards.put(descriptor.shard(), descriptor);
         ranges.computeIfAbsent(descriptor.table(), t -> new TreeMap<>())
                 .put(descriptor.range().from(), descriptor);
+        return true;
+    }
+
+    private boolean putPolicyChange(PolicyChange change) {
+        PolicyChange known = policyChanges.get(change.table());
+        if (known != null && known.step() > change.step()) return false;
+        policyChanges.put(change.table(), change);
         return true;
     }
 
@@ -302,6 +339,12 @@ public final class Catalog {
 
     private boolean removeRow(Bytes key) {
         if (CatalogKeys.isRemovedNode(key)) return false;
+        if (CatalogKeys.isPolicyChange(key)) {
+            TableId table = new TableId(key.longAt(CatalogKeys.POLICY_CHANGES.length()));
+            // The row goes only after its table; an older state of the system table may lack it.
+            if (tablesById.containsKey(table)) return false;
+            policyChanges.remove(table);
+        }
         if (CatalogKeys.isShard(key)) {
             ShardDescriptor gone =
                     shards.remove(new ShardId(key.longAt(CatalogKeys.SHARDS.length())));

@@ -24,6 +24,7 @@ interface CatalogActor extends Actor<NoMessage> {
             case Input.FetchCompleted<NoMessage> ignored -> {}
             case Input.PeerLivenessChanged<NoMessage> ignored -> {}
             case Input.DescriptorChanged<NoMessage> ignored -> {}
+            case Input.PolicyChanged<NoMessage> ignored -> {}
             case Input.PressureChanged<NoMessage> ignored -> {}
         }
     }

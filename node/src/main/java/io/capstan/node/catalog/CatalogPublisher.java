@@ -5,12 +5,14 @@ import io.capstan.core.actor.ActorStatus;
 import io.capstan.core.actor.Outbox;
 import io.capstan.core.actor.Timer;
 import io.capstan.core.catalog.CatalogKeys;
+import io.capstan.core.catalog.ConfirmedSteps;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.NodeEntryCodec;
 import io.capstan.core.format.ClusterVersion;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.id.ShardId;
+import io.capstan.core.policy.PolicyChange;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Outcome;
@@ -29,7 +31,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /// Publishes in the system table what this node is responsible for: the bootstrap rows (as the
-/// first leader of the system group), the node's own row, and the rows of the shards it leads.
+/// first leader of the system group), the node's own row, the steps of policy changes that it has
+/// completed, and the rows of the shards it leads.
 ///
 /// It compares the actual state with the catalog and writes the differences, one conditional change
 /// per key, until there are none. If a shard's log decides its members, the row follows the log.
@@ -55,6 +58,7 @@ public final class CatalogPublisher implements CatalogActor {
     private final SortedMap<ShardId, ShardDescriptor> committed = new TreeMap<>();
     private final SortedMap<ShardId, Long> ledShards = new TreeMap<>();
     private final SortedMap<RequestId, RowChange> pending = new TreeMap<>();
+    private List<PolicyChange> completedSteps = List.of();
 
     public CatalogPublisher(
             Catalog catalog,
@@ -96,6 +100,14 @@ public final class CatalogPublisher implements CatalogActor {
         return hasWork();
     }
 
+    /// This node has completed the present stages of these changes. Returns whether there is
+    /// something new to write.
+    public boolean completed(List<PolicyChange> steps) {
+        if (steps.equals(completedSteps)) return false;
+        completedSteps = steps;
+        return isConfirmationDue();
+    }
+
     /// The local replica was closed.
     public void closed(ShardId shard) {
         committed.remove(shard);
@@ -106,6 +118,7 @@ public final class CatalogPublisher implements CatalogActor {
     public boolean hasWork() {
         return isBootstrapDue()
                 || isOwnRowDue()
+                || isConfirmationDue()
                 || ledShards.keySet().stream().anyMatch(this::isShardRowDue);
     }
 
@@ -114,9 +127,15 @@ public final class CatalogPublisher implements CatalogActor {
         if (!hasWork()) return;
         if (isBootstrapDue()) writeBootstrapRows(now, out);
         else if (isOwnRowDue()) writeOwnRow(now, out);
+        if (isConfirmationDue())
+            writeRow(
+                    now,
+                    CatalogKeys.confirmed(self.id()),
+                    ConfirmedSteps.of(completedSteps).value(),
+                    out);
         for (ShardDescriptor agreed : committed.values())
             if (ledShards.containsKey(agreed.shard()) && isShardRowDue(agreed.shard()))
-                writeShardRow(
+                writeRow(
                         now,
                         CatalogKeys.shard(agreed.shard()),
                         ShardDescriptorCodec.INSTANCE.encode(agreed),
@@ -133,6 +152,11 @@ public final class CatalogPublisher implements CatalogActor {
         return catalog.version() > 0
                 && !catalog.isRemoved(self.id())
                 && catalog.node(self.id()).filter(self::equals).isEmpty();
+    }
+
+    private boolean isConfirmationDue() {
+        return !completedSteps.stream()
+                .allMatch(step -> catalog.confirmedBy(self.id()).contains(step));
     }
 
     private boolean isShardRowDue(ShardId shard) {
@@ -173,7 +197,7 @@ public final class CatalogPublisher implements CatalogActor {
                 out);
     }
 
-    private void writeShardRow(CurrentTime now, Bytes key, Bytes value, Outbox<NoMessage> out) {
+    private void writeRow(CurrentTime now, Bytes key, Bytes value, Outbox<NoMessage> out) {
         send(
                 now,
                 new RowChange(key, Optional.of(value)),

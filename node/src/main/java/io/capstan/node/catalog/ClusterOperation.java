@@ -10,7 +10,12 @@ import java.util.Optional;
 /// An operation on the whole cluster, as one conditional change of the system table: a pure
 /// function of the catalog and the request.
 sealed interface ClusterOperation
-        permits TableCreation, TableRemoval, JobCreation, VersionRaise, RoleUpdate {
+        permits TableCreation,
+                TableAlteration,
+                TableRemoval,
+                JobCreation,
+                VersionRaise,
+                RoleUpdate {
     /// What must still hold when the change is applied.
     List<Condition> conditions();
 

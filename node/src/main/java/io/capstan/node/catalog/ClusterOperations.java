@@ -117,6 +117,8 @@ public final class ClusterOperations implements CatalogActor {
                                             : LevelResolver.withClusterDefault(
                                                     policy, defaultLevel),
                                     placementTargets());
+                    case AdminOperation.AlterTable alter ->
+                            TableAlteration.of(catalog, alter, placementTargets().size(), alive);
                     case AdminOperation.DropTable(String name) -> TableRemoval.of(catalog, name);
                     case AdminOperation.ReplaceNode(NodeId node, NodeId replacement) ->
                             JobCreation.of(
@@ -145,6 +147,8 @@ public final class ClusterOperations implements CatalogActor {
                             TableCreation.refusal(
                                             name, policy, protocols, placementTargets().size())
                                     .or(() -> versionRefusal(policy));
+                    case AdminOperation.AlterTable _ ->
+                            catalog.versionRefusal(Feature.POLICY_CHANGES, "altering a table");
                     case AdminOperation.DropTable(String name) ->
                             TableRemoval.refusal(catalog, name);
                     case AdminOperation.ReplaceNode(NodeId node, NodeId replacement) ->

@@ -15,6 +15,7 @@ import io.capstan.core.catalog.NodeEntryCodec;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.id.ShardId;
+import io.capstan.core.policy.PolicyChange;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.Mutation;
@@ -38,7 +39,8 @@ import java.util.function.Function;
 /// can be repeated and is guarded, a member change by the shard's epoch, a change of the system
 /// table by the rows it was derived from. So a crash only costs time, and two nodes that both
 /// believe to lead do no harm. The runner also adds missing spares ([SparePlacement]), and moves
-/// replicas off a removed node that a shard still names because of a manual member change.
+/// replicas off a removed node that a shard still names because of a manual member change. And it
+/// advances changes of policies ([PolicyChangeStep]).
 ///
 /// Invariants
 /// 1. At most one change per shard is in progress from here, and at most [#MAX_MOVES] in all.
@@ -58,6 +60,7 @@ public final class JobRunner implements CatalogActor {
     private static final Duration PAUSE = Duration.ofMillis(250);
 
     /// Stands among the numbers of jobs for the change of the cluster's version; jobs count from 1.
+    /// The policy change of a table has the negated id of the table.
     private static final long OF_VERSION = 0;
 
     private record PendingMove(ShardId shard, boolean replicaExists) {}
@@ -107,6 +110,7 @@ public final class JobRunner implements CatalogActor {
         return leading
                 && catalog.version() > 0
                 && (catalog.jobs().stream().anyMatch(JobEntry::isRunning)
+                        || !catalog.runningPolicyChanges().isEmpty()
                         || catalog.wantedVersion() > catalog.clusterVersion()
                         || catalog.removed().stream().anyMatch(node -> hasReplicas(node.id()))
                         || catalog.shards().stream()
@@ -125,9 +129,28 @@ public final class JobRunner implements CatalogActor {
         for (NodeEntry node : catalog.removed())
             if (hasReplicas(node.id()))
                 moveReplicasAway(now, node.id(), Optional.empty(), true, out);
+        for (PolicyChange change : catalog.runningPolicyChanges()) alter(now, change, out);
         addSpares(now, out);
         raiseVersion(now, out);
         out.schedule(ADVANCE, PAUSE);
+    }
+
+    private void alter(CurrentTime now, PolicyChange change, Outbox<NoMessage> out) {
+        var resize =
+                new ShardResize(
+                        change.to().replicas(), ReplicaPlacement.of(catalog, this::isAlive));
+        if (change.stage() == PolicyChange.Stage.RESIZE && change.to().quorum().isEmpty())
+            for (ShardDescriptor shard : catalog.shardsOf(change.table()).values())
+                if (!isChanging(shard) && moves.size() < MAX_MOVES && calls.hasRoom())
+                    resize.of(shard).ifPresent(members -> ask(now, shard, members, false, out));
+        long number = -change.table().value();
+        if (pendingWrites.containsValue(number) || !calls.hasRoom()) return;
+        var step = new PolicyChangeStep(catalog, change, resize);
+        List<Mutation> mutations = step.mutations(now.hybrid());
+        if (mutations.isEmpty()) return;
+        Request call = calls.change(now, step.conditions(mutations), mutations);
+        pendingWrites.put(call.id(), number);
+        out.call(call);
     }
 
     /// Raises the cluster's version once no member's data folder opens to an older program any

@@ -114,7 +114,7 @@ final class ReplicaMove {
     }
 
     /// A learner that an earlier attempt of a job added.
-    private static boolean isUnfinishedLearner(ShardDescriptor shard, Member member) {
+    static boolean isUnfinishedLearner(ShardDescriptor shard, Member member) {
         return shard.configuration().isLearner(member.replica())
                 && member.replica().value() >= 1L << EPOCH_BITS;
     }

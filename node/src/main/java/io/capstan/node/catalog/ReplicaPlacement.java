@@ -51,7 +51,8 @@ record ReplicaPlacement(List<NodeId> candidates, HashRing ring) {
         return inOrder(shard).stream().filter(node -> shard.replicaOn(node).isEmpty()).findFirst();
     }
 
-    private List<NodeId> inOrder(ShardDescriptor shard) {
+    /// The candidates, clockwise from the shard.
+    List<NodeId> inOrder(ShardDescriptor shard) {
         return candidates.isEmpty() ? List.of() : ring.owners(shard.shard(), candidates.size());
     }
 }

@@ -55,6 +55,10 @@ public record TableCreation(TableEntry table, List<Condition> conditions, List<M
                 instanceof PolicyCheck.Refused(String reason, String nearest))
             return refused(
                     ErrorCode.IMPOSSIBLE_POLICY, reason + "; the nearest possible is " + nearest);
+        return nodeCountRefusal(policy, nodes);
+    }
+
+    public static Optional<Outcome.Refused> nodeCountRefusal(TablePolicy policy, int nodes) {
         if (policy.replicas() > nodes)
             return refused(
                     ErrorCode.NOT_ENOUGH_NODES,

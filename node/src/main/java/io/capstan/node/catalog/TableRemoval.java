@@ -56,6 +56,8 @@ record TableRemoval(TableEntry table, List<Condition> conditions, List<Mutation>
         mutations.add(new Mutation.Delete(CatalogKeys.table(name)));
         if (table.policy().commitWait())
             mutations.add(new Mutation.Delete(CatalogKeys.commitWait(name)));
+        if (catalog.policyChange(table.id()).isPresent())
+            mutations.add(new Mutation.Delete(CatalogKeys.policyChange(table.id())));
         for (ShardDescriptor shard : catalog.shardsOf(table.id()).values())
             mutations.add(new Mutation.Delete(CatalogKeys.shard(shard.shard())));
         return new TableRemoval(

@@ -1,11 +1,13 @@
 package io.capstan.node.dispatch;
 
 import io.capstan.core.actor.Input;
-import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.SessionToken;
+import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.id.ClientId;
 import io.capstan.core.id.RequestId;
+import io.capstan.core.id.TableId;
+import io.capstan.core.policy.PolicyChange;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Request;
@@ -96,18 +98,22 @@ public final class Participants {
         }
 
         /// After a restart or a snapshot the replica does not know what was collected, but no
-        /// replica collects versions before their age.
+        /// replica collects versions before their age, or the shorter one that the table once had.
         @Override
         public HybridTime oldestReadableTime() {
-            Optional<TableEntry> table = catalog.table(slot.store.descriptor().table());
-            if (table.isEmpty()) return slot.versionsSince();
+            TableId table = slot.store.descriptor().table();
+            Optional<TablePolicy> policy = catalog.replicaPolicy(table);
+            if (policy.isEmpty()) return slot.versionsSince();
             long latest =
                     Math.max(Participant.latestStampMillis(now().wall()), now().hybrid().millis())
                             + 1;
             HybridTime byAge =
-                    HybridTime.ofMillis(
-                            Math.max(0, latest - table.get().policy().versionAge().toMillis()));
-            return byAge.isAfter(slot.versionsSince()) ? slot.versionsSince() : byAge;
+                    HybridTime.ofMillis(Math.max(0, latest - policy.get().versionAge().toMillis()));
+            HybridTime byEarlierAge =
+                    catalog.policyChange(table)
+                            .map(PolicyChange::historySince)
+                            .orElse(HybridTime.ZERO);
+            return HybridTime.min(slot.versionsSince(), HybridTime.max(byAge, byEarlierAge));
         }
 
         @Override

@@ -75,6 +75,7 @@ public final class ReplicaEvents implements ReplicaSlot.ApplyListener, SnapshotT
                     publishCatalog(actors.catalogPublisher.committed(inForce.descriptor()));
             }
             case ActorEvent.LivenessChanged suspicion -> {}
+            case ActorEvent.RowsCompared(long step) -> slot.comparedStep = step;
             case ActorEvent.RowsRepaired mended -> {}
             case ActorEvent.TraceRecorded traced -> {}
             case ActorEvent.MarkReached marked -> {}
@@ -175,6 +176,11 @@ public final class ReplicaEvents implements ReplicaSlot.ApplyListener, SnapshotT
     /// durable state, as after a crash.
     @Override
     public void snapshotRejected(ReplicaSlot<?> slot, String why) {
+        restart(slot, why);
+    }
+
+    /// Stops the replica and opens it again from its durable state. Its clients retry.
+    public void restart(ReplicaSlot<?> slot, String why) {
         slot.actor.stop(new CorruptRecord(why));
         replicas.reopen(slot);
         stopServing(

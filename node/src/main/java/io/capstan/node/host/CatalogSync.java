@@ -3,6 +3,7 @@ package io.capstan.node.host;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
+import io.capstan.core.policy.PolicyChange;
 import io.capstan.core.port.Disk;
 import io.capstan.core.shard.Member;
 import io.capstan.core.shard.ShardDescriptor;
@@ -16,8 +17,10 @@ import io.capstan.node.dispatch.NodeActors;
 import io.capstan.node.dispatch.ReplicaEvents;
 import io.capstan.node.dispatch.RequestDispatcher;
 import io.capstan.node.handshake.PeerProcesses;
+import io.capstan.node.replica.ReplicaPolicies;
 import io.capstan.node.replica.ReplicaSlot;
 import io.capstan.node.replica.Replicas;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -38,6 +41,7 @@ final class CatalogSync {
     private final CatalogFile file;
     private final Disk disk;
     private final Replicas replicas;
+    private final ReplicaPolicies policies;
     private final NodeActors actors;
     private final RequestDispatcher requests;
     private final ReplicaEvents events;
@@ -51,11 +55,17 @@ final class CatalogSync {
     private boolean saving;
     private boolean catalogConfirmed;
 
+    // The running policy changes: in the catalog, in the file that is being synced, and on disk.
+    private List<PolicyChange> runningSteps = List.of();
+    private List<PolicyChange> writtenSteps = List.of();
+    private List<PolicyChange> durableSteps = List.of();
+
     CatalogSync(
             Catalog catalog,
             CatalogFile file,
             Disk disk,
             Replicas replicas,
+            ReplicaPolicies policies,
             NodeActors actors,
             RequestDispatcher requests,
             ReplicaEvents events,
@@ -67,6 +77,7 @@ final class CatalogSync {
         this.file = file;
         this.disk = disk;
         this.replicas = replicas;
+        this.policies = policies;
         this.actors = actors;
         this.requests = requests;
         this.events = events;
@@ -100,7 +111,12 @@ final class CatalogSync {
                     catalog.nodes().stream().map(NodeEntry::id).toList(), partners());
             events.publishCatalog(actors.catalogPublisher.hasWork());
             events.runJobs(actors.jobRunner.hasWork());
+            for (ReplicaSlot<?> slot : policies.follow(nowNanos))
+                events.restart(slot, "its table's policy changes");
+            runningSteps = catalog.runningPolicyChanges();
+            if (runningSteps.isEmpty()) actors.catalogPublisher.completed(List.of());
         }
+        if (!runningSteps.isEmpty()) confirmSteps();
         // The catalog may equal the bootstrap rows and still come from the system table now. Only
         // from here on can a joining node see that its row is missing.
         if (!catalogConfirmed && catalog.version() > 0) {
@@ -112,6 +128,16 @@ final class CatalogSync {
         actors.catalogFetcher.systemReplicaHere(
                 system != null && system.store.descriptor().epoch() > 0);
         save(nowNanos);
+    }
+
+    /// A step is confirmed only once it is on disk, so that no restart brings an earlier one back.
+    private void confirmSteps() {
+        if (!saving && !durableSteps.containsAll(runningSteps)) savedChanges = -1;
+        List<PolicyChange> completed =
+                runningSteps.stream()
+                        .filter(step -> durableSteps.contains(step) && policies.hasCompleted(step))
+                        .toList();
+        events.publishCatalog(actors.catalogPublisher.completed(completed));
     }
 
     /// The nodes that share a shard with this one; empty in a small cluster, where all nodes are
@@ -148,6 +174,7 @@ final class CatalogSync {
         saving = toSync.isPresent();
         saveAtNanos = saving ? Long.MAX_VALUE : nowNanos + SAVE_RETRY_NANOS;
         if (saving) savedChanges = catalog.changes();
+        writtenSteps = runningSteps;
         toSync.ifPresent(name -> disk.sync(name, TICKET));
     }
 
@@ -157,6 +184,11 @@ final class CatalogSync {
     }
 
     void saved() {
+        durableSteps = writtenSteps;
+        saving = false;
+    }
+
+    void saveFailed() {
         saving = false;
     }
 

@@ -113,7 +113,7 @@ public final class Host {
     /// The sync with this ticket failed. What the device holds is unknown now, so the node's data
     /// path stops.
     public void syncFailed(long ticket) {
-        if (ticket == CatalogSync.TICKET) components.catalogSync.saved();
+        if (ticket == CatalogSync.TICKET) components.catalogSync.saveFailed();
         else if (ticket == PeerProcesses.TICKET) components.peers.synced();
         else failedSync = ticket;
     }

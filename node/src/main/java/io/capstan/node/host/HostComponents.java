@@ -42,6 +42,7 @@ import io.capstan.node.message.OutgoingFrames;
 import io.capstan.node.replica.LogWriter;
 import io.capstan.node.replica.OutdatedReplicas;
 import io.capstan.node.replica.ReplicaFactory;
+import io.capstan.node.replica.ReplicaPolicies;
 import io.capstan.node.replica.ReplicaSlot;
 import io.capstan.node.replica.Replicas;
 import io.capstan.node.replica.RequestTracer;
@@ -251,6 +252,7 @@ final class HostComponents {
                         file,
                         ports.disk(),
                         replicas,
+                        new ReplicaPolicies(self, catalog, replicas, versionGc),
                         actors,
                         requests,
                         events,

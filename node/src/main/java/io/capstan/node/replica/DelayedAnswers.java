@@ -56,7 +56,7 @@ public final class DelayedAnswers {
 
     /// Whether the outcome must pass through [#answer].
     boolean concerns(Outcome.Done done) {
-        return slot.commitWait
+        return slot.policy.commitWait()
                 || (!slot.store.mergesConcurrentWrites()
                         && !lastPassedExpiry(done).equals(HybridTime.ZERO));
     }
@@ -109,7 +109,8 @@ public final class DelayedAnswers {
 
     private void sendAfterCommitWait(
             Request request, Outcome.Done done, ReplicaSlot.OutcomeReceiver receiver) {
-        HybridTime stamp = slot.commitWait ? revealedStamp(request, done) : HybridTime.ZERO;
+        HybridTime stamp =
+                slot.policy.commitWait() ? revealedStamp(request, done) : HybridTime.ZERO;
         if (hasPassed(stamp)) {
             slot.send(request.id(), done, receiver);
         } else {

@@ -1,7 +1,6 @@
 package io.capstan.node.replica;
 
 import io.capstan.core.actor.Message;
-import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.ShardId;
@@ -163,17 +162,24 @@ final class PendingReplicas {
                 Protocols.named(policy.get().replication()).orElseThrow();
         policy.get().quorum().ifPresent(quorum -> store.useConflictRule(quorum.conflict()));
         return Optional.of(
-                replicaFactory.open(protocol, policy.get(), store, snapshots.unfinished(store)));
+                replicaFactory.open(
+                        protocol,
+                        policy.get(),
+                        catalog.policyChange(tableOf(store)),
+                        store,
+                        snapshots.unfinished(store)));
     }
 
     private Optional<TablePolicy> policyOf(ShardStore store) {
         if (store.shard().equals(ShardId.SYSTEM)) return Optional.of(TablePolicy.DEFAULT);
-        TableId table =
-                store.isUninitialized()
-                        ? catalog.shard(store.shard())
-                                .map(ShardDescriptor::table)
-                                .orElse(store.descriptor().table())
-                        : store.descriptor().table();
-        return catalog.table(table).map(TableEntry::policy);
+        return catalog.replicaPolicy(tableOf(store));
+    }
+
+    private TableId tableOf(ShardStore store) {
+        return store.isUninitialized()
+                ? catalog.shard(store.shard())
+                        .map(ShardDescriptor::table)
+                        .orElse(store.descriptor().table())
+                : store.descriptor().table();
     }
 }

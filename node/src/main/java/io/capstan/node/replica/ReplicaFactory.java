@@ -12,6 +12,7 @@ import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.log.RecoveredState;
 import io.capstan.core.log.SnapshotChunk;
+import io.capstan.core.policy.PolicyChange;
 import io.capstan.core.port.Network.Priority;
 import io.capstan.core.protocol.ReplicaContext;
 import io.capstan.core.protocol.ReplicationOptions;
@@ -62,19 +63,22 @@ public final class ReplicaFactory {
     <M extends Message> ReplicaSlot<M> open(
             ReplicationProtocol<M> protocol,
             TablePolicy policy,
+            Optional<PolicyChange> change,
             ShardStore store,
             Optional<SnapshotChunk> unfinished) {
         ShardId shard = store.shard();
         ReplicaId replica = store.replica();
         ActorAddress address = new ActorAddress(self, shard, replica);
         RecoveredState recovered = recover(store, unfinished);
+        // A replica that restarts for a change must not draw the request ids of its last run again.
+        String stream = shard + "/" + replica + change.map(its -> "/" + its.step()).orElse("");
         ReplicaContext context =
                 new ReplicaContext(
                         store.descriptor(),
                         replica,
                         self,
                         policy,
-                        random.stream(shard + "/" + replica),
+                        random.stream(stream),
                         options,
                         version);
         Replica<M> actor = protocol.open(context, recovered);
@@ -88,7 +92,9 @@ public final class ReplicaFactory {
                         ready);
         slot.epoch = Math.max(store.descriptor().epoch(), store.creationEpoch());
         slot.offer(new Input.TimerFired<>(Timer.START));
-        return new ReplicaSlot<>(slot, store, policy.commitWait());
+        ReplicaSlot<M> opened = new ReplicaSlot<>(slot, store, policy);
+        change.ifPresent(opened::policyChanged);
+        return opened;
     }
 
     /// A replica named in its shard's first descriptor begins initialized, as long as the log has

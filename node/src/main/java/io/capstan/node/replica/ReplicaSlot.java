@@ -4,12 +4,14 @@ import io.capstan.core.Invariant;
 import io.capstan.core.actor.CommandResult;
 import io.capstan.core.actor.Input;
 import io.capstan.core.actor.Message;
+import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.log.FetchRequest;
 import io.capstan.core.log.FetchResult;
+import io.capstan.core.policy.PolicyChange;
 import io.capstan.core.port.KvBatch;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
@@ -58,7 +60,14 @@ public final class ReplicaSlot<M extends Message> {
 
     public final ActorSlot<M> actor;
     public final WaitingRequests waiting = new WaitingRequests();
-    final boolean commitWait;
+
+    /// The policy that the replica uses, and the stage of a change that it comes from.
+    TablePolicy policy;
+
+    @Nullable PolicyChange policyChange;
+
+    /// The last step of a policy change for which the replica has compared its rows.
+    public long comparedStep;
 
     /// The applied state; replaced by another object when a snapshot is installed.
     public ShardStore store;
@@ -80,8 +89,8 @@ public final class ReplicaSlot<M extends Message> {
     private @Nullable Participant participant;
     private @Nullable DelayedAnswers delayedAnswers;
 
-    ReplicaSlot(ActorSlot<M> actor, ShardStore store, boolean commitWait) {
-        this.commitWait = commitWait;
+    ReplicaSlot(ActorSlot<M> actor, ShardStore store, TablePolicy policy) {
+        this.policy = policy;
         this.actor = actor;
         this.store = store;
         activeDescriptor = store.descriptor();
@@ -92,6 +101,12 @@ public final class ReplicaSlot<M extends Message> {
     public void attach(Participant its, DelayedAnswers.Context context) {
         participant = its;
         delayedAnswers = new DelayedAnswers(this, context);
+    }
+
+    void policyChanged(PolicyChange change) {
+        policy = change.replicaPolicy();
+        policyChange = change;
+        actor.offer(new Input.PolicyChanged<>(change));
     }
 
     public DelayedAnswers delayedAnswers() {

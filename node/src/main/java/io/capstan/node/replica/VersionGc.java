@@ -3,6 +3,8 @@ package io.capstan.node.replica;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.QuorumPolicy;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.id.TableId;
+import io.capstan.core.policy.PolicyChange;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.time.VectorClock;
 import io.capstan.node.catalog.Catalog;
@@ -71,6 +73,11 @@ public final class VersionGc {
         }
     }
 
+    /// The table's `version_age` is changing: the planned scan may be too early or too late.
+    void retentionChanged(ReplicaSlot<?> slot, long nowNanos) {
+        schedule(slot, nowNanos, slot.stableMutations());
+    }
+
     private void schedule(ReplicaSlot<?> slot, long changedNanos, VectorClock everywhere) {
         ShardRun run =
                 new ShardRun(changedNanos + retention(slot).toNanos(), changedNanos, everywhere);
@@ -79,8 +86,10 @@ public final class VersionGc {
     }
 
     private Duration retention(ReplicaSlot<?> slot) {
-        return catalog.table(slot.store.descriptor().table())
-                .map(TableEntry::policy)
+        TableId table = slot.store.descriptor().table();
+        return catalog.policyChange(table)
+                .map(PolicyChange::retentionPolicy)
+                .or(() -> catalog.table(table).map(TableEntry::policy))
                 .map(policy -> retentionOf(policy))
                 .orElse(TablePolicy.DEFAULT.versionAge());
     }

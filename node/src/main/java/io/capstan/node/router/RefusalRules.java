@@ -41,6 +41,7 @@ final class RefusalRules {
                     UNKNOWN_NODE,
                     NODE_BUSY,
                     NODE_UNFIT,
+                    ALTER_REFUSED,
                     KEY_TOO_LARGE,
                     VALUE_TOO_LARGE,
                     SEVERAL_SHARDS,

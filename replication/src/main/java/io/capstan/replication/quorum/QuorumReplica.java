@@ -13,6 +13,7 @@ import io.capstan.core.id.NodeId;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.log.FetchResult;
 import io.capstan.core.log.RecoveredState;
+import io.capstan.core.policy.PolicyChange;
 import io.capstan.core.protocol.ReplicaContext;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Command;
@@ -75,6 +76,7 @@ final class QuorumReplica implements Replica<QuorumMessage> {
     private final MerkleSync merkleSync;
     private final MerkleResponder merkleResponder;
     private final Reconfiguration reconfiguration;
+    private final PolicyTransition policyTransition;
     private boolean opened;
 
     QuorumReplica(ReplicaContext context, RecoveredState recovered) {
@@ -113,6 +115,7 @@ final class QuorumReplica implements Replica<QuorumMessage> {
                         registers,
                         antiEntropy);
         reconfiguration = new Reconfiguration(state, log, merkleSync, this::membersChanged);
+        policyTransition = new PolicyTransition(state, merkleSync);
     }
 
     /// Tells every part that the members have changed.
@@ -133,7 +136,10 @@ final class QuorumReplica implements Replica<QuorumMessage> {
         switch (input) {
             case Input.MessageReceived<QuorumMessage>(ActorAddress from, QuorumMessage message) ->
                     received(from, message);
-            case Input.RequestReceived<QuorumMessage>(Request request) -> requested(request);
+            case Input.RequestReceived<QuorumMessage>(Request request) -> {
+                if (state.resize == null) requested(request);
+                else policyTransition.admit(request).ifPresent(this::requested);
+            }
             case Input.TimerFired<QuorumMessage>(Timer timer) -> fired(timer);
             case Input.RecordsDurable<QuorumMessage>(long ticket) -> persisted(ticket);
             case Input.EntriesApplied<QuorumMessage>(Position upTo, var _) -> {
@@ -148,10 +154,13 @@ final class QuorumReplica implements Replica<QuorumMessage> {
                     state.pressureChanged(pressure);
             case Input.DescriptorChanged<QuorumMessage>(ShardDescriptor row) ->
                     reconfiguration.adoptDescriptor(row);
+            case Input.PolicyChanged<QuorumMessage>(PolicyChange change) ->
+                    policyTransition.stageReached(change);
             case Input.CallAnswered<QuorumMessage>(RequestId call, Outcome outcome) ->
                     reconfiguration.catalogAnswered(call, outcome);
         }
         reconfiguration.advance();
+        policyTransition.advance();
     }
 
     private void open() {

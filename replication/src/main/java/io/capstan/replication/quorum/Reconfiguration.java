@@ -248,6 +248,8 @@ final class Reconfiguration {
             boolean open = !merkleSync.syncedMembers().contains(member.replica());
             if (old.contains(member.replica()) && open && !state.isDead(member)) return false;
         }
+        // Earlier writes had other quorums than the present ones.
+        if (state.isChangingQuorums) return through == old.size();
         return through >= Math.min(old.size(), membersToSyncWith());
     }
 

@@ -12,6 +12,7 @@ import io.capstan.core.id.ReplicaId;
 import io.capstan.core.log.FetchRequest;
 import io.capstan.core.log.FetchResult;
 import io.capstan.core.log.RecoveredState;
+import io.capstan.core.policy.PolicyChange;
 import io.capstan.core.protocol.ReplicaContext;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Command;
@@ -85,6 +86,8 @@ final class RaftReplica implements Replica<RaftMessage> {
                     quiescence.livenessChanged(peer.node(), peer.liveness());
             case Input.PressureChanged<RaftMessage>(ResourcePressure pressure) ->
                     pressureChanged(pressure);
+            case Input.PolicyChanged<RaftMessage>(PolicyChange change) ->
+                    state.commitWait = change.replicaPolicy().commitWait();
             // The group's own log decides its members, and a Raft replica sends no requests itself.
             case Input.DescriptorChanged<RaftMessage> d -> {}
             case Input.CallAnswered<RaftMessage> a -> {}

@@ -39,7 +39,7 @@ final class RaftState {
     final ReplicaId self;
     final NodeId node;
     final ReplicationOptions options;
-    final boolean commitWait;
+    boolean commitWait;
     final Randomness random;
     final long electionTimeoutNanos;
     final boolean createdWithGroup;

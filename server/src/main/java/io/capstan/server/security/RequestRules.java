@@ -167,6 +167,7 @@ final class RequestRules {
     private void administer(AdminOperation operation) {
         switch (operation) {
             case AdminOperation.CreateTable create -> require(Grant.on(CREATE, create.name()));
+            case AdminOperation.AlterTable alter -> require(Grant.on(ADMINISTER, alter.name()));
             case AdminOperation.DropTable drop -> require(Grant.on(ADMINISTER, drop.name()));
             case AdminOperation.ChangeRoles roles when setsOwnPassword(roles.changes()) -> {}
             case AdminOperation.ChangeRoles _,

@@ -175,6 +175,7 @@ final class RunObserver implements WorldObserver, OperationObserver {
                     counters.markReached(mark);
                     if (triggeredFaults.isPresent()) triggeredFaults.get().markReached(actor, mark);
                 }
+                case ActorEvent.RowsCompared _ -> writeLine(actor, "compared its rows with all");
                 case ActorEvent.RowsRepaired(int rows, var from) ->
                         writeLine(actor, "repaired " + rows + " rows from " + from);
                 case ActorEvent.TraceRecorded(var event) -> {

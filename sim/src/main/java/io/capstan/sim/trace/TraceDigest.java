@@ -47,6 +47,7 @@ public final class TraceDigest {
                     combine(node.value(), of(liveness));
             case Input.DescriptorChanged<?>(var descriptor) ->
                     combine(descriptor.shard().value(), descriptor.epoch());
+            case Input.PolicyChanged<?>(var change) -> change.step();
             case Input.PressureChanged<?>(var pressure) -> of(pressure);
         };
     }
@@ -64,6 +65,7 @@ public final class TraceDigest {
             case Input.PeerLivenessChanged<?> _ -> 8;
             case Input.DescriptorChanged<?> _ -> 9;
             case Input.PressureChanged<?> _ -> 10;
+            case Input.PolicyChanged<?> _ -> 11;
         };
     }
 

@@ -79,6 +79,8 @@ public final class TraceFormatter {
             case Input.FetchCompleted<?>(long ticket, var answer) ->
                     "fetched " + ticket + " " + answer.getClass().getSimpleName();
             case Input.PeerLivenessChanged<?>(var node, var liveness) -> node + " is " + liveness;
+            case Input.PolicyChanged<?>(var change) ->
+                    "policy change " + change.number() + " " + change.stage();
             case Input.DescriptorChanged<?>(var descriptor) -> "descriptor " + descriptor;
             case Input.PressureChanged<?>(var pressure) ->
                     pressure.resource() + " is " + pressure.level();

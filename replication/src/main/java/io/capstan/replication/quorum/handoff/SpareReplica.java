@@ -13,6 +13,7 @@ import io.capstan.core.id.NodeId;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.log.FetchResult;
 import io.capstan.core.log.RecoveredState;
+import io.capstan.core.policy.PolicyChange;
 import io.capstan.core.protocol.ReplicaContext;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
@@ -71,6 +72,8 @@ public final class SpareReplica implements Replica<QuorumMessage> {
             case Input.PressureChanged<QuorumMessage>(ResourcePressure pressure) ->
                     state.pressureChanged(pressure);
             case Input.DescriptorChanged<QuorumMessage>(ShardDescriptor row) -> adopt(row);
+            case Input.PolicyChanged<QuorumMessage>(PolicyChange change) ->
+                    state.policyChanged(change);
             case Input.CallAnswered<QuorumMessage>(RequestId _, Outcome _) -> {}
         }
     }

@@ -23,9 +23,9 @@ import java.util.TreeSet;
 /// any time, because the coordinators also hold what a spare holds.
 ///
 /// Invariants
-/// 1. The number of voters never changes.
+/// 1. The number of voters changes only through [#resize].
 /// 2. A replica joins the old members only through [#completeReplacement], and leaves them only
-///    then or when its data are lost.
+///    then, through [#completeShrinking], or when its data are lost.
 public sealed interface MembershipTransition {
     /// The next descriptor; the current one if the request changes nothing.
     record Next(ShardDescriptor descriptor) implements MembershipTransition {}
@@ -36,8 +36,7 @@ public sealed interface MembershipTransition {
     /// Applies the requested changes. `sloppy`: whether the table has spares.
     static MembershipTransition plan(
             ShardDescriptor now, List<MemberChange> changes, boolean sloppy) {
-        TreeMap<ReplicaId, Member> members = new TreeMap<>();
-        now.members().forEach(member -> members.put(member.replica(), member));
+        SortedMap<ReplicaId, Member> members = membersById(now);
         TreeSet<ReplicaId> fresh = new TreeSet<>(now.configuration().voters());
         TreeSet<ReplicaId> old = new TreeSet<>(caughtUpReplicas(now));
         TreeSet<ReplicaId> spares = new TreeSet<>(now.configuration().spares());
@@ -50,6 +49,9 @@ public sealed interface MembershipTransition {
                                         + member.replica()
                                         + " as a spare; use another id for the new"
                                         + " replica");
+                    if (isShrinking(now) && leavingReplicas(now).contains(member.replica()))
+                        return new Impossible(
+                                "is giving up " + member.replica() + "; choose another node");
                     members.putIfAbsent(member.replica(), member);
                     fresh.add(member.replica());
                 }
@@ -94,13 +96,35 @@ public sealed interface MembershipTransition {
     /// The replica `taker` has caught up with the old members: it becomes one of them, in place of
     /// one that leaves.
     static ShardDescriptor completeReplacement(ShardDescriptor now, ReplicaId taker) {
-        TreeMap<ReplicaId, Member> members = new TreeMap<>();
-        now.members().forEach(member -> members.put(member.replica(), member));
+        SortedMap<ReplicaId, Member> members = membersById(now);
         TreeSet<ReplicaId> fresh = new TreeSet<>(now.configuration().voters());
         TreeSet<ReplicaId> old = new TreeSet<>(caughtUpReplicas(now));
         if (old.size() >= fresh.size()) old.remove(leavingReplicas(now).first());
         old.add(taker);
         return next(now, members, fresh, old, now.configuration().spares()).descriptor();
+    }
+
+    /// Begins the change to another number of voters. Added ones catch up like replacements.
+    static ShardDescriptor resize(ShardDescriptor now, List<Member> voters) {
+        SortedMap<ReplicaId, Member> members = membersById(now);
+        TreeSet<ReplicaId> fresh = new TreeSet<>();
+        for (Member voter : voters) {
+            members.put(voter.replica(), voter);
+            fresh.add(voter.replica());
+        }
+        return next(now, members, fresh, caughtUpReplicas(now), now.configuration().spares())
+                .descriptor();
+    }
+
+    static boolean isShrinking(ShardDescriptor now) {
+        return now.configuration().outgoing().size() > now.configuration().voters().size();
+    }
+
+    /// All remaining members have copied the rows of those that leave.
+    static ShardDescriptor completeShrinking(ShardDescriptor now) {
+        SortedSet<ReplicaId> voters = now.configuration().voters();
+        return next(now, membersById(now), voters, voters, now.configuration().spares())
+                .descriptor();
     }
 
     /// The members whose data count: all except new ones that are still catching up.
@@ -154,5 +178,11 @@ public sealed interface MembershipTransition {
             if (spares.contains(replica) && taken.add(member.node())) alone.add(replica);
         });
         return alone;
+    }
+
+    private static SortedMap<ReplicaId, Member> membersById(ShardDescriptor shard) {
+        TreeMap<ReplicaId, Member> members = new TreeMap<>();
+        shard.members().forEach(member -> members.put(member.replica(), member));
+        return members;
     }
 }

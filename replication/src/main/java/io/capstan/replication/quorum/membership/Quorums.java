@@ -24,8 +24,27 @@ import java.util.TreeSet;
 /// A replica that has lost its data leaves the old members at once. The remaining ones may then be
 /// fewer than a request asks for, and all of them together are enough.
 ///
+/// While a table that uses majorities changes its number of replicas, requests ask for
+/// `largerMajority`, and that means a majority of each side, at least `smallerMajority`. Otherwise
+/// three replicas that grow to five would tolerate no failure. At other times both are 0.
+///
 /// Raft thesis 4.3 (joint consensus), for quorums of any size.
-public record Quorums(Configuration configuration) {
+public record Quorums(Configuration configuration, int smallerMajority, int largerMajority) {
+    public Quorums(Configuration configuration) {
+        this(configuration, 0, 0);
+    }
+
+    /// For a table with majorities on its way from one number of replicas to another.
+    public static Quorums ofMajorities(Configuration configuration, int from, int to) {
+        return new Quorums(configuration, Math.min(from, to) / 2 + 1, Math.max(from, to) / 2 + 1);
+    }
+
+    /// Whether a majority may be fewer than this number of replicas, although `largerMajority` is
+    /// not.
+    public boolean mayLower(int number) {
+        return number > smallerMajority && number <= largerMajority;
+    }
+
     /// The number of replicas of a row: N.
     public int replicas() {
         return configuration.voters().size();
@@ -45,11 +64,12 @@ public record Quorums(Configuration configuration) {
         return isQuorum(those, Math.max(1, needed - spares));
     }
 
-    private static boolean hasEnough(
-            SortedSet<ReplicaId> side, Collection<ReplicaId> those, int needed) {
+    private boolean hasEnough(SortedSet<ReplicaId> side, Collection<ReplicaId> those, int needed) {
         int there = 0;
         for (ReplicaId member : side) if (those.contains(member)) there++;
-        return there >= Math.min(needed, side.size());
+        int ofSide =
+                needed == largerMajority ? Math.max(smallerMajority, side.size() / 2 + 1) : needed;
+        return there >= Math.min(ofSide, side.size());
     }
 
     /// Picks members in the given order until they and `there` form a quorum; all that contribute,
@@ -72,7 +92,7 @@ public record Quorums(Configuration configuration) {
                         || contributes(configuration.outgoing(), replica, together, needed));
     }
 
-    private static boolean contributes(
+    private boolean contributes(
             SortedSet<ReplicaId> side,
             ReplicaId replica,
             Collection<ReplicaId> together,

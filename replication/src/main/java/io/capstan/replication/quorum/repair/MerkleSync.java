@@ -36,6 +36,7 @@ import org.jspecify.annotations.Nullable;
 /// - by a new replica, with all members, before it counts alone;
 /// - after a replica has left, to find what it left behind
 ///   ([io.capstan.replication.quorum.membership.DepartedReplicas]);
+/// - before the table's quorum sizes change;
 /// - if the rows of missing mutations are forgotten;
 /// - as a scheduled check ([ScheduledComparison]), if there is no other reason.
 ///
@@ -109,7 +110,7 @@ public final class MerkleSync {
 
     /// Schedules a comparison with every member that this replica has not compared with in the
     /// current epoch.
-    void scheduleAll() {
+    public void scheduleAll() {
         for (Member member : state.otherMembers)
             if (!syncedMembers.contains(member.replica())) schedule(member.replica());
     }

@@ -16,6 +16,7 @@ import io.capstan.core.id.RequestId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.log.Entry;
 import io.capstan.core.log.RecoveredState;
+import io.capstan.core.policy.PolicyChange;
 import io.capstan.core.policy.QuorumSizes;
 import io.capstan.core.protocol.ReplicaContext;
 import io.capstan.core.protocol.ReplicationOptions;
@@ -45,6 +46,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// The state that all parts of a replica share: identity, policy, the other members and their
 /// liveness, and the `now` and `out` of the current step.
@@ -61,7 +63,14 @@ public final class QuorumState {
     public final Randomness random;
     public final QuorumPolicy policy;
     public final QuorumSizes sizes;
-    public final long versionAgeMillis;
+
+    /// How old a write may be. After `version_age` was raised, it grows with the kept deletions.
+    public long versionAgeMillis;
+
+    /// The policy change that is altering the number of replicas, if any.
+    public @Nullable PolicyChange resize;
+
+    public boolean isChangingQuorums;
 
     /// The newest descriptor that this replica knows; the system group decides it.
     public ShardDescriptor descriptor;
@@ -75,6 +84,7 @@ public final class QuorumState {
     public Outbox<QuorumMessage> out;
 
     private Quorums quorums;
+    private long historySinceMillis;
     private final SortedMap<NodeId, Liveness> livenessByNode = new TreeMap<>();
     private final EnumSet<QuorumMark> marked = EnumSet.noneOf(QuorumMark.class);
     private long lastCorrelationId;
@@ -100,7 +110,13 @@ public final class QuorumState {
     /// Uses this descriptor from now on.
     public void useDescriptor(ShardDescriptor newer) {
         descriptor = newer;
-        quorums = new Quorums(newer.configuration());
+        quorums =
+                resize != null && resize.keepsMajorities()
+                        ? Quorums.ofMajorities(
+                                newer.configuration(),
+                                resize.from().replicas(),
+                                resize.to().replicas())
+                        : new Quorums(newer.configuration());
         otherMembers =
                 newer.holders().stream()
                         .filter(member -> isInConfiguration() && !member.replica().equals(self))
@@ -110,6 +126,19 @@ public final class QuorumState {
     public void beginStep(CurrentTime stepNow, Outbox<QuorumMessage> stepOut) {
         now = stepNow;
         out = stepOut;
+        if (historySinceMillis != 0)
+            versionAgeMillis =
+                    Math.clamp(
+                            now.hybrid().millis() - historySinceMillis,
+                            0,
+                            sizes.policy().versionAge().toMillis());
+    }
+
+    public void policyChanged(PolicyChange change) {
+        historySinceMillis = change.historySince().millis();
+        isChangingQuorums = change.isChangingQuorums();
+        resize = change.isResizing() ? change : null;
+        useDescriptor(descriptor);
     }
 
     public long nanos() {
@@ -164,8 +193,9 @@ public final class QuorumState {
         return quorums;
     }
 
+    /// N; while it changes, the larger of its two values.
     public int replicas() {
-        return quorums().replicas();
+        return resize == null ? quorums().replicas() : sizes.policy().replicas();
     }
 
     public ActorAddress address(Member member) {

@@ -1,0 +1,108 @@
+package io.capstan.node.catalog;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.catalog.CatalogKeys;
+import io.capstan.core.catalog.PolicyChangeCodec;
+import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.catalog.TableEntryCodec;
+import io.capstan.core.policy.PolicyChange;
+import io.capstan.core.request.Condition;
+import io.capstan.core.request.Mutation;
+import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.core.time.HybridTime;
+import io.capstan.core.wire.ShardDescriptorCodec;
+import io.capstan.replication.quorum.membership.MembershipTransition;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// The next write to the system table for a running [PolicyChange]: other members for some
+/// leaderless shards, or the next stage. A pure function of the catalog, so any node can continue.
+record PolicyChangeStep(Catalog catalog, PolicyChange change, ShardResize resize) {
+    /// The most rows of shards in one write; the others follow in later ones.
+    private static final int MAX_SHARDS = 64;
+
+    /// Empty while the change waits for nodes or shards.
+    List<Mutation> mutations(HybridTime now) {
+        if (isStageComplete()) return begin(change.next(now));
+        if (change.to().quorum().isEmpty()) return List.of();
+        return nextDescriptors()
+                .limit(MAX_SHARDS)
+                .<Mutation>map(shard ->
+                        new Mutation.Put(
+                                CatalogKeys.shard(shard.shard()),
+                                ShardDescriptorCodec.INSTANCE.encode(shard)))
+                .toList();
+    }
+
+    /// The written rows, the table and its change are as they were read, and no job has begun to
+    /// empty a node.
+    List<Condition> conditions(List<Mutation> mutations) {
+        return Stream.concat(
+                        Stream.of(
+                                CatalogKeys.table(name()),
+                                CatalogKeys.policyChange(change.table()),
+                                CatalogKeys.NEXT_JOB),
+                        mutations.stream().map(Mutation::key))
+                .distinct()
+                .map(key -> SystemTableRequests.unchanged(catalog, key))
+                .toList();
+    }
+
+    private boolean isStageComplete() {
+        if (change.needsConfirmation())
+            return catalog.nodes().stream()
+                    .allMatch(node -> catalog.confirmedBy(node.id()).contains(change));
+        boolean trimsLater =
+                change.stage() == PolicyChange.Stage.RESIZE
+                        && change.to().quorum().isPresent()
+                        && !grows();
+        return shards().allMatch(shard ->
+                resize.hasSize(shard) && (trimsLater || !shard.configuration().isJoint()));
+    }
+
+    private Stream<ShardDescriptor> nextDescriptors() {
+        return switch (change.stage()) {
+            case RESIZE -> {
+                long filling = shards().filter(shard -> shard.configuration().isJoint()).count();
+                yield shards().flatMap(shard -> resize.ofLeaderless(shard).stream())
+                        .limit(grows() ? Math.max(0, JobRunner.MAX_MOVES - filling) : MAX_SHARDS);
+            }
+            // A replacement that is still catching up needs the members that leave.
+            case TRIM ->
+                    shards().filter(shard ->
+                                    shard.configuration()
+                                            .outgoing()
+                                            .containsAll(shard.configuration().voters()))
+                            .map(MembershipTransition::completeShrinking);
+            case PREPARE, COMPARE, PUBLISH, DONE -> Stream.empty();
+        };
+    }
+
+    private List<Mutation> begin(PolicyChange next) {
+        Mutation stage =
+                new Mutation.Put(
+                        CatalogKeys.policyChange(next.table()),
+                        PolicyChangeCodec.INSTANCE.encode(next));
+        if (next.stage() != PolicyChange.Stage.PUBLISH) return List.of(stage);
+        TableEntry table = new TableEntry(next.table(), name(), next.to());
+        Bytes mark = CatalogKeys.commitWait(name());
+        return List.of(
+                stage,
+                new Mutation.Put(CatalogKeys.table(name()), TableEntryCodec.INSTANCE.encode(table)),
+                next.to().commitWait()
+                        ? new Mutation.Put(mark, Bytes.EMPTY)
+                        : new Mutation.Delete(mark));
+    }
+
+    private boolean grows() {
+        return change.to().replicas() > change.from().replicas();
+    }
+
+    private Stream<ShardDescriptor> shards() {
+        return catalog.shardsOf(change.table()).values().stream();
+    }
+
+    private String name() {
+        return catalog.table(change.table()).orElseThrow().name();
+    }
+}

@@ -1,0 +1,121 @@
+package io.capstan.node.catalog;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.catalog.CatalogKeys;
+import io.capstan.core.catalog.NodeEntry;
+import io.capstan.core.catalog.PolicyChangeCodec;
+import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.id.NodeId;
+import io.capstan.core.id.TableId;
+import io.capstan.core.policy.AlterRules;
+import io.capstan.core.policy.PolicyChange;
+import io.capstan.core.policy.PolicyCheck;
+import io.capstan.core.request.AdminOperation;
+import io.capstan.core.request.Condition;
+import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Mutation;
+import io.capstan.core.request.Outcome;
+import io.capstan.core.time.HybridTime;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/// The start of a [PolicyChange] as one conditional write of its row; [PolicyChangeStep] continues
+/// it. A refusal may only mean that this node's catalog is old, so it is answered once the system
+/// group has confirmed the rows that it rests on.
+record TableAlteration(
+        Bytes key,
+        Bytes value,
+        List<Condition> conditions,
+        List<Mutation> mutations,
+        Optional<Outcome.Refused> refusalIfUnchanged)
+        implements ClusterOperation {
+
+    /// `nodes`: how many nodes can hold replicas.
+    static TableAlteration of(
+            Catalog catalog, AdminOperation.AlterTable alter, int nodes, Predicate<NodeId> alive) {
+        Condition sameTable =
+                SystemTableRequests.unchanged(catalog, CatalogKeys.table(alter.name()));
+        TableEntry table = catalog.table(alter.name()).orElse(null);
+        if (table == null)
+            return refusing(
+                    List.of(sameTable),
+                    refused(ErrorCode.UNKNOWN_TABLE, "there is no table '" + alter.name() + "'"));
+        Bytes key = CatalogKeys.policyChange(table.id());
+        List<Condition> conditions =
+                List.of(
+                        sameTable,
+                        SystemTableRequests.unchanged(catalog, key),
+                        SystemTableRequests.unchanged(
+                                catalog, CatalogKeys.commitWait(alter.name())));
+        Optional<PolicyChange> last = catalog.policyChange(table.id());
+        if (last.isPresent() && last.get().to().equals(alter.to()))
+            return new TableAlteration(
+                    key, catalog.row(key).orElseThrow(), conditions, List.of(), Optional.empty());
+        Optional<Outcome.Refused> refusal =
+                tableRefusal(table, last, alter)
+                        .or(() -> nodeRefusal(catalog, alter.to(), nodes, alive));
+        if (refusal.isPresent()) return refusing(conditions, refusal);
+        Bytes value =
+                PolicyChangeCodec.INSTANCE.encode(
+                        new PolicyChange(
+                                table.id(),
+                                last.map(PolicyChange::number).orElse(0L) + 1,
+                                PolicyChange.Stage.PREPARE,
+                                alter.from(),
+                                alter.to(),
+                                last.map(PolicyChange::historySince).orElse(HybridTime.ZERO)));
+        return new TableAlteration(
+                key, value, conditions, List.of(new Mutation.Put(key, value)), Optional.empty());
+    }
+
+    private static Optional<Outcome.Refused> tableRefusal(
+            TableEntry table, Optional<PolicyChange> last, AdminOperation.AlterTable alter) {
+        if (table.id().equals(TableId.SYSTEM))
+            return refused(ErrorCode.SYSTEM_TABLE, "the system table cannot be altered");
+        if (last.filter(PolicyChange::isRunning).isPresent())
+            return refused(
+                    ErrorCode.ALTER_REFUSED,
+                    "table '"
+                            + table.name()
+                            + "' is being altered already; wait until that is done (see capstan"
+                            + " table show)");
+        if (!table.policy().equals(alter.from()))
+            return refused(
+                    ErrorCode.ALTER_REFUSED,
+                    "table '"
+                            + table.name()
+                            + "' was altered meanwhile; check its policy, then try again");
+        return AlterRules.check(alter.from(), alter.to()) instanceof PolicyCheck.Refused why
+                ? refused(ErrorCode.IMPOSSIBLE_POLICY, why.toString())
+                : Optional.empty();
+    }
+
+    private static Optional<Outcome.Refused> nodeRefusal(
+            Catalog catalog, TablePolicy policy, int nodes, Predicate<NodeId> alive) {
+        for (NodeEntry node : catalog.nodes())
+            if (!alive.test(node.id()))
+                return refused(
+                        ErrorCode.ALTER_REFUSED,
+                        "node "
+                                + node.name()
+                                + " is not alive, and would keep the old policy; start, replace or"
+                                + " remove it, then try again");
+        return TableCreation.nodeCountRefusal(policy, nodes);
+    }
+
+    @Override
+    public Optional<Outcome.Refused> refusalAfterChange(Bytes changed, Optional<Bytes> actual) {
+        return Optional.empty();
+    }
+
+    private static TableAlteration refusing(
+            List<Condition> conditions, Optional<Outcome.Refused> refusal) {
+        return new TableAlteration(Bytes.EMPTY, Bytes.EMPTY, conditions, List.of(), refusal);
+    }
+
+    private static Optional<Outcome.Refused> refused(ErrorCode code, String message) {
+        return Optional.of(new Outcome.Refused(code, message));
+    }
+}

@@ -1,0 +1,75 @@
+package io.capstan.node.replica;
+
+import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.id.NodeId;
+import io.capstan.core.policy.PolicyChange;
+import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.node.catalog.Catalog;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Passes the stages of [policy changes][PolicyChange] to the replicas of this node, and tells
+/// which of them the node has completed.
+public final class ReplicaPolicies {
+    private final NodeId self;
+    private final Catalog catalog;
+    private final Replicas replicas;
+    private final VersionGc versionGc;
+
+    public ReplicaPolicies(NodeId self, Catalog catalog, Replicas replicas, VersionGc versionGc) {
+        this.self = self;
+        this.catalog = catalog;
+        this.replicas = replicas;
+        this.versionGc = versionGc;
+    }
+
+    /// Call it when the catalog has changed. Returns the replicas that must restart to follow it.
+    public List<ReplicaSlot<?>> follow(long nowNanos) {
+        List<ReplicaSlot<?>> outdated = new ArrayList<>();
+        for (ReplicaSlot<?> slot : replicas.all()) {
+            PolicyChange change =
+                    catalog.shard(slot.shard())
+                            .flatMap(shard -> catalog.policyChange(shard.table()))
+                            .orElse(null);
+            if (change == null || change.equals(slot.policyChange) || !slot.runs()) continue;
+            if (needsRestart(slot, change)) outdated.add(slot);
+            else slot.policyChanged(change);
+            if (!change.from().versionAge().equals(change.to().versionAge()))
+                versionGc.retentionChanged(slot, nowNanos);
+        }
+        return outdated;
+    }
+
+    /// The pending requests of a leaderless replica count by the policy that they began with.
+    private static boolean needsRestart(ReplicaSlot<?> slot, PolicyChange change) {
+        TablePolicy next = change.replicaPolicy();
+        boolean wasResizing = slot.policyChange != null && slot.policyChange.isResizing();
+        return next.quorum().isPresent()
+                && (wasResizing != change.isResizing()
+                        || next.replicas() != slot.policy.replicas()
+                        || !next.quorum().equals(slot.policy.quorum())
+                        || !next.versionAge().equals(slot.policy.versionAge()));
+    }
+
+    /// Whether this node has done its part of the change's stage, given that it has
+    /// [followed][#follow] the catalog.
+    public boolean hasCompleted(PolicyChange change) {
+        return switch (change.stage()) {
+            case PREPARE -> true;
+            case COMPARE ->
+                    catalog.shardsOf(change.table()).values().stream()
+                            .allMatch(shard ->
+                                    !shard.holdsRowsOn(self) || hasCompared(shard, change));
+            case PUBLISH ->
+                    catalog.table(change.table())
+                            .filter(table -> table.policy().equals(change.to()))
+                            .isPresent();
+            case RESIZE, TRIM, DONE -> false;
+        };
+    }
+
+    private boolean hasCompared(ShardDescriptor shard, PolicyChange change) {
+        ReplicaSlot<?> slot = replicas.running(shard.shard());
+        return slot != null && slot.comparedStep == change.step();
+    }
+}
