@@ -128,7 +128,7 @@ final class PendingRequests {
             case Outcome.Done done when done.result() instanceof Result.NewestTimestamp ->
                     confirmStartTime(pending, done.stamp());
             case Outcome.Done done -> {
-                session.observe(done, clock.newest());
+                if (!Session.ignores(pending.request)) session.observe(done, clock.newest());
                 finish(pending, done, from, now);
             }
             case Outcome.Refused refused -> refused(pending, from, current, refused, now);

@@ -1,9 +1,12 @@
 package io.capstan.client;
 
+import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.consistency.SessionToken;
 import io.capstan.core.id.ClusterId;
+import io.capstan.core.id.TableId;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Query;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.TransactionResult;
 import io.capstan.core.time.HybridTime;
@@ -65,6 +68,14 @@ public final class Session {
 
     private static Optional<Outcome.Refused> refusal(String message) {
         return Optional.of(new Outcome.Refused(ErrorCode.MALFORMED, message));
+    }
+
+    /// The client reads policy changes by itself. The program has not seen them, and its causal
+    /// reads must not wait for their time.
+    static boolean ignores(ClientRequest request) {
+        return request.ask() instanceof Query.Scan scan
+                && request.table().equals(TableId.SYSTEM)
+                && scan.from().equals(CatalogKeys.POLICY_CHANGES);
     }
 
     /// `told`: the time of the node that brought the answer. Where a scan has named as many shards

@@ -14,7 +14,6 @@ import io.capstan.core.access.RoleChange;
 import io.capstan.core.access.Roles;
 import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.JobEntry;
-import io.capstan.core.catalog.JobEntryCodec;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.Consistency;
@@ -43,10 +42,12 @@ import io.capstan.core.trace.TraceContext;
 import io.capstan.core.wire.RoleCodec;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -58,13 +59,12 @@ import org.jspecify.annotations.Nullable;
 public final class CapstanClient implements AutoCloseable {
     public static final Duration DEFAULT_DEADLINE = Duration.ofSeconds(10);
 
-    /// The table id of requests to the cluster as a whole.
-    private static final TableId NO_TABLE = new TableId(0);
-
     private final ClientEventLoop connection;
     private final Duration deadline;
     private final Optional<Consistency> level;
     private final Transactions transactions;
+    private final OpenTables openTables;
+    private final ClusterAdministration administration = new ClusterAdministration(this);
     private final NodeNames names = new NodeNames(this);
 
     /// Creates a client, which connects at its first request. `contacts`: some of the cluster's
@@ -90,6 +90,7 @@ public final class CapstanClient implements AutoCloseable {
         this.connection = connection;
         this.deadline = deadline;
         this.level = level;
+        openTables = new OpenTables(this, connection);
         transactions = new Transactions(this, connection, deadline);
     }
 
@@ -165,8 +166,7 @@ public final class CapstanClient implements AutoCloseable {
                         options)
                 .thenCompose(done ->
                         first(done)
-                                .map(ClusterCatalog::table)
-                                .map(entry -> table(entry.withCommitWait(rows(done).size() > 1)))
+                                .map(row -> open(row, rows(done).size() > 1))
                                 .map(CompletableFuture::completedStage)
                                 .orElseGet(() -> missing(name, options)));
     }
@@ -184,7 +184,13 @@ public final class CapstanClient implements AutoCloseable {
                 });
     }
 
-    private Table table(TableEntry entry) {
+    private Table open(Row row, boolean commitWait) {
+        return table(
+                openTables.open(
+                        ClusterCatalog.table(row).withCommitWait(commitWait), row.version()));
+    }
+
+    private Table table(OpenTables.SharedEntry entry) {
         return new Table(
                 this, entry, TraceContext.NONE, deadline, ReplicaCount.AS_TABLE, Expiry.NONE);
     }
@@ -197,14 +203,27 @@ public final class CapstanClient implements AutoCloseable {
     /// Like above; if the request does not name the policy's level, the cluster's default level is
     /// used.
     public void createTable(AdminOperation.CreateTable request) {
-        await(run(NO_TABLE, Consistency.LINEARIZABLE, request));
+        administration.run(request);
+    }
+
+    /// Changes options of a table's policy, such as `replicas`, while the table is in use. Returns
+    /// once every node uses the new policy, however long that takes. Refused with `CAP-1303` if an
+    /// option cannot change, and with `CAP-1309` while a node is down or another change runs.
+    public Table alterTable(String name, Map<String, String> options) {
+        return alterTable(name, options, progress -> {});
+    }
+
+    /// Like above; tells `progress` several times a second what the change is doing. If that
+    /// throws, the wait ends and the change continues. The same call then waits for it again.
+    public Table alterTable(String name, Map<String, String> options, Consumer<String> progress) {
+        return administration.alterTable(name, options, progress);
     }
 
     /// Drops a table with all its rows. Returns once it is gone from the catalog; the nodes free
     /// its space soon after. An unknown name is refused with `CAP-1301`.
     public void dropTable(String name) {
         table(name);
-        await(run(NO_TABLE, Consistency.LINEARIZABLE, new AdminOperation.DropTable(name)));
+        administration.run(new AdminOperation.DropTable(name));
     }
 
     /// The cluster's catalog, read with these options.
@@ -219,7 +238,9 @@ public final class CapstanClient implements AutoCloseable {
 
     /// The system table: tables, shards, nodes, jobs as rows.
     public Table systemTable() {
-        return table(new TableEntry(TableId.SYSTEM, "system", TablePolicy.DEFAULT));
+        return table(
+                new OpenTables.SharedEntry(
+                        new TableEntry(TableId.SYSTEM, "system", TablePolicy.DEFAULT)));
     }
 
     /// Sends any request and returns its result, whatever the outcome; never fails.
@@ -272,44 +293,30 @@ public final class CapstanClient implements AutoCloseable {
     /// The node of this name, as the catalog has it now; an unknown name is refused with
     /// `CAP-1306`.
     public NodeEntry node(String name) {
-        List<NodeEntry> known = nodes();
-        for (NodeEntry node : known) if (node.name().equals(name)) return node;
-        boolean gone =
-                catalog(ReadOptions.DEFAULT).removedNodes().stream()
-                        .anyMatch(node -> node.name().equals(name));
-        if (gone)
-            throw CapstanException.refused(
-                    ErrorCode.UNKNOWN_NODE,
-                    "node " + name + " was removed from the cluster already");
-        throw NotFoundErrors.node(name, known.stream().map(NodeEntry::name).sorted().toList());
+        return administration.node(name);
     }
 
     /// Starts a job that moves all replicas of `node` to `replacement` and then removes `node`.
     /// Returns the job, which continues by itself; an impossible one is refused (`CAP-1304` to
     /// `CAP-1308`).
     public JobEntry replaceNode(NodeId node, NodeId replacement) {
-        return job(new AdminOperation.ReplaceNode(node, replacement));
+        return administration.startJob(new AdminOperation.ReplaceNode(node, replacement));
     }
 
     /// Like [#replaceNode], but the replicas go to the nodes that the placement chooses.
     public JobEntry removeNode(NodeId node) {
-        return job(new AdminOperation.RemoveNode(node));
+        return administration.startJob(new AdminOperation.RemoveNode(node));
     }
 
     /// Begins to raise the cluster's version; refused with `CAP-1602` while a node's program does
     /// not support it. Only nodes that support more than version 1 know this request.
     public void raiseVersion(int version) {
-        var unused =
-                await(
-                        run(
-                                NO_TABLE,
-                                Consistency.LINEARIZABLE,
-                                new AdminOperation.RaiseVersion(version)));
+        administration.run(new AdminOperation.RaiseVersion(version));
     }
 
     /// Changes the users and roles of a secure cluster, all or nothing.
     public void changeRoles(List<RoleChange> changes) {
-        await(run(NO_TABLE, Consistency.LINEARIZABLE, new AdminOperation.ChangeRoles(changes)));
+        administration.run(new AdminOperation.ChangeRoles(changes));
     }
 
     /// The users and roles; only for administrators.
@@ -317,14 +324,7 @@ public final class CapstanClient implements AutoCloseable {
         return RoleCodec.decodeAll(systemTable().get(CatalogKeys.ROLES).map(Row::value));
     }
 
-    private JobEntry job(AdminOperation.ClusterAdminOperation readOptions) {
-        Outcome.Done done = await(run(NO_TABLE, Consistency.LINEARIZABLE, readOptions));
-        return first(done)
-                .map(row -> JobEntryCodec.INSTANCE.decode(row.value()))
-                .orElseThrow(() -> CapstanException.of(done));
-    }
-
-    private CompletionStage<Outcome.Done> run(TableId table, Consistency level, Operation ask) {
+    CompletionStage<Outcome.Done> run(TableId table, Consistency level, Operation ask) {
         return run(request(table, ShardId.NONE, level, ask));
     }
 

@@ -184,6 +184,21 @@ final class ClientEventLoop implements NodeConnection.Listener, AutoCloseable {
         return submit(request, callerTrace());
     }
 
+    /// From any thread: runs the task on the loop after the delay, unless the client is closed.
+    void schedule(Duration delay, Runnable task) {
+        try {
+            var unused =
+                    loop.schedule(
+                            () -> {
+                                if (!closed) task.run();
+                            },
+                            delay.toNanos(),
+                            TimeUnit.NANOSECONDS);
+        } catch (RejectedExecutionException e) {
+            // The client is closed.
+        }
+    }
+
     TraceContext callerTrace() {
         return callerTrace.get();
     }

@@ -3,12 +3,16 @@ package io.capstan.client.net;
 import io.capstan.client.ReadOptions;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.CatalogKeys;
+import io.capstan.core.catalog.ConfirmedSteps;
 import io.capstan.core.catalog.JobEntry;
 import io.capstan.core.catalog.JobEntryCodec;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.NodeEntryCodec;
+import io.capstan.core.catalog.PolicyChangeCodec;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.catalog.TableEntryCodec;
+import io.capstan.core.id.TableId;
+import io.capstan.core.policy.PolicyChange;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Row;
 import io.capstan.core.shard.ShardDescriptor;
@@ -16,6 +20,7 @@ import io.capstan.core.wire.ShardDescriptorCodec;
 import io.capstan.core.wire.WireReader;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 
 /// The catalog of a cluster: its tables, shards, nodes and jobs, as the system table has them.
@@ -53,6 +58,43 @@ public final class ClusterCatalog {
                 .findFirst()
                 .orElseThrow(() ->
                         NotFoundErrors.table(name, all.stream().map(TableEntry::name).toList()));
+    }
+
+    /// The latest change of the table's policy; empty if it was never altered.
+    public Optional<PolicyChange> policyChange(TableId table) {
+        return all(
+                        CatalogKeys.policyChange(table),
+                        row -> PolicyChangeCodec.INSTANCE.decode(row.value()))
+                .stream()
+                .findFirst();
+    }
+
+    /// What a running change is doing, and what it waits for, in words.
+    public String progress(PolicyChange change) {
+        String stage = change.stage().description();
+        if (!change.needsConfirmation()) {
+            long done =
+                    shards().stream()
+                            .filter(shard ->
+                                    shard.table().equals(change.table())
+                                            && !shard.configuration().isJoint()
+                                            && shard.configuration().voters().size()
+                                                    == change.to().replicas())
+                            .count();
+            return stage + ": " + done + " of " + change.to().shards() + " shards done";
+        }
+        List<Bytes> confirmed =
+                all(CatalogKeys.CONFIRMED, row -> row).stream()
+                        .filter(row -> new ConfirmedSteps(row.value()).contains(change))
+                        .map(Row::key)
+                        .toList();
+        List<String> missing =
+                nodes().stream()
+                        .filter(node -> !confirmed.contains(CatalogKeys.confirmed(node.id())))
+                        .map(NodeEntry::name)
+                        .sorted()
+                        .toList();
+        return missing.isEmpty() ? stage : stage + ": waiting for " + String.join(", ", missing);
     }
 
     /// All shards, by id.

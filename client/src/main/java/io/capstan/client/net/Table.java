@@ -28,10 +28,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /// One table of a cluster. Reads without [options][ReadOptions] use the session's level, else the
-/// table's own, and the client's deadline.
+/// table's own, and the client's deadline. If the table is altered, this object follows within
+/// seconds.
 public final class Table {
     private final CapstanClient client;
-    private final TableEntry entry;
+    private final OpenTables.SharedEntry entry;
     private final TraceContext trace;
     private final Duration deadline;
     private final ReplicaCount replicaCount;
@@ -39,7 +40,7 @@ public final class Table {
 
     Table(
             CapstanClient client,
-            TableEntry entry,
+            OpenTables.SharedEntry entry,
             TraceContext trace,
             Duration deadline,
             ReplicaCount replicaCount,
@@ -114,24 +115,24 @@ public final class Table {
 
     /// The table as the catalog had it when it was looked up.
     public TableEntry entry() {
-        return entry;
+        return entry.get();
     }
 
     public TableId id() {
-        return entry.id();
+        return entry().id();
     }
 
     public String name() {
-        return entry.name();
+        return entry().name();
     }
 
     public TablePolicy policy() {
-        return entry.policy();
+        return entry().policy();
     }
 
     /// The level of a read that names none: the session's where it has one, else the table's.
     public Consistency defaultLevel() {
-        return client.defaultLevel(entry);
+        return client.defaultLevel(entry());
     }
 
     public void put(Bytes key, Bytes value) {

@@ -1,0 +1,114 @@
+package io.capstan.client.net;
+
+import io.capstan.client.ReadOptions;
+import io.capstan.core.Bytes;
+import io.capstan.core.catalog.CatalogKeys;
+import io.capstan.core.catalog.JobEntry;
+import io.capstan.core.catalog.JobEntryCodec;
+import io.capstan.core.catalog.NodeEntry;
+import io.capstan.core.catalog.PolicyChangeCodec;
+import io.capstan.core.consistency.Consistency;
+import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.format.Feature;
+import io.capstan.core.id.TableId;
+import io.capstan.core.policy.AlterRules;
+import io.capstan.core.policy.PolicyChange;
+import io.capstan.core.policy.PolicyCheck;
+import io.capstan.core.request.AdminOperation;
+import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Outcome;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+
+/// Carries out a client's operations on the cluster as a whole. [CapstanClient] documents them.
+record ClusterAdministration(CapstanClient client) {
+    /// The table id of such requests.
+    private static final TableId NO_TABLE = new TableId(0);
+
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+
+    Outcome.Done run(AdminOperation.ClusterAdminOperation operation) {
+        return CapstanClient.await(client.run(NO_TABLE, Consistency.LINEARIZABLE, operation));
+    }
+
+    JobEntry startJob(AdminOperation.ClusterAdminOperation operation) {
+        return JobEntryCodec.INSTANCE.decode(rowOf(run(operation)));
+    }
+
+    NodeEntry node(String name) {
+        List<NodeEntry> known = client.nodes();
+        for (NodeEntry node : known) if (node.name().equals(name)) return node;
+        boolean gone = catalog().removedNodes().stream().anyMatch(node -> node.name().equals(name));
+        if (gone)
+            throw CapstanException.refused(
+                    ErrorCode.UNKNOWN_NODE,
+                    "node " + name + " was removed from the cluster already");
+        throw NotFoundErrors.node(name, known.stream().map(NodeEntry::name).sorted().toList());
+    }
+
+    Table alterTable(String name, Map<String, String> options, Consumer<String> progress) {
+        Table table = client.table(name);
+        TablePolicy from = table.policy();
+        PolicyCheck check = AlterRules.apply(from, options);
+        if (!(check instanceof PolicyCheck.Accepted accepted))
+            throw CapstanException.refused(ErrorCode.IMPOSSIBLE_POLICY, check.toString());
+        if (accepted.policy().equals(from) && catalog().policyChange(table.id()).isEmpty())
+            return table;
+        requireVersion();
+        PolicyChange change =
+                PolicyChangeCodec.INSTANCE.decode(
+                        rowOf(run(new AdminOperation.AlterTable(name, from, accepted.policy()))));
+        try {
+            awaitEnd(change, progress);
+            return client.table(name);
+        } catch (CapstanException failure) {
+            if (failure.isUnknown() || failure.code().equals(Optional.of(ErrorCode.UNKNOWN_TABLE)))
+                throw failure;
+            // A refusal would say that nothing has changed.
+            throw notAwaited(String.valueOf(failure.getMessage()));
+        }
+    }
+
+    /// A node of an earlier release would not answer the request at all.
+    private void requireVersion() {
+        int needed = Feature.POLICY_CHANGES.since();
+        if (client.systemTable()
+                .get(CatalogKeys.WANTED_VERSION)
+                .filter(row -> row.value().longAt(0) >= needed)
+                .isEmpty())
+            throw CapstanException.refused(
+                    ErrorCode.INCOMPATIBLE_VERSION,
+                    "altering a table needs cluster version "
+                            + needed
+                            + "; upgrade all nodes, then run: capstan upgrade finish");
+    }
+
+    private void awaitEnd(PolicyChange begun, Consumer<String> progress) {
+        Optional<PolicyChange> latest = Optional.of(begun);
+        while (latest.filter(change -> change.number() == begun.number() && change.isRunning())
+                .isPresent()) {
+            progress.accept(catalog().progress(latest.orElseThrow()));
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+            if (Thread.currentThread().isInterrupted()) throw notAwaited("interrupted");
+            latest = catalog().policyChange(begun.table());
+        }
+    }
+
+    private static CapstanException notAwaited(String why) {
+        return CapstanException.of(
+                new Outcome.Unknown(
+                        "the change has begun and continues, but the wait for it ended: " + why));
+    }
+
+    private ClusterCatalog catalog() {
+        return client.catalog(ReadOptions.DEFAULT);
+    }
+
+    private static Bytes rowOf(Outcome.Done done) {
+        return CapstanClient.first(done).orElseThrow(() -> CapstanException.of(done)).value();
+    }
+}

@@ -1,0 +1,105 @@
+package io.capstan.client.net;
+
+import io.capstan.client.ReadOptions;
+import io.capstan.core.Bytes;
+import io.capstan.core.catalog.CatalogKeys;
+import io.capstan.core.catalog.PolicyChangeCodec;
+import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.consistency.Consistency;
+import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.id.TableId;
+import io.capstan.core.policy.PolicyChange;
+import io.capstan.core.request.Query;
+import io.capstan.core.request.Row;
+import io.capstan.core.time.HybridTime;
+import java.lang.ref.WeakReference;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/// Keeps the policies of a client's [Table] objects current, because the client chooses the default
+/// level of a read and whether a transaction waits. While any table is open, it reads the cluster's
+/// policy changes at intervals; if that fails, the tables keep what they have.
+final class OpenTables {
+    private static final Duration REFRESH_INTERVAL = Duration.ofSeconds(5);
+
+    /// The newest known entry of one table, shared by all its [Table] objects.
+    static final class SharedEntry {
+        private volatile TableEntry entry;
+        private HybridTime stamp = HybridTime.ZERO;
+
+        SharedEntry(TableEntry entry) {
+            this.entry = entry;
+        }
+
+        TableEntry get() {
+            return entry;
+        }
+
+        /// Answers may come from replicas that lag, so the rows' timestamps decide.
+        private void update(TablePolicy policy, HybridTime written) {
+            if (!written.isAfter(stamp)) return;
+            stamp = written;
+            entry = new TableEntry(entry.id(), entry.name(), policy);
+        }
+    }
+
+    private final CapstanClient client;
+    private final ClientEventLoop loop;
+    private final Map<TableId, WeakReference<SharedEntry>> tables = new HashMap<>();
+
+    OpenTables(CapstanClient client, ClientEventLoop loop) {
+        this.client = client;
+        this.loop = loop;
+    }
+
+    /// `written`: the timestamp of the table's row.
+    synchronized SharedEntry open(TableEntry table, HybridTime written) {
+        if (tables.isEmpty()) refreshLater();
+        SharedEntry shared = find(table.id()).orElseGet(() -> new SharedEntry(table));
+        tables.put(table.id(), new WeakReference<>(shared));
+        shared.update(table.policy(), written);
+        return shared;
+    }
+
+    private Optional<SharedEntry> find(TableId table) {
+        return Optional.ofNullable(tables.get(table)).map(WeakReference::get);
+    }
+
+    private void refreshLater() {
+        loop.schedule(REFRESH_INTERVAL, () -> refresh(Bytes.EMPTY));
+    }
+
+    private void refresh(Bytes after) {
+        Bytes all = CatalogKeys.POLICY_CHANGES;
+        var unused =
+                client.systemTable()
+                        .pageAsync(
+                                all,
+                                all.prefixEnd(),
+                                Query.MAX_ROWS,
+                                after,
+                                ReadOptions.at(Consistency.EVENTUAL))
+                        .thenApply(this::update)
+                        .exceptionally(failure -> Bytes.EMPTY)
+                        .thenAccept(this::continueAfter);
+    }
+
+    /// Returns where the next page begins.
+    private synchronized Bytes update(CapstanClient.Page page) {
+        for (Row row : page.rows()) {
+            PolicyChange change = PolicyChangeCodec.INSTANCE.decode(row.value());
+            find(change.table())
+                    .ifPresent(shared -> shared.update(change.publishedPolicy(), row.version()));
+        }
+        return page.more();
+    }
+
+    private synchronized void continueAfter(Bytes key) {
+        tables.values().removeIf(reference -> reference.refersTo(null));
+        if (tables.isEmpty()) return;
+        if (key.isEmpty()) refreshLater();
+        else refresh(key);
+    }
+}
