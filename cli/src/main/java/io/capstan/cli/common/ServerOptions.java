@@ -42,6 +42,7 @@ public final class ServerOptions {
                     "scan",
                     "backup create",
                     "restore",
+                    "table alter",
                     "shard verify",
                     "bench kv",
                     "kv txn",

@@ -1,5 +1,6 @@
 package io.capstan.cli.table;
 
+import io.capstan.core.policy.AlterRules;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -81,12 +82,23 @@ public final class PolicyFlags {
     private final CommandSpec spec = CommandSpec.create();
 
     public PolicyFlags() {
+        this(false);
+    }
+
+    /// For an existing table, an option has no default. Those that cannot change are hidden, and
+    /// still parsed, so that the refusal can give the reason.
+    PolicyFlags(boolean tableExists) {
         for (Flag flag : ALL)
             spec.addOption(
                     OptionSpec.builder(flag.option())
                             .type(String.class)
                             .paramLabel(flag.label())
-                            .description(flag.description())
+                            .description(
+                                    tableExists
+                                            ? flag.description()
+                                                    .replaceAll(" \\(default: .*\\)", "")
+                                            : flag.description())
+                            .hidden(tableExists && AlterRules.isFixed(flag.key()))
                             .build());
     }
 

@@ -16,6 +16,7 @@ import io.capstan.core.consistency.QuorumPolicy;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.policy.GuaranteeCard;
 import io.capstan.core.policy.Guarantees;
+import io.capstan.core.policy.PolicyChange;
 import io.capstan.core.policy.PolicyCheck;
 import io.capstan.core.policy.PolicyOptions;
 import io.capstan.core.request.AdminOperation;
@@ -33,10 +34,10 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/// `capstan table`: makes tables, shows and drops them.
+/// `capstan table`: makes tables, shows, alters and drops them.
 @Command(
         name = "table",
-        description = "Creates, lists, shows and drops tables.",
+        description = "Creates, lists, shows, alters and drops tables.",
         mixinStandardHelpOptions = true,
         synopsisSubcommandLabel = "COMMAND")
 public final class TableCommand implements Runnable {
@@ -54,13 +55,13 @@ public final class TableCommand implements Runnable {
         CommandLine line = new CommandLine(table);
         CommandLine create = requireNonNull(line.getSubcommands().get("create"), "a method below");
         create.getCommandSpec().addMixin("policy", table.flags.spec());
-        return line;
+        return line.addSubcommand(TableAlterCommand.with(terminal));
     }
 
     @Override
     public void run() {
         throw new ParameterException(
-                spec.commandLine(), "name a command: create, list, show or drop");
+                spec.commandLine(), "name a command: create, list, show, alter or drop");
     }
 
     @Command(
@@ -142,7 +143,11 @@ public final class TableCommand implements Runnable {
         return server.withCatalog(
                 terminal,
                 (_, map) -> {
-                    terminal.out().println(describe(map.table(name), json));
+                    TableEntry table = map.table(name);
+                    terminal.out().println(describe(table, json));
+                    map.policyChange(table.id())
+                            .filter(PolicyChange::isRunning)
+                            .ifPresent(change -> noteChange(change, map.progress(change)));
                     return ExitCode.OK;
                 });
     }
@@ -162,6 +167,17 @@ public final class TableCommand implements Runnable {
                     client.dropTable(name);
                     return json ? "{\"dropped\":" + JsonText.quoted(name) + "}" : "dropped " + name;
                 });
+    }
+
+    private void noteChange(PolicyChange change, String progress) {
+        terminal.err()
+                .println(
+                        "note: being altered ("
+                                + TableAlterCommand.difference(change.from(), change.to())
+                                + "); "
+                                + progress
+                                + ". Until that is done, rely only on what both policies"
+                                + " guarantee");
     }
 
     /// Runs `action`, and prints its result.
@@ -201,7 +217,7 @@ public final class TableCommand implements Runnable {
         return PolicyOptions.toOptions(policy);
     }
 
-    private static String json(TableEntry table) {
+    static String json(TableEntry table) {
         return options(table.policy()).entrySet().stream()
                 .map(o -> JsonText.quoted(o.getKey()) + ":" + JsonText.quoted(o.getValue()))
                 .collect(

@@ -181,6 +181,8 @@ abstract class BrowserCases {
     void theComparisonMeasuresLevelsAndLeavesNoRow() throws IOException {
         browser.enter("Consistency");
         browser.enter("Measure");
+        browser.enter("Show for causal");
+        browser.awaitText("table alter carts --consistency causal");
         browser.enter("Show for linearizable");
         browser.awaitText("table create carts_new --consistency linearizable");
         browser.awaitText("reads stale");

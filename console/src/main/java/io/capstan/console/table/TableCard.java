@@ -5,6 +5,7 @@ import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.Durations;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.policy.AlterRules;
 import io.capstan.core.policy.GuaranteeCard;
 import io.capstan.core.policy.Guarantees;
 import io.capstan.core.policy.LevelCheck;
@@ -34,13 +35,15 @@ public record TableCard(String card, List<Level> levels) {
     public record Request(String table) {}
 
     /// `refusal`: why the table serves no reads at this level; empty if it does. `options`: those
-    /// of the most similar table that has the level as its default.
+    /// of the most similar table that has the level as its default. `changes`: the options to alter
+    /// for that; empty if the table cannot be altered so.
     public record Level(
             String name,
             String promise,
             String refusal,
             String inPartition,
-            Map<String, String> options) {}
+            Map<String, String> options,
+            Map<String, String> changes) {}
 
     public static TableCard of(TableEntry table) {
         Guarantees guarantees = guarantees(table);
@@ -53,7 +56,8 @@ public record TableCard(String card, List<Level> levels) {
                                         level.promise(),
                                         refusal(table, level),
                                         inPartition(table.policy(), level),
-                                        options(guarantees, level)))
+                                        options(guarantees, level),
+                                        changes(table.policy(), level)))
                         .toList());
     }
 
@@ -112,6 +116,15 @@ public record TableCard(String card, List<Level> levels) {
                             ", unless the session has read something newer.";
                     case Consistency.Eventual _ -> ", however old its rows are.";
                 };
+    }
+
+    private static Map<String, String> changes(TablePolicy policy, Consistency level) {
+        Map<String, String> changes = new TreeMap<>(Map.of("consistency", level.toString()));
+        if (!policy.floor().map(level::isAtLeast).orElse(true))
+            changes.put("consistency_floor", "none");
+        return AlterRules.apply(policy, changes) instanceof PolicyCheck.Accepted
+                ? changes
+                : Map.of();
     }
 
     private static Map<String, String> options(Guarantees guarantees, Consistency level) {

@@ -79,27 +79,30 @@ function staleness(result, report) {
 
 const quote = word => (/^[\w.:-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
 
+const flags = options => Object.entries(options).flatMap(([name, value]) => [`--${name.replaceAll('_', '-')}`, value]);
+const assignments = options => Object.entries(options).map(([name, value]) => `${name} = '${value}'`).join(', ');
+
 function Commands({ table, level, server }) {
-  const options = Object.entries(level.options);
   const capstan = (...words) => `./capstan ${[...words, '--server', server].map(quote).join(' ')}\n`;
   const copy = `${table.name}_new`;
-  const [once, always] = table.name.startsWith('sql.')
+  const [once, byCopy] = table.name.startsWith('sql.')
     ? [
       `SET capstan.consistency = '${level.name}';`,
-      `CREATE TABLE new_table (…) WITH (${options.map(([name, value]) => `${name} = '${value}'`).join(', ')});\n`
+      `CREATE TABLE new_table (…) WITH (${assignments(level.options)});\n`
         + 'INSERT INTO new_table SELECT * FROM old_table;',
     ]
     : [
       capstan('kv', 'get', 'KEY', '--table', table.name, '--level', level.name),
-      capstan('table', 'create', copy, ...options.flatMap(([name, value]) => [`--${name.replaceAll('_', '-')}`, value]))
+      capstan('table', 'create', copy, ...flags(level.options))
         + capstan('kv', 'export', 'rows.jsonl', '--table', table.name)
         + capstan('kv', 'import', 'rows.jsonl', '--table', copy),
     ];
+  const [advice, always] = Object.keys(level.changes).length
+    ? ['To make this level the default, while the table is in use:', capstan('table', 'alter', table.name, ...flags(level.changes))]
+    : ['A quorum table cannot be altered to or from linearizable. Stop the writers and copy the rows, which drops their expiry:', byCopy];
   return html`
     <${Card} title="Commands for ${level.name}">
       ${!level.refusal && html`<p>To read at this level, with the table as it is:</p><pre>${once}</pre>`}
-      ${level.name !== table.level && html`
-        <p>A table's policy is fixed. To make this level the default, stop the writers and copy the rows, which drops their expiry:</p>
-        <pre>${always}</pre>`}
+      ${level.name !== table.level && html`<p>${advice}</p><pre>${always}</pre>`}
     <//>`;
 }

@@ -1,0 +1,144 @@
+package io.capstan.cli.table;
+
+import io.capstan.cli.common.ExitCode;
+import io.capstan.cli.common.ServerOptions;
+import io.capstan.cli.common.Terminal;
+import io.capstan.client.net.CapstanClient;
+import io.capstan.client.net.CapstanException;
+import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.id.TableId;
+import io.capstan.core.policy.AlterRules;
+import io.capstan.core.policy.PolicyCheck;
+import io.capstan.core.policy.PolicyOptions;
+import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Outcome;
+import io.capstan.node.catalog.TableCreation;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// `capstan table alter`: changes a table's policy, and prints the new guarantees once they hold.
+@Command(
+        name = "alter",
+        description = {
+            "Changes the policy of a table while it is in use, and prints the old and the new"
+                    + " guarantees.",
+            "Options that are not named stay as they are; none removes a floor or a ttl. All nodes"
+                    + " must be up. The change continues if this command is interrupted."
+        },
+        mixinStandardHelpOptions = true)
+final class TableAlterCommand implements Callable<Integer> {
+    private static final long PROGRESS_INTERVAL_NANOS = 1_000_000_000L;
+
+    private final Terminal terminal;
+    private final PolicyFlags flags = new PolicyFlags(true);
+
+    @Mixin private ServerOptions server = new ServerOptions();
+
+    @Parameters(paramLabel = "NAME", description = "The table's name.")
+    private String name = "";
+
+    @Option(names = "--dry-run", description = "Print the guarantees, and change nothing.")
+    private boolean dryRun;
+
+    @Option(names = "--json", description = "Print JSON.")
+    private boolean json;
+
+    private String lastProgress = "";
+    private long lastProgressNanos = System.nanoTime();
+
+    private TableAlterCommand(Terminal terminal) {
+        this.terminal = terminal;
+    }
+
+    static CommandLine with(Terminal terminal) {
+        TableAlterCommand alter = new TableAlterCommand(terminal);
+        CommandLine line = new CommandLine(alter);
+        line.getCommandSpec().addMixin("policy", alter.flags.spec());
+        return line;
+    }
+
+    @Override
+    public Integer call() {
+        if (flags.given().isEmpty())
+            throw server.usage("name an option to change, such as --replicas 5");
+        return server.withClient(
+                terminal, "repeat the command to wait for the change", this::alter);
+    }
+
+    private int alter(CapstanClient client) {
+        TableEntry old = client.table(name).entry();
+        PolicyCheck check = AlterRules.apply(old.policy(), flags.given());
+        if (!(check instanceof PolicyCheck.Accepted(TablePolicy policy, List<String> notices)))
+            throw server.usage(check.toString());
+        TableEntry altered =
+                dryRun
+                        ? preview(client, old, policy)
+                        : client.alterTable(name, flags.given(), this::showProgress).entry();
+        terminal.out().println(json ? asJson(old, altered) : asText(old, altered));
+        notices.forEach(notice -> terminal.err().println("note: " + notice));
+        return ExitCode.OK;
+    }
+
+    private static TableEntry preview(CapstanClient client, TableEntry old, TablePolicy policy) {
+        if (old.id().equals(TableId.SYSTEM))
+            throw CapstanException.refused(
+                    ErrorCode.SYSTEM_TABLE, "the system table cannot be altered");
+        Optional<Outcome.Refused> refusal =
+                TableCreation.nodeCountRefusal(policy, client.nodes().size());
+        if (refusal.isPresent())
+            throw CapstanException.refused(refusal.get().code(), refusal.get().message());
+        return new TableEntry(old.id(), old.name(), policy);
+    }
+
+    private void showProgress(String progress) {
+        if (progress.equals(lastProgress)
+                || System.nanoTime() - lastProgressNanos < PROGRESS_INTERVAL_NANOS) return;
+        lastProgress = progress;
+        lastProgressNanos = System.nanoTime();
+        terminal.err().println(progress);
+    }
+
+    private String asText(TableEntry old, TableEntry altered) {
+        if (old.equals(altered))
+            return TableCommand.card(old) + "\n" + name + " has this policy already";
+        return String.join(
+                "\n",
+                "old " + TableCommand.card(old),
+                "new " + TableCommand.card(altered),
+                (dryRun ? "would alter " : "altered ")
+                        + name
+                        + ": "
+                        + difference(old.policy(), altered.policy()));
+    }
+
+    private String asJson(TableEntry old, TableEntry altered) {
+        return "{\"old\":"
+                + TableCommand.json(old)
+                + ",\"new\":"
+                + TableCommand.json(altered)
+                + ",\"dry_run\":"
+                + dryRun
+                + "}";
+    }
+
+    /// The options that differ, such as `replicas 3 -> 5`.
+    static String difference(TablePolicy from, TablePolicy to) {
+        return PolicyOptions.names().stream()
+                .filter(option -> !value(from, option).equals(value(to, option)))
+                .map(option -> option + " " + value(from, option) + " -> " + value(to, option))
+                .collect(Collectors.joining(", "));
+    }
+
+    private static String value(TablePolicy policy, String option) {
+        return PolicyOptions.toOptions(policy)
+                .getOrDefault(option, option.equals("commit_wait") ? "off" : "none");
+    }
+}
