@@ -6,12 +6,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.capstan.client.net.CapstanClient;
+import io.capstan.client.net.Table;
 import io.capstan.core.Bytes;
+import io.capstan.core.consistency.Consistency;
 import io.capstan.core.policy.PolicyOptions;
 import io.capstan.core.request.Row;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -82,7 +85,10 @@ abstract class PolicyCases {
     @Test
     void aReadIsAsRecentAsItsLevelAsks() throws Exception {
         run(connection, "create table reading as select 1 as n");
-        Thread.sleep(1_100);
+        try (Connection stale = cluster.connect(1)) {
+            run(stale, "set capstan.consistency = 'bounded(5s)'");
+            Conditions.await("a stale snapshot has the row", () -> hasRow(stale, "reading"));
+        }
         run(connection, "update reading set n = 2");
         try (Connection other = cluster.connect(1)) {
             run(other, "set capstan.consistency = 'bounded(5s)'");
@@ -91,6 +97,29 @@ abstract class PolicyCases {
         }
         run(connection, "set capstan.consistency = 'linearizable'");
         assertThat(run(connection, "select n from reading")).isEqualTo("3");
+    }
+
+    private static boolean hasRow(Connection connection, String table) {
+        try {
+            return run(connection, "select count(*) from " + table).equals("1");
+        } catch (SQLException e) {
+            assertThat(e.getSQLState()).isEqualTo("42P01");
+            return false;
+        }
+    }
+
+    @Test
+    void anOpenTableOfAnotherClientFollowsAlterTable() throws SQLException {
+        try (CapstanClient client = cluster.javaClient()) {
+            client.createTable("altered", PolicyOptions.parse(Map.of("shards", "1")).orElseThrow());
+            Table table = client.table("altered").withDeadline(Duration.ofSeconds(30));
+            String session = client.exportSession();
+            run(connection, "alter table altered set (consistency = 'causal', commit_wait = on)");
+            Conditions.await("the client follows", () -> table.policy().commitWait());
+            assertThat(table.defaultLevel()).isEqualTo(Consistency.CAUSAL);
+            assertThat(client.exportSession()).isEqualTo(session);
+            client.dropTable("altered");
+        }
     }
 
     @Test

@@ -30,9 +30,11 @@ public final class DdlStatements {
         };
     }
 
-    /// Whether a rollback undoes the statement. It does not for whole databases.
+    /// Whether a rollback undoes the statement. It does not for whole databases and policies.
     public static boolean isTransactional(Ddl statement) {
         return !(statement instanceof Ddl.CreateDatabase
+                || (statement instanceof Ddl.AlterTable alter
+                        && PolicyAlteration.optionsOf(alter).isPresent())
                 || (statement instanceof Ddl.Drop drop && drop.kind() == Ddl.ObjectKind.DATABASE));
     }
 

@@ -58,7 +58,10 @@ final class StorageUpdate {
                 old.primaryKey()
                         .map(IndexDefinition::oid)
                         .equals(table.primaryKey().map(IndexDefinition::oid));
-        if (!sameKey || (recomputation != null && recomputation.tableOid() == table.oid())) {
+        boolean moved = !old.storage().keyspace().equals(table.storage().keyspace());
+        if (!sameKey
+                || moved
+                || (recomputation != null && recomputation.tableOid() == table.oid())) {
             rewrite(old, edit.withNewStorage(table));
             return;
         }

@@ -10,6 +10,7 @@ import io.capstan.sql.syntax.AlterAction;
 import io.capstan.sql.syntax.Ddl;
 import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.syntax.Exprs;
+import io.capstan.sql.syntax.Option;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -23,6 +24,11 @@ import java.util.stream.Stream;
 /// @param table the definition before one action
 record TableAlteration(SchemaEdit edit, TableDefinition table) {
     static void run(Ddl.AlterTable alter, SchemaEdit edit) {
+        Optional<List<Option>> policy = PolicyAlteration.optionsOf(alter);
+        if (policy.isPresent()) {
+            new PolicyAlteration(edit).run(alter, policy.get());
+            return;
+        }
         if (edit.relation(alter.name(), alter.ifExists()).isEmpty()) return;
         TableDefinition table = edit.requireTable(alter.name());
         edit.requireNoDeferredChecks(table, "ALTER TABLE");
@@ -86,10 +92,8 @@ record TableAlteration(SchemaEdit edit, TableDefinition table) {
             case AlterAction.RenameConstraint rename ->
                     new Renames(edit).renameConstraint(table, rename);
             case AlterAction.SetOptions _ ->
-                    throw SqlException.unsupported("changing the policy of a table")
-                            .withHint(
-                                    "Create a table with the new policy, copy the rows, and rename"
-                                            + " it.");
+                    throw SqlException.unsupported("SET (...) together with other actions")
+                            .withHint("Change the policy in a statement of its own.");
         }
     }
 

@@ -31,13 +31,7 @@ record TablePlacement(SchemaEdit edit) {
     private static final Pattern PERCENTAGE = Pattern.compile("[1-9][0-9]|100");
 
     TableStorage place(int oid, String table, List<Option> written) {
-        List<String> options =
-                written.stream()
-                        .map(option ->
-                                option.name()
-                                        + "="
-                                        + Objects.requireNonNullElse(option.value(), "on"))
-                        .toList();
+        List<String> options = asText(written);
         Map<String, String> policyOptions = policyOptions(options);
         PolicyCheck.Accepted accepted = check(policyOptions);
         TablePolicy policy = accepted.policy();
@@ -53,7 +47,15 @@ record TablePlacement(SchemaEdit edit) {
         return new TableStorage(keyspace, id, options);
     }
 
-    private static Map<String, String> policyOptions(List<String> options) {
+    static List<String> asText(List<Option> written) {
+        return written.stream()
+                .map(option ->
+                        option.name() + "=" + Objects.requireNonNullElse(option.value(), "on"))
+                .toList();
+    }
+
+    /// The options that belong to the policy, by name.
+    static Map<String, String> namedOptions(List<String> options) {
         Map<String, String> byName = new TreeMap<>();
         for (String option : options) {
             String[] parts = option.split("=", 2);
@@ -70,6 +72,11 @@ record TablePlacement(SchemaEdit edit) {
                     "value %s out of bounds for option \"fillfactor\"",
                     fillfactor);
         }
+        return byName;
+    }
+
+    private static Map<String, String> policyOptions(List<String> options) {
+        Map<String, String> byName = namedOptions(options);
         boolean hashed =
                 byName.containsKey("shards")
                         || "quorum".equalsIgnoreCase(byName.get("replication"));
@@ -82,7 +89,11 @@ record TablePlacement(SchemaEdit edit) {
             throw SqlException.unsupported("conflict='siblings' in a SQL table")
                     .withHint("A row has one value in SQL. Use conflict='lww'.");
         }
-        return switch (PolicyOptions.parse(options)) {
+        return require(PolicyOptions.parse(options));
+    }
+
+    static PolicyCheck.Accepted require(PolicyCheck check) {
+        return switch (check) {
             case PolicyCheck.Accepted accepted -> accepted;
             case PolicyCheck.Refused refused ->
                     throw new SqlException(SqlState.INVALID_PARAMETER_VALUE, refused.reason())
@@ -110,11 +121,11 @@ record TablePlacement(SchemaEdit edit) {
         return Keyspace.of(name, policy);
     }
 
-    private static TablePolicy policyOf(List<String> options) {
+    static TablePolicy policyOf(List<String> options) {
         return check(policyOptions(options)).policy();
     }
 
-    private static boolean isShared(TablePolicy policy) {
+    static boolean isShared(TablePolicy policy) {
         return policy.partitioning() == Partitioning.RANGE && policy.quorum().isEmpty();
     }
 }

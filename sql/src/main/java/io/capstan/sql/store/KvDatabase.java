@@ -2,6 +2,7 @@ package io.capstan.sql.store;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.consistency.Consistency;
+import io.capstan.core.consistency.TablePolicy;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -20,6 +21,13 @@ public interface KvDatabase {
     /// Creates the keyspace unless it exists, waits until it is usable, and returns the text of its
     /// guarantee card. The options are those of a table policy. Not transactional.
     String createKeyspace(String name, Map<String, String> options);
+
+    /// The keyspace's present policy.
+    TablePolicy policy(String keyspace);
+
+    /// Changes options of the keyspace's policy, and waits until the new policy holds. Not
+    /// transactional: the change continues if the wait ends.
+    void alterKeyspace(String name, Map<String, String> options, WaitLimit limit);
 
     /// Removes the keyspace with its rows, if it exists. Not transactional.
     void dropKeyspace(String name);

@@ -126,7 +126,7 @@ class SessionTest {
                 "set datestyle = 'German'",
                 "create temp table u ()",
                 "create index on t using gin (n)",
-                "alter table t set (replicas = 5)",
+                "alter table t set (replicas = 5), add m int",
                 "create view v as table t; delete from v",
                 "create view v as table t; alter table t rename n to m",
                 "create view v as table t; alter table t rename to u"

@@ -5,6 +5,7 @@ import io.capstan.core.Invariant;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.policy.AlterRules;
 import io.capstan.core.policy.GuaranteeCard;
 import io.capstan.core.policy.Guarantees;
 import io.capstan.core.policy.PolicyCheck;
@@ -35,6 +36,7 @@ public final class MemoryKvDatabase implements KvDatabase {
 
     final MemoryLocks locks = new MemoryLocks(this);
     private final Map<String, Content> keyspaces = new TreeMap<>();
+    private final Map<String, TablePolicy> policies = new TreeMap<>();
     private final Deque<Runnable> beforeCommits = new ArrayDeque<>();
     long time;
     long roundTrips;
@@ -73,9 +75,21 @@ public final class MemoryKvDatabase implements KvDatabase {
     public synchronized String createKeyspace(String name, Map<String, String> options) {
         Invariant.check(RequestLimits.nameRefusal(name).isEmpty(), "invalid name %s", name);
         TablePolicy policy = ((PolicyCheck.Accepted) PolicyOptions.parse(options)).policy();
+        if (!keyspaces.containsKey(name)) policies.put(name, policy);
         keyspaces.putIfAbsent(name, new Content(Keyspace.of(name, policy), new TreeMap<>()));
         return GuaranteeCard.format(
                 name, ((ParseResult.Value<Guarantees>) Guarantees.of(policy)).value());
+    }
+
+    @Override
+    public synchronized TablePolicy policy(String keyspace) {
+        return Objects.requireNonNull(policies.get(keyspace));
+    }
+
+    @Override
+    public synchronized void alterKeyspace(
+            String name, Map<String, String> options, WaitLimit limit) {
+        policies.put(name, AlterRules.apply(policy(name), options).orElseThrow());
     }
 
     @Override

@@ -43,6 +43,45 @@ class TablePolicyTest {
     }
 
     @Test
+    void anAlteredRangeTableMovesAloneWithItsRowsAndIndexes() {
+        db.execute(
+                "create table a (id int primary key, n int unique); create table b (a int"
+                        + " references a); insert into a values (1, 7); insert into b values (1)");
+        db.execute("alter table a set (replicas = 5)");
+        assertThat(db.store().keyspaces())
+                .extracting(each -> db.store().policy(each.name()).replicas())
+                .containsExactly(3, 5);
+        assertThat(db.notices().toString()).contains("old a: raft N=3", "new a: raft N=5");
+        assertThat(db.outcome("insert into a values (2, 7)")).isEqualTo("23505");
+        assertThat(db.outcome("delete from a")).isEqualTo("23503");
+        db.execute("alter table a set (replicas = 3)");
+        db.execute("insert into a values (2, 8)");
+        assertThat(db.rows("select id from a where n >= 7")).containsExactly("1", "2");
+    }
+
+    @Test
+    void aWriterFromBeforeAMoveCannotCommitToTheOldKeyspace() {
+        db.execute("create table a (id int primary key)");
+        TestDatabase writer = db.connect();
+        writer.execute("begin; insert into a values (1)");
+        db.execute("alter table a set (version_age = '1h')");
+        assertThat(writer.outcome("commit")).isEqualTo("40001");
+    }
+
+    @Test
+    void aTableWithItsOwnKeyspaceIsAlteredInPlace() {
+        db.execute(QUORUM + ", ttl = '1h')");
+        db.execute("alter table q set (read_quorum = 'one', ttl = 'none')");
+        assertThat(db.rows("select reloptions from pg_class where relname = 'q'"))
+                .containsExactly("{replication=quorum,conflict=lww,read_quorum=one}");
+        db.store().createKeyspace("kv", Map.of("partitioning", "range"));
+        db.execute("alter table kv set (commit_wait)");
+        assertThat(db.store().policy("kv").commitWait()).isTrue();
+        assertThat(db.outcome("alter table q set (shards = 2)")).isEqualTo("22023");
+        assertThat(db.outcome("begin; alter table q set (replicas = 1)")).isEqualTo("25001");
+    }
+
+    @Test
     void aQuorumTableTakesOneRowAtATime() {
         db.execute(QUORUM + ")");
         db.execute(

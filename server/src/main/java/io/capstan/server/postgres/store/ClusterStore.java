@@ -8,6 +8,7 @@ import io.capstan.client.net.Transaction;
 import io.capstan.client.transaction.TransactionOptions;
 import io.capstan.core.Bytes;
 import io.capstan.core.consistency.Consistency;
+import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.Mutation;
@@ -80,6 +81,16 @@ public final class ClusterStore implements KvDatabase {
     @Override
     public String createKeyspace(String name, Map<String, String> options) {
         return keyspaces.call(() -> keyspaces.create(name, options));
+    }
+
+    @Override
+    public TablePolicy policy(String keyspace) {
+        return keyspaces.call(() -> client.table(keyspace).policy());
+    }
+
+    @Override
+    public void alterKeyspace(String name, Map<String, String> options, WaitLimit limit) {
+        keyspaces.run(() -> keyspaces.alter(name, options, limit));
     }
 
     @Override

@@ -17,6 +17,7 @@ import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.store.KvException;
+import io.capstan.sql.store.WaitLimit;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -116,6 +117,10 @@ public final class Keyspaces {
         }
         throw new KvException(
                 KvException.Kind.UNAVAILABLE, "the cluster is still being created; retry later");
+    }
+
+    void alter(String name, Map<String, String> options, WaitLimit limit) {
+        tables.put(name, client.alterTable(name, options, _ -> limit.check()));
     }
 
     void drop(String name) {

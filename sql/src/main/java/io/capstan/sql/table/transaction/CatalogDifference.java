@@ -67,7 +67,10 @@ final class CatalogDifference {
     private void removeUnused(CatalogEntry old) {
         CatalogEntry now = after.entry(old.oid()).orElse(null);
         if (now == null) transaction.delete(keyspace, StorageKeys.catalogEntry(old.oid()));
-        if (now == null && old instanceof TableDefinition table && VersionRow.existsFor(table))
+        if (old instanceof TableDefinition table
+                && VersionRow.existsFor(table)
+                && !(now instanceof TableDefinition stayed
+                        && stayed.storage().keyspace().equals(table.storage().keyspace())))
             VersionRow.of(table).delete(transaction);
         if (old instanceof SequenceDefinition sequence
                 && !(now instanceof SequenceDefinition kept

@@ -114,7 +114,7 @@ public final class Database {
         return Math.toIntExact(first);
     }
 
-    WaitLimit waitLimit() {
+    public WaitLimit waitLimit() {
         return waitLimit;
     }
 
