@@ -99,6 +99,14 @@ final class SimOptions {
     private String isolation = "";
 
     @Option(
+            names = "--alter",
+            paramLabel = "KEY=VALUE,...",
+            description =
+                    "Alter the tables to these options and back, again and again. The checks keep"
+                            + " the original guarantees.")
+    private String alter = "";
+
+    @Option(
             names = "--claim",
             paramLabel = "KEY=VALUE,...",
             description =
@@ -167,6 +175,7 @@ final class SimOptions {
             PlanOverrides terms =
                     PlanOverrides.of(policy, level)
                             .withClaim(claim)
+                            .withAlter(alter)
                             .withTransactions(workload, isolation);
             terms.check(protocol);
             return terms;

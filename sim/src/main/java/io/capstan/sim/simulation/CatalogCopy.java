@@ -1,12 +1,14 @@
 package io.capstan.sim.simulation;
 
 import io.capstan.core.catalog.CatalogKeys;
+import io.capstan.core.catalog.PolicyChangeCodec;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.catalog.TableEntryCodec;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
+import io.capstan.core.policy.PolicyChange;
 import io.capstan.core.policy.QuorumSizes;
 import io.capstan.core.request.Row;
 import io.capstan.core.shard.ShardDescriptor;
@@ -24,6 +26,7 @@ final class CatalogCopy {
     private final Map<ShardId, ShardDescriptor> shards = new TreeMap<>();
     private final Map<String, TableId> tables = new TreeMap<>();
     private final Map<TableId, TablePolicy> quorumTables = new TreeMap<>();
+    private final Map<TableId, PolicyChange> policyChanges = new TreeMap<>();
     private final List<NodeId> nodes = new ArrayList<>();
 
     private CatalogCopy() {}
@@ -42,6 +45,9 @@ final class CatalogCopy {
             TableEntry table = TableEntryCodec.INSTANCE.decode(row.value());
             tables.put(table.name(), table.id());
             if (table.policy().quorum().isPresent()) quorumTables.put(table.id(), table.policy());
+        } else if (CatalogKeys.isPolicyChange(row.key())) {
+            PolicyChange change = PolicyChangeCodec.INSTANCE.decode(row.value());
+            policyChanges.put(change.table(), change);
         } else if (CatalogKeys.isNode(row.key())) {
             nodes.add(new NodeId(row.key().longAt(CatalogKeys.NODES.length())));
         }
@@ -57,6 +63,10 @@ final class CatalogCopy {
 
     Optional<TableId> table(String name) {
         return Optional.ofNullable(tables.get(name));
+    }
+
+    Optional<PolicyChange> policyChange(String table) {
+        return table(table).map(policyChanges::get);
     }
 
     /// Whether the table's replicas work without a leader.
@@ -88,6 +98,10 @@ final class CatalogCopy {
     /// The shards with a replica on this node.
     List<ShardDescriptor> shardsOn(NodeId node) {
         return shards.values().stream().filter(s -> s.replicaOn(node).isPresent()).toList();
+    }
+
+    List<NodeId> nodes() {
+        return List.copyOf(nodes);
     }
 
     boolean containsNode(NodeId node) {

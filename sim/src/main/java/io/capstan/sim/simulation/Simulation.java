@@ -68,6 +68,7 @@ public final class Simulation {
     private final ClientLoad workload;
     private final IsolationCheck isolation;
     private final FaultInjector faults;
+    private final TableAlterations alterations;
     private final OperationCounts operationCounts = new OperationCounts();
     private final LinearizabilityCheck linearizability;
     private final List<SimClient> clients = new ArrayList<>();
@@ -138,6 +139,9 @@ public final class Simulation {
                                         allowedAnomalies,
                                         new SiblingsCheck(violations, allowedAnomalies)));
         this.faults = new FaultInjector(world, plan, admin, workload, counters);
+        this.alterations = new TableAlterations(world, admin, plan.overrides().alter());
+        if (alterations.areWanted() && workload instanceof Workload plain)
+            plain.useOnlyTableQuorums();
         observer.forwardTo(allowedAnomalies);
         observer.setExpectedFailures(faults.dataLoss()::isExpectedFailure);
         observer.setFaultListeners(faults.triggeredFaults(), faults.membershipPartitions());
@@ -226,6 +230,7 @@ public final class Simulation {
     private boolean bootstrap() {
         // Clusters of the first and of the newest version must both keep their guarantees.
         if (plan.seed() % 2 == 0
+                || alterations.areWanted()
                 || plan.overrides().transactions().isPresent()
                 || config.faultKinds().contains(FaultKind.RESTORE)) world.useNewestVersion();
         for (int place = 1; place <= config.nodes(); place++) world.startNode(place, "n" + place);
@@ -247,6 +252,7 @@ public final class Simulation {
     private void runWorkload() {
         workload.start(config.faultPeriodMillis() * MILLI);
         faults.start();
+        alterations.start(config.tables());
         long horizon = Math.max(config.faultPeriodMillis() * MILLI, lastFaultNanos() - world.now());
         world.runUntil(
                 () ->
@@ -263,6 +269,7 @@ public final class Simulation {
 
     private void recoverAndCheck() {
         faults.stop();
+        alterations.stop();
         workload.stop();
         world.heal();
         operationCounts.stopCountingAt(world.now());
@@ -273,7 +280,8 @@ public final class Simulation {
                                 RECOVERY_TIMEOUT_NANOS,
                                 workload::isDone,
                                 () -> "requests were still pending long after all faults had ended")
-                        && awaitReplacements();
+                        && awaitReplacements()
+                        && awaitAlterations();
         if (answered && config.protocol().equals("quorum")) answered = awaitQuiescence(rest);
         if (answered) answered = readAllKeys();
         if (answered) {
@@ -307,6 +315,16 @@ public final class Simulation {
                 () ->
                         "lost replicas were not replaced after all faults had ended: "
                                 + admin.catalog().shards());
+    }
+
+    private boolean awaitAlterations() {
+        return !alterations.areWanted()
+                || awaitOrReport(
+                        RECOVERY_TIMEOUT_NANOS,
+                        alterations::areDone,
+                        () ->
+                                "tables were still being altered after all faults had ended: "
+                                        + alterations);
     }
 
     private boolean readAllKeys() {

@@ -4,6 +4,7 @@ import io.capstan.checker.transaction.IsolationLevel;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.LevelChoice;
 import io.capstan.core.consistency.ParseResult;
+import io.capstan.core.policy.AlterRules;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -21,14 +22,22 @@ import java.util.stream.Collectors;
 ///   option `consistency` is a level that every read must satisfy in addition to its own. The
 ///   option `isolation` is a level that all transactions must satisfy.
 /// - `transactions`: if present, clients run transactions instead of single requests.
+/// - `alter`: options that every table gets and loses again, in turns, during the run. The checks
+///   keep the original guarantees, so the altered table must have them too.
 public record PlanOverrides(
         SortedMap<String, String> policy,
         Optional<Consistency> level,
         SortedMap<String, String> claim,
-        Optional<TransactionPlan> transactions) {
+        Optional<TransactionPlan> transactions,
+        SortedMap<String, String> alter) {
     /// Overrides nothing.
     public static final PlanOverrides NONE =
-            new PlanOverrides(new TreeMap<>(), Optional.empty(), new TreeMap<>(), Optional.empty());
+            new PlanOverrides(
+                    new TreeMap<>(),
+                    Optional.empty(),
+                    new TreeMap<>(),
+                    Optional.empty(),
+                    new TreeMap<>());
 
     /// Every policy that quorum tables can get, as options.
     public static final List<String> GENERATED_POLICIES = TablePolicyGenerator.allPolicies();
@@ -41,12 +50,17 @@ public record PlanOverrides(
     public PlanOverrides {
         policy = Collections.unmodifiableSortedMap(new TreeMap<>(policy));
         claim = Collections.unmodifiableSortedMap(new TreeMap<>(claim));
+        alter = Collections.unmodifiableSortedMap(new TreeMap<>(alter));
     }
 
     /// Uses these options for every table.
     public static PlanOverrides ofPolicy(String options) {
         return new PlanOverrides(
-                parseOptions(options), Optional.empty(), new TreeMap<>(), Optional.empty());
+                parseOptions(options),
+                Optional.empty(),
+                new TreeMap<>(),
+                Optional.empty(),
+                new TreeMap<>());
     }
 
     /// Uses these options for every table and this level for every read; an empty text overrides
@@ -58,19 +72,28 @@ public record PlanOverrides(
 
     /// The same overrides, with the claim that tables have these options.
     public PlanOverrides withClaim(String options) {
-        return new PlanOverrides(policy, level, parseOptions(options), transactions);
+        return new PlanOverrides(policy, level, parseOptions(options), transactions, alter);
+    }
+
+    /// The same overrides, with tables that are altered to these options and back.
+    public PlanOverrides withAlter(String options) {
+        return new PlanOverrides(policy, level, claim, transactions, parseOptions(options));
     }
 
     /// The same overrides, with every read at this level.
     public PlanOverrides withLevel(Consistency all) {
-        return new PlanOverrides(policy, Optional.of(all), claim, transactions);
+        return new PlanOverrides(policy, Optional.of(all), claim, transactions, alter);
     }
 
     /// The same overrides with a workload of transactions; an empty name changes nothing.
     public PlanOverrides withTransactions(String workload, String isolation) {
         if (!workload.isEmpty())
             return new PlanOverrides(
-                    policy, level, claim, Optional.of(TransactionPlan.parse(workload, isolation)));
+                    policy,
+                    level,
+                    claim,
+                    Optional.of(TransactionPlan.parse(workload, isolation)),
+                    alter);
         if (isolation.isEmpty()) return this;
         throw new IllegalArgumentException("--isolation needs --workload");
     }
@@ -124,7 +147,9 @@ public record PlanOverrides(
         if (claimedIsolation().isPresent() && transactions.isEmpty())
             throw new IllegalArgumentException("a claim of isolation needs --workload");
         claimedLevel();
-        asClaimed(new TableSpec("t", 1, 3).withPolicy(protocol, policy));
+        TableSpec sample = new TableSpec("t", 1, 3).withPolicy(protocol, policy);
+        asClaimed(sample);
+        AlterRules.apply(sample.policy(), alter).orElseThrow();
     }
 
     /// The generated configuration with these overrides.
@@ -161,6 +186,7 @@ public record PlanOverrides(
         level.ifPresent(all -> words.add("--level '" + all + "'"));
         transactions.ifPresent(plan -> words.add(plan.toString()));
         if (!claim.isEmpty()) words.add("--claim '" + text(claim) + "'");
+        if (!alter.isEmpty()) words.add("--alter '" + text(alter) + "'");
         return String.join(" ", words);
     }
 

@@ -44,6 +44,7 @@ public final class Workload implements ClientLoad {
     private final OperationRunner operations;
     private final SessionMigration migration;
     private final ReplicaCountGenerator replicaCounts;
+    private boolean namesReplicaCounts = true;
     private final Map<String, WorkloadTable> tables = new TreeMap<>();
     private final List<String> tableNames = new ArrayList<>();
     private final int[] remaining;
@@ -81,6 +82,11 @@ public final class Workload implements ClientLoad {
         this.remaining = new int[clients.size()];
         this.rereading = new boolean[clients.size()];
         for (int i = 0; i < remaining.length; i++) hotKeys.add(List.of());
+    }
+
+    /// What a named number guarantees depends on the policy, so runs that alter tables name none.
+    public void useOnlyTableQuorums() {
+        namesReplicaCounts = false;
     }
 
     @Override
@@ -246,7 +252,7 @@ public final class Workload implements ClientLoad {
     /// only about that level.
     private ReplicaCount replicaCount(ClientOperation.Kind kind, String place) {
         boolean fixed = tableOf(place).replicatedByLog() || options.level().isPresent();
-        return fixed
+        return fixed || !namesReplicaCounts
                 ? ReplicaCount.AS_TABLE
                 : replicaCounts.generate(kind == ClientOperation.Kind.GET);
     }
