@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -57,9 +58,12 @@ class RowExpiryIT {
         return cluster.create(name, all);
     }
 
-    /// A new leader's timestamps are ahead of the clock by its error.
-    private static void awaitExpiry() throws InterruptedException {
-        Thread.sleep(SHORT.plusMillis(300));
+    /// Waits until the clock has passed the row's expiry. It does not poll the row, because reads
+    /// and writes would help an idle table to notice the time.
+    private static void awaitExpiry(Table table) {
+        long expiryMillis = table.get(KEY).map(row -> row.expiry().millis()).orElse(0L);
+        assertThat(expiryMillis).isLessThan(System.currentTimeMillis() + LONG.toMillis() / 2);
+        while (System.currentTimeMillis() <= expiryMillis) LockSupport.parkUntil(expiryMillis + 1);
     }
 
     @ParameterizedTest
@@ -72,11 +76,11 @@ class RowExpiryIT {
         "linearizable, replication=quorum conflict=lww consistency=linearizable",
         "conditional, replication=quorum conflict=lww conditional=on"
     })
-    void aRowExpiresOnAnIdleTable(String name, String options) throws InterruptedException {
+    void aRowExpiresOnAnIdleTable(String name, String options) {
         Table table = create(name, options);
         table.put(OTHER, VALUE, LONG);
         table.put(KEY, VALUE, SHORT);
-        awaitExpiry();
+        awaitExpiry(table);
         assertThat(table.get(KEY)).isEmpty();
         List<Row> rows = new ArrayList<>();
         table.scan(Bytes.EMPTY, Bytes.EMPTY, rows::add);
@@ -90,14 +94,13 @@ class RowExpiryIT {
         "lease1, replication=raft",
         "lease2, replication=quorum conflict=lww conditional=on"
     })
-    void aConditionFindsAnExpiredRowAbsent(String name, String options)
-            throws InterruptedException {
+    void aConditionFindsAnExpiredRowAbsent(String name, String options) {
         Table table = create(name, options);
         table.put(KEY, VALUE, LONG);
         assertThat(table.compareAndSet(KEY, Optional.empty(), VALUE)).isFalse();
         assertThat(table.get(KEY)).map(Row::expires).contains(true);
         assertThat(table.withTtl(SHORT).compareAndSet(KEY, Optional.of(VALUE), VALUE)).isTrue();
-        awaitExpiry();
+        awaitExpiry(table);
         assertThat(table.compareAndSet(KEY, Optional.empty(), VALUE)).isTrue();
     }
 
@@ -125,12 +128,13 @@ class RowExpiryIT {
     }
 
     @Test
-    void aRowThatExpiresStaysInTheSnapshotAndFailsTheCommit() throws InterruptedException {
+    void aRowThatExpiresStaysInTheSnapshotAndFailsTheCommit() {
         Table table = create("conflict", "shards=1");
         table.put(KEY, VALUE, Duration.ofSeconds(3));
         Transaction tx = client.begin();
         assertThat(tx.get(table, KEY)).isPresent();
-        while (table.get(KEY).isPresent()) awaitExpiry();
+        awaitExpiry(table);
+        assertThat(table.get(KEY)).isEmpty();
         assertThat(tx.get(table, KEY)).isPresent();
         tx.put(table, OTHER, VALUE, LONG);
         assertRefused(ErrorCode.TRANSACTION_CONFLICT, tx::commit);
