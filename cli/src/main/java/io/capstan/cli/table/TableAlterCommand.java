@@ -28,10 +28,9 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "alter",
         description = {
-            "Changes the policy of a table while it is in use, and prints the old and the new"
-                    + " guarantees.",
-            "Options that are not named stay as they are; none removes a floor or a ttl. All nodes"
-                    + " must be up. The change continues if this command is interrupted."
+            "Changes a table's policy online, and prints the old and the new guarantees.",
+            "Options that are not named stay as they are; none removes a floor or a ttl.",
+            "All nodes must be up. The change continues if this command is interrupted."
         },
         mixinStandardHelpOptions = true)
 final class TableAlterCommand implements Callable<Integer> {
