@@ -82,6 +82,15 @@ class AlterTableTest {
     }
 
     @Test
+    void theLargerWriteQuorumAppliesBeforeAnyReadReliesOnIt() {
+        create(QUORUM + "read_quorum=all write_quorum=one");
+        world.isolate("n3", true);
+        begin("read_quorum=one write_quorum=all");
+        world.run(Duration.ofSeconds(10));
+        assertThat(client.put(n1(), table, "row", "v")).isNotInstanceOf(Outcome.Done.class);
+    }
+
+    @Test
     void majoritiesTolerateAFailureWhileTheReplicasGrow() {
         use(TestCluster.atNewestVersion(5));
         create(QUORUM + "conditional=on");
