@@ -15,13 +15,20 @@ public final class ProgramClasses {
 
     private static final String SUFFIX = ".class";
 
-    /// Parts of the program that no node runs.
-    private static final List<String> TOOLS =
-            List.of("capstan-sim", "capstan-checker", "capstan-verify", "capstan-bench");
+    /// Packages that only commands use. Their libraries have more classes than a whole node.
+    private static final List<String> COMMAND_PACKAGES =
+            List.of(
+                    "io/capstan/backup/",
+                    "io/capstan/bench/",
+                    "org/bouncycastle/",
+                    "org/checkerframework/",
+                    "org/jline/",
+                    "org/postgresql/",
+                    "software/amazon/");
 
     private ProgramClasses() {}
 
-    /// On a thread of its own; it takes about a second of one core.
+    /// On a thread of its own; it takes a few seconds of one core.
     public static void loadInBackground() {
         if (Boolean.getBoolean(SHORT_LIVED_PROPERTY)) return;
         Thread.ofPlatform()
@@ -35,8 +42,7 @@ public final class ProgramClasses {
         int loaded = 0;
         for (String part : classPath.split(File.pathSeparator, -1)) {
             File jar = new File(part);
-            if (jar.isFile() && TOOLS.stream().noneMatch(jar.getName()::startsWith))
-                loaded += loadJar(jar);
+            if (jar.isFile()) loaded += loadJar(jar);
         }
         return loaded;
     }
@@ -58,10 +64,11 @@ public final class ProgramClasses {
         return loaded;
     }
 
-    /// False for what is no class of this program: descriptions of modules, classes for other JVMs,
-    /// and those that need a library which is not there.
+    /// False for what is no class of a node: descriptions of modules, classes for other JVMs, and
+    /// those that need a library which is not there.
     private static boolean load(String file) {
         if (file.startsWith("META-INF/") || file.endsWith("-info.class")) return false;
+        if (COMMAND_PACKAGES.stream().anyMatch(file::startsWith)) return false;
         String name = file.substring(0, file.length() - SUFFIX.length()).replace('/', '.');
         try {
             Class.forName(name, false, ProgramClasses.class.getClassLoader());
