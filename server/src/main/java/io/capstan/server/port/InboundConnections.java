@@ -4,6 +4,7 @@ import io.netty.channel.EventLoop;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.Optional;
+import java.util.SequencedSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
@@ -32,6 +33,10 @@ final class InboundConnections {
 
     private final ConnectionLimits bounds;
     private final LinkedHashSet<InboundConnection> all = new LinkedHashSet<>();
+
+    /// Kept apart, because during a flood most connections are refused ones that wait to be closed.
+    private final LinkedHashSet<InboundConnection> unidentified = new LinkedHashSet<>();
+
     private final AtomicLong answerBytes = new AtomicLong();
     private final AtomicLong partialFrameBytes = new AtomicLong();
     private boolean checkScheduled;
@@ -62,10 +67,11 @@ final class InboundConnections {
     synchronized void opened(InboundConnection added, EventLoop loop) {
         all.add(added);
         openCount = all.size();
-        if (count(InboundConnections::isUnidentified) > bounds.unidentified())
-            newestIdle(InboundConnections::isUnidentified, ConnectionLimits.MIN_IDLE)
-                    .or(() -> all.stream().filter(InboundConnections::isUnidentified).findFirst())
-                    .orElse(added)
+        unidentified.removeIf(one -> !isUnidentified(one));
+        unidentified.add(added);
+        if (unidentified.size() > bounds.unidentified())
+            newestIdle(unidentified, InboundConnections::isUnidentified, ConnectionLimits.MIN_IDLE)
+                    .orElse(unidentified.getFirst())
                     .refuse(
                             RefusalReason.CROWDED,
                             bounds.unidentified()
@@ -79,7 +85,7 @@ final class InboundConnections {
         switch (one.state()) {
             case EXTERNAL -> {
                 if (count(InboundConnections::isExternal) > bounds.external())
-                    newestIdle(InboundConnections::isExternal, ConnectionLimits.EVICTION_IDLE)
+                    newestIdle(all, InboundConnections::isExternal, ConnectionLimits.EVICTION_IDLE)
                             .orElse(one)
                             .refuse(
                                     RefusalReason.CROWDED,
@@ -98,6 +104,7 @@ final class InboundConnections {
 
     synchronized void closed(InboundConnection one) {
         all.remove(one);
+        unidentified.remove(one);
         openCount = all.size();
         addPartialBytes(-one.partialFrameBytes());
     }
@@ -149,10 +156,12 @@ final class InboundConnections {
         return all.stream().filter(which).count();
     }
 
-    private Optional<InboundConnection> newestIdle(
-            Predicate<InboundConnection> which, Duration idle) {
+    private static Optional<InboundConnection> newestIdle(
+            SequencedSet<InboundConnection> among,
+            Predicate<InboundConnection> which,
+            Duration idle) {
         long now = System.nanoTime();
-        return all.reversed().stream()
+        return among.reversed().stream()
                 .filter(which)
                 .filter(one -> now - one.lastFrameNanos() >= idle.toNanos())
                 .findFirst();
