@@ -26,6 +26,6 @@ public interface AccessControl {
     /// A request that was allowed has its outcome.
     default void finished(Request request, Outcome outcome) {}
 
-    /// Called at the end of each turn, before its answers leave.
-    default void turnEnded(Catalog catalog) {}
+    /// Called in each turn before its requests are checked, and again before its answers leave.
+    default void catalogUpdated(Catalog catalog) {}
 }

@@ -86,13 +86,11 @@ final class CatalogSync {
         savedChanges = catalog.changes();
     }
 
-    /// Tells the observer of new nodes and addresses, and the access control of new roles. Call it
-    /// before frames are sent.
+    /// Tells the observer of new nodes and addresses. Call it before frames are sent.
     void reportNodes() {
         long changes = catalog.changes() + peers.changes();
         if (changes != nodeChangesSeen) observer.nodesChanged(peers.nodes());
         nodeChangesSeen = changes;
-        requests.access().turnEnded(catalog);
     }
 
     /// Call it before the actors are stepped.

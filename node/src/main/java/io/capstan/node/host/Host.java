@@ -171,6 +171,7 @@ public final class Host {
             return;
         }
         carryOut(stepped, now);
+        components.requests.access().catalogUpdated(components.catalog);
         components.outgoing.flush(now.hybrid(), components.incoming.lamport());
     }
 
@@ -192,6 +193,7 @@ public final class Host {
         components.handshakeEffects.limitOutdatedReplicas(id());
         components.handshakes.advance();
         components.catalogSync.reportNodes();
+        components.requests.access().catalogUpdated(components.catalog);
         return now;
     }
 

@@ -166,7 +166,7 @@ public final class ClientAccess implements AccessControl {
     }
 
     @Override
-    public void turnEnded(Catalog catalog) {
+    public void catalogUpdated(Catalog catalog) {
         roles.update(catalog);
     }
 }
