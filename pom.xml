@@ -280,5 +280,17 @@
         </plugin>
       </plugins></build>
     </profile>
+    <!-- The build of ./capstan. A plugin that is merely skipped is still downloaded and loaded. -->
+    <profile>
+      <id>launcher</id>
+      <build><plugins>
+        <plugin><artifactId>maven-enforcer-plugin</artifactId>
+          <executions><execution><id>enforce</id><phase>none</phase></execution></executions></plugin>
+        <plugin><artifactId>maven-surefire-plugin</artifactId>
+          <executions><execution><id>default-test</id><phase>none</phase></execution></executions></plugin>
+        <plugin><groupId>com.diffplug.spotless</groupId><artifactId>spotless-maven-plugin</artifactId>
+          <executions><execution><id>check</id><phase>none</phase></execution></executions></plugin>
+      </plugins></build>
+    </profile>
   </profiles>
 </project>
