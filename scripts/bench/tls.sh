@@ -3,6 +3,7 @@
 # client has a password and a grant on one table. The clusters take turns. Takes about four minutes.
 #   scripts/bench/tls.sh [ROUNDS [SECONDS]]    rounds (2); each cell warms up this long (10), and counts for 4 s
 # Each cell has a new client, whose AES-GCM is slow until the optimizing compiler has reached it.
+# OPS=put or OPS=get measures only that.
 set -eu
 . "$(dirname "${BASH_SOURCE[0]}")/cluster.sh"
 rounds=${1:-2} seconds=${2:-10}
@@ -42,13 +43,17 @@ on 4 grant read,write --table bench --to app >/dev/null
 machine
 echo '| round | operation | ops/s without TLS | with TLS and password | ratio | errors |'
 echo '| --- | --- | --- | --- | --- | --- |'
-for op in put get; do
+for op in ${OPS:-put get}; do
+    sum_without=0 sum_with=0
     for round in warm-up $(seq "$rounds"); do
         plain=$(cell plain "$op") secure=$(cell secure "$op")
         without=$(figure %.0f throughput "$plain") with=$(figure %.0f throughput "$secure")
         printf '| %s | %s | %s | %s | %s | %s, %s |\n' "$round" "$op" "$without" "$with" \
             "$(awk "BEGIN { printf \"%.2f\", $with / $without }")" "$(errors "$plain")" "$(errors "$secure")"
+        [ "$round" = warm-up ] || sum_without=$((sum_without + without)) sum_with=$((sum_with + with))
     done
+    printf '| mean | %s | %s | %s | %s | |\n' "$op" $((sum_without / rounds)) $((sum_with / rounds)) \
+        "$(awk "BEGIN { printf \"%.2f\", $sum_with / $sum_without }")"
 done
 echo
 stolen
