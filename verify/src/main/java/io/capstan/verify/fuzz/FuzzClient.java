@@ -14,10 +14,7 @@ final class FuzzClient {
     private static final int IDLE_CONNECTIONS = 1_000;
     private static final int HTTP_IDLE_CONNECTIONS = 200;
     private static final int SHORT_MILLIS = 100;
-
-    /// A client's default deadline. The request may wait behind thousands of idle connections.
-    private static final int ANSWER_MILLIS = 10_000;
-
+    private static final int ANSWER_MILLIS = 3_000;
     private static final long HOLD_NANOS = 2_000_000_000L;
     private static final long STEP_NANOS = 100_000_000L;
 
@@ -102,7 +99,7 @@ final class FuzzClient {
     /// The case that must be answered, with a refusal that names the limit.
     private String tooLarge(FuzzConnection line) throws IOException {
         boolean taken = line.send(frames.tooLarge());
-        String heard = line.receive(taken ? ANSWER_MILLIS : 1, SHORT_MILLIS);
+        String heard = line.receive(taken ? ANSWER_MILLIS : 1);
         if (taken && heard.isEmpty())
             throw new IOException(
                     "a request over a limit got no answer within " + ANSWER_MILLIS + " ms");

@@ -44,18 +44,12 @@ final class FuzzConnection implements AutoCloseable {
 
     /// Reads until the connection ends, or until nothing has arrived for this time.
     String receive(int millis) {
-        return receive(millis, millis);
-    }
-
-    /// The same, with another time for the first bytes.
-    String receive(int firstMillis, int millis) {
         StringBuilder heard = new StringBuilder();
         byte[] some = new byte[8 << 10];
         try {
-
+            socket.setSoTimeout(Math.max(1, millis));
             for (int read = 0; read >= 0 && heard.length() < MAX_RECEIVED_BYTES; ) {
                 heard.append(new String(some, 0, read, StandardCharsets.ISO_8859_1));
-                socket.setSoTimeout(Math.max(1, heard.isEmpty() ? firstMillis : millis));
                 read = socket.getInputStream().read(some);
             }
         } catch (SocketTimeoutException nothingMore) {
