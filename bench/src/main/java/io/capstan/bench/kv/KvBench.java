@@ -105,6 +105,8 @@ public final class KvBench {
     /// Keeps `inFlight` requests in flight, at least 1, for as long as the load says. Runs
     /// `counting` when the measured time begins.
     public BenchResult measure(int inFlight, Runnable counting) throws InterruptedException {
+        // The first reading may start an HTTP client, which would slow the measured time.
+        var _ = servers.seconds();
         ClosedLoop loop = new ClosedLoop(sessions, load, call);
         loop.start(inFlight);
         loop.awaitWarmupEnd();
