@@ -13,6 +13,8 @@
 # What every JVM that runs Capstan needs.
 # Without a machine id Netty searches the network interfaces, and warns if there is only the loopback one.
 jvm_common=(--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dio.netty.machineId=02:00:00:00:00:01)
+# Netty would record a stack trace for every 128th buffer, and TLS uses several buffers for each frame.
+jvm_common+=(-Dio.netty.leakDetection.level=disabled)
 
 startup_patience=300 # seconds; more than a slow machine takes
 

@@ -18,6 +18,7 @@ import io.capstan.core.random.Randomness;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.Result;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.trace.TraceContext;
 import io.capstan.core.transaction.TransactionId;
@@ -35,6 +36,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.Future;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -88,6 +90,7 @@ final class ClientEventLoop implements NodeConnection.Listener, AutoCloseable {
     private final TreeMap<NodeId, ContactConnection> connections = new TreeMap<>();
     private final Map<Long, CompletableFuture<RequestResult>> pending = new HashMap<>();
     private final Set<NodeId> failedContacts = new TreeSet<>();
+    private final ArrayDeque<RequestResult> finished = new ArrayDeque<>();
     private int unsentReads;
     private boolean drainScheduled;
     private boolean closed;
@@ -355,7 +358,8 @@ final class ClientEventLoop implements NodeConnection.Listener, AutoCloseable {
     private void drain() {
         drainScheduled = false;
         sendFrames();
-        completeFinished();
+        completeFinished(MAX_UNSENT_READS);
+        if (!finished.isEmpty()) drainSoon();
         setTimer(core.nextTimerNanos());
     }
 
@@ -365,10 +369,17 @@ final class ClientEventLoop implements NodeConnection.Listener, AutoCloseable {
             connection(outgoing.to()).send(outgoing.frame());
     }
 
-    private void completeFinished() {
-        for (RequestResult finished : core.drainResults()) {
-            CompletableFuture<RequestResult> future = pending.remove(finished.ticket());
-            if (future != null) future.complete(withAddresses(finished));
+    /// Stops after `maxReads`, so that the reads which their callbacks start leave at once.
+    /// Otherwise client and node would take turns instead of working at the same time.
+    private void completeFinished(int maxReads) {
+        finished.addAll(core.drainResults());
+        int reads = 0;
+        while (reads < maxReads && !finished.isEmpty()) {
+            RequestResult next = finished.remove();
+            if (next.outcome() instanceof Outcome.Done done && done.result() instanceof Result.Rows)
+                reads++;
+            CompletableFuture<RequestResult> future = pending.remove(next.ticket());
+            if (future != null) future.complete(withAddresses(next));
         }
     }
 
@@ -424,7 +435,7 @@ final class ClientEventLoop implements NodeConnection.Listener, AutoCloseable {
                 // into the loop's queue already.
                 closed = true;
                 core.close(now());
-                completeFinished();
+                completeFinished(Integer.MAX_VALUE);
                 connections.values().forEach(ContactConnection::close);
             });
         } catch (RejectedExecutionException e) {
