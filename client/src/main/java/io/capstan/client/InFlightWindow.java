@@ -37,6 +37,9 @@ import java.util.stream.Stream;
 final class InFlightWindow {
     private static final Query TIME_QUERY = Requests.get(Bytes.utf8("time"));
 
+    /// What most requests need at most, besides their keys and values.
+    private static final int USUAL_HEADER_BYTES = 224;
+
     private final NodeId endpoint;
     private final ClientId id;
     private final ClientOptions options;
@@ -161,9 +164,10 @@ final class InFlightWindow {
     }
 
     private static Bytes encode(Request request) {
-        WireWriter out = new WireWriter();
+        WireWriter out =
+                new WireWriter(USUAL_HEADER_BYTES + (int) Requests.sizeBytes(request.operation()));
         RequestCodec.INSTANCE.write(request, out);
-        return out.bytes();
+        return out.take();
     }
 
     /// The request in flight under this id; empty if it is another session's, or finished.

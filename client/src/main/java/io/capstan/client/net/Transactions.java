@@ -2,7 +2,9 @@ package io.capstan.client.net;
 
 import io.capstan.client.ReadOptions;
 import io.capstan.client.Requests;
+import io.capstan.client.transaction.SmallBatch;
 import io.capstan.client.transaction.TransactionCore;
+import io.capstan.client.transaction.TransactionFailure;
 import io.capstan.client.transaction.TransactionOptions;
 import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.TableEntry;
@@ -11,6 +13,7 @@ import io.capstan.core.consistency.Consistency;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Result;
@@ -78,6 +81,34 @@ public final class Transactions {
                 port,
                 port.call(() ->
                         TransactionCore.begin(port, id, options, TransactionLimits.MAX_PART_ROWS)));
+    }
+
+    /// Commits a [SmallBatch]. `afterAbort` takes over if its one attempt is aborted.
+    CompletionStage<HybridTime> commitSmallBatch(
+            TableEntry table,
+            List<Mutation> writes,
+            Function<TransactionOptions, CompletionStage<HybridTime>> afterAbort) {
+        long startNanos = System.nanoTime();
+        TransactionId id = connection.newTransactionId(clusterMillis());
+        return connection
+                .submit(SmallBatch.request(id, table, writes, requestDeadline))
+                .thenCompose(result -> {
+                    try {
+                        Optional<HybridTime> time = SmallBatch.commitTime(id, result.outcome());
+                        return time.isPresent()
+                                ? CompletableFuture.completedFuture(time.get())
+                                : afterAbort.apply(restOfDeadline(startNanos));
+                    } catch (TransactionFailure e) {
+                        throw CapstanException.of(e.outcome());
+                    }
+                });
+    }
+
+    private static TransactionOptions restOfDeadline(long startNanos) {
+        Duration rest =
+                TransactionOptions.DEFAULT.deadline().minusNanos(System.nanoTime() - startNanos);
+        return TransactionOptions.DEFAULT.withDeadline(
+                Duration.ofMillis(Math.max(1, rest.toMillis())));
     }
 
     /// The id needs the cluster's time, which a client learns from its first answer.

@@ -1,7 +1,9 @@
 package io.capstan.client.net;
 
+import io.capstan.client.transaction.SmallBatch;
 import io.capstan.client.transaction.TransactionOptions;
 import io.capstan.core.Bytes;
+import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.time.HybridTime;
 import java.time.Duration;
@@ -43,8 +45,24 @@ public final class WriteBatch {
 
     public CompletionStage<HybridTime> commitAsync() {
         List<TableWrite> all = List.copyOf(writes);
+        if (all.isEmpty()) return commitAsTransaction(all, TransactionOptions.DEFAULT);
+        TableEntry table = all.getFirst().table().entry();
+        List<Mutation> rows = new ArrayList<>(all.size());
+        for (TableWrite each : all) {
+            if (!each.table().entry().equals(table))
+                return commitAsTransaction(all, TransactionOptions.DEFAULT);
+            rows.add(each.table().addExpiry(each.write()));
+        }
+        return SmallBatch.accepts(table, rows)
+                ? transactions.commitSmallBatch(
+                        table, rows, options -> commitAsTransaction(all, options))
+                : commitAsTransaction(all, TransactionOptions.DEFAULT);
+    }
+
+    private CompletionStage<HybridTime> commitAsTransaction(
+            List<TableWrite> all, TransactionOptions options) {
         return Transactions.retrying(
-                transactions.begin(TransactionOptions.DEFAULT),
+                transactions.begin(options),
                 transaction -> {
                     for (TableWrite each : all) transaction.write(each.table(), each.write());
                     return transaction.commitAsync();

@@ -9,6 +9,7 @@ import io.capstan.core.request.Outcome;
 import io.capstan.core.request.TransactionResult;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.Isolation;
+import io.capstan.core.transaction.TransactionId;
 import io.capstan.core.transaction.TransactionLimits;
 import java.util.ArrayList;
 import java.util.List;
@@ -133,11 +134,15 @@ final class CommitSender {
             return new TransactionFailure(
                     ErrorCode.COMMIT_INTERRUPTED,
                     "the transaction did not commit: " + unknown.reason());
+        return unknownCommit(requests.attempt().transaction(), unknown);
+    }
+
+    static TransactionFailure unknownCommit(TransactionId id, Outcome.Unknown unknown) {
         return new TransactionFailure(
                 new Outcome.Unknown(
                         unknown.reason()
                                 + ". Find out whether it committed: capstan txn show "
-                                + requests.attempt().transaction()));
+                                + id));
     }
 
     /// Waits for locks until the transaction's deadline, for anything else as long as one request

@@ -78,6 +78,24 @@ class TransactionsIT {
     }
 
     @Test
+    void smallAndLargeBatchesCommitAtOneTimestamp() {
+        for (int rows : List.of(1, 16, 17)) {
+            HybridTime time = fill(hashed, keys("batch", rows), utf8("1"));
+            for (Bytes key : keys("batch", rows))
+                assertThat(hashed.get(key)).map(Row::version).contains(time);
+        }
+    }
+
+    @Test
+    void aBatchKeepsTheLastWriteOfAKeyAndNothingIfOneIsInvalid() {
+        Bytes key = utf8("twice");
+        client.batch().put(hashed, key, utf8("1")).put(hashed, key, utf8("2")).commit();
+        WriteBatch invalid = client.batch().delete(hashed, key).put(hashed, Bytes.EMPTY, key);
+        assertRefused(ErrorCode.MALFORMED, invalid::commit);
+        assertThat(text(hashed.get(key))).isEqualTo("2");
+    }
+
+    @Test
     void aResolvedTransactionCannotCommitLater() {
         Transaction tx = client.begin();
         tx.put(hashed, utf8("resolved"), utf8("1"));
