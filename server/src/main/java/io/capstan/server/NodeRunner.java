@@ -52,6 +52,8 @@ import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
@@ -145,7 +147,11 @@ public final class NodeRunner implements AutoCloseable {
             // RocksDB and the node's identity need some space to start, even on a full disk.
             NodeLog.releaseReserve(disk);
             RocksStore rocks = register(new RocksStore(folder.store(), inbox));
-            BufferedStore store = new BufferedStore(rocks);
+            ExecutorService storeWriter =
+                    register(
+                            Executors.newSingleThreadExecutor(
+                                    Thread.ofPlatform().name("capstan-store").daemon().factory()));
+            BufferedStore store = new BufferedStore(rocks, storeWriter);
             register(store::writeBuffer);
             CompactionPriority.lower();
             links = new FaultyNetwork(network, loops, settings.host().address());

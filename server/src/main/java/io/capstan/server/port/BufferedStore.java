@@ -7,43 +7,83 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /// Collects small batches and writes them to the store below as one, sorted by key. RocksDB finds
 /// the places of sorted keys with far fewer cache misses, and records that every batch overwrites
-/// reach it only once. Used by the host's loop alone.
+/// reach it only once. Used by the host's loop alone, which goes on while another thread writes a
+/// full buffer.
 ///
 /// Invariants
 /// 1. Reads see every accepted batch.
 /// 2. The store below gets whole batches in their order, so a crash still keeps a prefix of them.
-/// 3. While it refuses the buffer, no batch is accepted and no flush begins.
+/// 3. Once it is known to refuse the buffer, no batch is accepted and no flush begins.
 public final class BufferedStore implements KvStore {
     /// The buffer is written before it would exceed this. A read may have to wait for that.
-    static final long MAX_BYTES = 448 << 10;
+    static final long MAX_BYTES = 2 << 20;
+
+    private record BackgroundWrite(SortedChanges changes, CompletableFuture<Boolean> succeeded) {}
 
     private final KvStore below;
+    private final Executor writer;
     private final View latest = new LatestView();
     private final List<Long> waitingFlushes = new ArrayList<>();
 
     private SortedChanges buffer = new SortedChanges();
+    private long bufferLimit = drawLimit();
+    private @Nullable BackgroundWrite background;
 
     /// The buffer in key order, while the store below does not take it.
     private @Nullable NavigableMap<Bytes, Optional<Bytes>> refused;
 
-    public BufferedStore(KvStore below) {
+    /// `writer` writes full buffers, one at a time.
+    public BufferedStore(KvStore below, Executor writer) {
         this.below = below;
+        this.writer = writer;
+    }
+
+    /// Replicas get the same changes. With equal limits they would all be busy at the same moment.
+    private static long drawLimit() {
+        return ThreadLocalRandom.current().nextLong(MAX_BYTES / 2, MAX_BYTES);
     }
 
     @Override
     public WriteResult write(KvBatch batch) {
         boolean bypasses = batch.bytes() > MAX_BYTES || deletesRange(batch);
-        if (bypasses || refused != null || buffer.bytes() + batch.bytes() > MAX_BYTES) {
+        boolean isFull = !buffer.isEmpty() && buffer.bytes() + batch.bytes() > bufferLimit;
+        if (bypasses || refused != null || (isFull && !awaitBackgroundWrite())) {
             WriteResult result = writeBuffer();
             if (result != WriteResult.DONE) return result;
-        }
+        } else if (isFull) startBackgroundWrite();
         if (bypasses) return below.write(batch);
         buffer.add(batch);
         return WriteResult.DONE;
+    }
+
+    private void startBackgroundWrite() {
+        SortedChanges full = buffer;
+        background =
+                new BackgroundWrite(
+                        full,
+                        CompletableFuture.supplyAsync(
+                                        () -> below.write(full.toBatch()) == WriteResult.DONE,
+                                        writer)
+                                .exceptionally(_ -> false));
+        buffer = new SortedChanges();
+        bufferLimit = drawLimit();
+    }
+
+    /// Returns false if it failed. Its changes are then back in the buffer, so that the loop
+    /// repeats the write and sees the reason.
+    private boolean awaitBackgroundWrite() {
+        BackgroundWrite started = background;
+        background = null;
+        if (started == null || started.succeeded().join()) return true;
+        buffer.addEarlier(started.changes());
+        return false;
     }
 
     private static boolean deletesRange(KvBatch batch) {
@@ -54,6 +94,7 @@ public final class BufferedStore implements KvStore {
 
     /// Tries to empty the buffer. Call it whenever the host is idle.
     public WriteResult writeBuffer() {
+        awaitBackgroundWrite();
         if (buffer.isEmpty()) return WriteResult.DONE;
         WriteResult result = below.write(buffer.toBatch());
         if (result != WriteResult.DONE) {
@@ -97,12 +138,18 @@ public final class BufferedStore implements KvStore {
 
     @Override
     public boolean requireVersion(int version) {
+        awaitBackgroundWrite();
         return below.requireVersion(version);
     }
 
     @Override
     public long unflushedBytes() {
-        return buffer.bytes() + below.unflushedBytes();
+        BackgroundWrite started = background;
+        long unwritten =
+                started == null || started.succeeded().getNow(false)
+                        ? 0
+                        : started.changes().bytes();
+        return buffer.bytes() + unwritten + below.unflushedBytes();
     }
 
     private final class LatestView implements View {

@@ -26,29 +26,29 @@ final class IteratorPool {
 
     /// The number of writes that an iterator acquired now can see. Pass it back when returning the
     /// iterator.
-    long version() {
+    synchronized long version() {
         return version;
     }
 
-    RocksIterator acquire() {
+    synchronized RocksIterator acquire() {
         RocksIterator known = idle.poll();
         return known != null ? known : db.newIterator(reads);
     }
 
     /// Returns an iterator; `seen`: the value of [#version] when it was acquired.
-    void release(RocksIterator used, long seen) {
+    synchronized void release(RocksIterator used, long seen) {
         if (seen == version && idle.size() < MAX_IDLE) idle.push(used);
         else used.close();
     }
 
     /// A write makes the idle iterators stale: closes them.
-    void invalidate() {
+    synchronized void invalidate() {
         version++;
         closeIdle();
     }
 
     /// Closes the idle iterators.
-    void closeIdle() {
+    synchronized void closeIdle() {
         for (RocksIterator each = idle.poll(); each != null; each = idle.poll()) each.close();
     }
 }

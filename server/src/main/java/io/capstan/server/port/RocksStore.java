@@ -27,7 +27,7 @@ import org.rocksdb.WriteOptions;
 ///
 /// Memory tables are flushed in the order in which they were filled, and each batch lies in one of
 /// them, so a crash keeps a prefix of the written batches. The node's own log restores the rest.
-/// Used by the host's loop alone, except for the flushing thread.
+/// Used by one thread at a time, except that open cursors and snapshots can be used during a write.
 ///
 /// Invariants
 /// 1. `flushed(t)` is reported once everything written before `flush(t)` is on the device.
@@ -68,7 +68,7 @@ public final class RocksStore implements KvStore, AutoCloseable {
     private final CountDownLatch closing = new CountDownLatch(1);
     private final QuotaRecovery quota;
     private final AtomicLong flushedBytes = new AtomicLong();
-    private long writtenBytes;
+    private final AtomicLong writtenBytes = new AtomicLong();
 
     /// Opens the store in this folder; creates it if there is none.
     public RocksStore(Path folder, CompletionListener completions) {
@@ -113,7 +113,7 @@ public final class RocksStore implements KvStore, AutoCloseable {
             return writeResult(e);
         }
         compactor.written(batch);
-        writtenBytes += batch.bytes();
+        writtenBytes.addAndGet(batch.bytes());
         iterators.invalidate();
         return WriteResult.DONE;
     }
@@ -165,7 +165,7 @@ public final class RocksStore implements KvStore, AutoCloseable {
     @Override
     public void flush(long ticket) {
         synchronized (flushRequests) {
-            flushRequests.add(new FlushRequest(ticket, writtenBytes));
+            flushRequests.add(new FlushRequest(ticket, writtenBytes.get()));
             if (flushRequests.size() == 1) flusher.execute(this::flushRequested);
         }
     }
@@ -218,7 +218,7 @@ public final class RocksStore implements KvStore, AutoCloseable {
 
     @Override
     public long unflushedBytes() {
-        return writtenBytes - flushedBytes.get();
+        return writtenBytes.get() - flushedBytes.get();
     }
 
     @Override

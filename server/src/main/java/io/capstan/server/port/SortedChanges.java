@@ -26,21 +26,23 @@ final class SortedChanges {
         }
     }
 
-    private final List<SortEntry> entries = new ArrayList<>();
+    private final List<KvBatch.Change> changes = new ArrayList<>();
     private long bytes;
 
     void add(KvBatch batch) {
-        for (KvBatch.Change change : batch.changes()) {
-            Bytes head = padded(keyOf(change));
-            entries.add(
-                    new SortEntry(
-                            head.longAt(0),
-                            head.longAt(8),
-                            head.longAt(16),
-                            head.longAt(24),
-                            change));
-        }
+        changes.addAll(batch.changes());
         bytes += batch.bytes();
+    }
+
+    void addEarlier(SortedChanges earlier) {
+        changes.addAll(0, earlier.changes);
+        bytes += earlier.bytes;
+    }
+
+    private static SortEntry entryOf(KvBatch.Change change) {
+        Bytes head = padded(keyOf(change));
+        return new SortEntry(
+                head.longAt(0), head.longAt(8), head.longAt(16), head.longAt(24), change);
     }
 
     private static Bytes padded(Bytes key) {
@@ -51,7 +53,7 @@ final class SortedChanges {
     }
 
     boolean isEmpty() {
-        return entries.isEmpty();
+        return changes.isEmpty();
     }
 
     /// The size of all that was added.
@@ -60,6 +62,8 @@ final class SortedChanges {
     }
 
     KvBatch toBatch() {
+        List<SortEntry> entries = new ArrayList<>(changes.size());
+        for (KvBatch.Change change : changes) entries.add(entryOf(change));
         entries.sort(null); // stable, so a key's last change stays last
         KvBatch batch = new KvBatch();
         for (int i = 0; i < entries.size(); i++) {
@@ -74,10 +78,10 @@ final class SortedChanges {
     /// An empty value is a deletion.
     NavigableMap<Bytes, Optional<Bytes>> toMap() {
         NavigableMap<Bytes, Optional<Bytes>> values = new TreeMap<>();
-        for (SortEntry entry : entries)
+        for (KvBatch.Change change : changes)
             values.put(
-                    keyOf(entry.change),
-                    entry.change instanceof KvBatch.Change.Put put
+                    keyOf(change),
+                    change instanceof KvBatch.Change.Put put
                             ? Optional.of(put.value())
                             : Optional.empty());
         return values;

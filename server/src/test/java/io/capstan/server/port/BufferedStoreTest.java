@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -33,7 +35,7 @@ class BufferedStoreTest {
     @BeforeEach
     void open() {
         rocks = new RocksStore(folder, new RecordedCompletions());
-        store = new BufferedStore(new RefusingStore());
+        store = new BufferedStore(new RefusingStore(), Runnable::run);
     }
 
     @AfterEach
@@ -118,6 +120,44 @@ class BufferedStoreTest {
         assertThat(rocks.latest().get(KEY)).isEmpty();
         put(half);
         assertThat(rocks.latest().get(KEY)).isPresent();
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3})
+    void buffersOfAnotherThreadKeepTheirOrderAlsoIfTheyAreRefused(long seed) {
+        Randomness random = new Randomness(seed);
+        Randomness refusals = random.stream("refusals");
+        nextResult =
+                () ->
+                        refusals.below(3) == 0
+                                ? KvStore.WriteResult.STALLED
+                                : KvStore.WriteResult.DONE;
+        TreeMap<Bytes, Bytes> model = new TreeMap<>();
+        try (ExecutorService writer = Executors.newSingleThreadExecutor()) {
+            store = new BufferedStore(new RefusingStore(), writer);
+            for (int i = 1; i <= 60; i++) {
+                KvBatch batch = new KvBatch();
+                batch.put(KEY, Bytes.wrap(new byte[(int) BufferedStore.MAX_BYTES / 4 + i]));
+                batch.put(Bytes.ofLong(i), KEY);
+                if (store.write(batch) == KvStore.WriteResult.DONE) StoreModel.apply(batch, model);
+                if (i % 6 == 0) assertThat(StoreModel.rows(store.latest())).isEqualTo(model);
+            }
+        }
+    }
+
+    @Test
+    void aFailureInTheBackgroundReachesTheLoopBeforeAnyFlush() {
+        Bytes half = Bytes.wrap(new byte[(int) BufferedStore.MAX_BYTES / 2]);
+        put(half);
+        nextResult =
+                () -> {
+                    throw new PortFailure("broken");
+                };
+        assertThat(put(half)).isEqualTo(KvStore.WriteResult.DONE);
+
+        assertThat(store.unflushedBytes()).isGreaterThan(BufferedStore.MAX_BYTES);
+        assertThatThrownBy(() -> store.flush(7)).isInstanceOf(PortFailure.class);
+        assertThat(flushes).isEmpty();
     }
 
     private KvStore.WriteResult put(Bytes value) {
