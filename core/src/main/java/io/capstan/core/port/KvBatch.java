@@ -18,6 +18,7 @@ public final class KvBatch {
 
     private final List<Change> changes = new ArrayList<>();
     private long bytes;
+    private boolean deletesRange;
 
     public void put(Bytes key, Bytes value) {
         changes.add(new Change.Put(key, value));
@@ -32,6 +33,18 @@ public final class KvBatch {
     public void deleteRange(Bytes from, Bytes until) {
         changes.add(new Change.DeleteRange(from, until));
         bytes += from.length() + until.length();
+        deletesRange = true;
+    }
+
+    /// Appends the changes of a later batch.
+    public void addAll(KvBatch later) {
+        changes.addAll(later.changes);
+        bytes += later.bytes;
+        deletesRange |= later.deletesRange;
+    }
+
+    public boolean deletesRange() {
+        return deletesRange;
     }
 
     public List<Change> changes() {

@@ -7,15 +7,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
-/// Collects small batches and writes them to the store below as one, sorted by key. RocksDB finds
-/// the places of sorted keys with far fewer cache misses, and records that every batch overwrites
-/// reach it only once. Used by the host's loop alone, which goes on while another thread writes a
-/// full buffer.
+/// Collects small batches and writes them to the store below as one. [RocksStore] inserts the keys
+/// of a large batch faster, and records that every batch overwrites reach it only once. Used by the
+/// host's loop alone, which goes on while another thread writes a full buffer.
 ///
 /// Invariants
 /// 1. Reads see every accepted batch.
@@ -25,14 +25,14 @@ public final class BufferedStore implements KvStore {
     /// The buffer is written before it would exceed this. A read may have to wait for that.
     static final long MAX_BYTES = 2 << 20;
 
-    private record BackgroundWrite(SortedChanges changes, CompletableFuture<Boolean> succeeded) {}
+    private record BackgroundWrite(KvBatch changes, CompletableFuture<Boolean> succeeded) {}
 
     private final KvStore below;
     private final Executor writer;
     private final View latest = new LatestView();
     private final List<Long> waitingFlushes = new ArrayList<>();
 
-    private SortedChanges buffer = new SortedChanges();
+    private KvBatch buffer = new KvBatch();
     private long bufferLimit = drawLimit();
     private @Nullable BackgroundWrite background;
 
@@ -52,27 +52,26 @@ public final class BufferedStore implements KvStore {
 
     @Override
     public WriteResult write(KvBatch batch) {
-        boolean bypasses = batch.bytes() > MAX_BYTES || deletesRange(batch);
+        boolean bypasses = batch.bytes() > MAX_BYTES || batch.deletesRange();
         boolean isFull = !buffer.isEmpty() && buffer.bytes() + batch.bytes() > bufferLimit;
         if (bypasses || refused != null || (isFull && !awaitBackgroundWrite())) {
             WriteResult result = writeBuffer();
             if (result != WriteResult.DONE) return result;
         } else if (isFull) startBackgroundWrite();
         if (bypasses) return below.write(batch);
-        buffer.add(batch);
+        buffer.addAll(batch);
         return WriteResult.DONE;
     }
 
     private void startBackgroundWrite() {
-        SortedChanges full = buffer;
+        KvBatch full = buffer;
         background =
                 new BackgroundWrite(
                         full,
                         CompletableFuture.supplyAsync(
-                                        () -> below.write(full.toBatch()) == WriteResult.DONE,
-                                        writer)
+                                        () -> below.write(full) == WriteResult.DONE, writer)
                                 .exceptionally(_ -> false));
-        buffer = new SortedChanges();
+        buffer = new KvBatch();
         bufferLimit = drawLimit();
     }
 
@@ -82,13 +81,8 @@ public final class BufferedStore implements KvStore {
         BackgroundWrite started = background;
         background = null;
         if (started == null || started.succeeded().join()) return true;
-        buffer.addEarlier(started.changes());
-        return false;
-    }
-
-    private static boolean deletesRange(KvBatch batch) {
-        for (KvBatch.Change change : batch.changes())
-            if (change instanceof KvBatch.Change.DeleteRange) return true;
+        started.changes().addAll(buffer);
+        buffer = started.changes();
         return false;
     }
 
@@ -96,12 +90,12 @@ public final class BufferedStore implements KvStore {
     public WriteResult writeBuffer() {
         awaitBackgroundWrite();
         if (buffer.isEmpty()) return WriteResult.DONE;
-        WriteResult result = below.write(buffer.toBatch());
+        WriteResult result = below.write(buffer);
         if (result != WriteResult.DONE) {
-            if (refused == null) refused = buffer.toMap();
+            if (refused == null) refused = bufferByKey();
             return result;
         }
-        buffer = new SortedChanges();
+        buffer = new KvBatch();
         refused = null;
         waitingFlushes.forEach(below::flush);
         waitingFlushes.clear();
@@ -115,8 +109,18 @@ public final class BufferedStore implements KvStore {
         try {
             writeBuffer();
         } catch (PortFailure | StoreReopenRequired e) {
-            refused = buffer.toMap();
+            refused = bufferByKey();
         }
+    }
+
+    /// An empty value is a deletion. The buffer never holds deleted ranges.
+    private NavigableMap<Bytes, Optional<Bytes>> bufferByKey() {
+        NavigableMap<Bytes, Optional<Bytes>> values = new TreeMap<>();
+        for (KvBatch.Change change : buffer.changes())
+            if (change instanceof KvBatch.Change.Put put)
+                values.put(put.key(), Optional.of(put.value()));
+            else values.put(((KvBatch.Change.Delete) change).key(), Optional.empty());
+        return values;
     }
 
     @Override

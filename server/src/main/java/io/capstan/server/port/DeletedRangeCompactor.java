@@ -43,6 +43,7 @@ final class DeletedRangeCompactor implements AutoCloseable {
 
     /// Call this for every batch that was written.
     void written(KvBatch batch) {
+        if (!batch.deletesRange()) return;
         for (KvBatch.Change change : batch.changes())
             if (change instanceof KvBatch.Change.DeleteRange range && sizeOf(range) >= MIN_BYTES)
                 thread.execute(() -> compact(range));

@@ -1,10 +1,13 @@
 package io.capstan.server.port;
 
 import java.util.List;
+import java.util.Properties;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.Cache;
+import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.CompressionType;
+import org.rocksdb.DBOptions;
 import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
@@ -52,7 +55,19 @@ final class RocksOptions implements AutoCloseable {
     private final TablePropertiesCollectorFactory deletions =
             TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(
                     DELETION_WINDOW, DELETIONS, 0);
-    private final Options options = new Options();
+    private final Options options = withInsertHints();
+
+    /// With a hint, the search for a key's place in the memory table starts at the key inserted
+    /// before. The empty prefix gives all keys one hint. RocksJava has no setter for this option.
+    private static Options withInsertHints() {
+        Properties hints = new Properties();
+        hints.setProperty("memtable_insert_with_hint_prefix_extractor", "capped:0");
+        try (DBOptions defaults = new DBOptions();
+                ColumnFamilyOptions family =
+                        ColumnFamilyOptions.getColumnFamilyOptionsFromProps(hints)) {
+            return new Options(defaults, family);
+        }
+    }
 
     Options forOpening() {
         BlockBasedTableConfig table = new BlockBasedTableConfig();

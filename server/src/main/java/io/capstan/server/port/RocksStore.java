@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.FlushOptions;
+import org.rocksdb.PerfLevel;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -23,7 +24,7 @@ import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
 /// The key-value port on RocksDB: one column family, no write-ahead log, and writes that never
-/// wait.
+/// wait. Batches are written in key order, in which RocksDB finds each place from the one before.
 ///
 /// Memory tables are flushed in the order in which they were filled, and each batch lies in one of
 /// them, so a crash keeps a prefix of the written batches. The node's own log restores the rest.
@@ -107,7 +108,10 @@ public final class RocksStore implements KvStore, AutoCloseable {
             throw new StoreReopenRequired(
                     "the store had exceeded its disk quota. There is space again: restart the"
                             + " node");
-        try (WriteBatch changes = new WriteBatch(RocksBatchFormat.encode(batch))) {
+        // RocksDB keeps statistics for each thread, and counts every comparison of keys in them.
+        db.setPerfLevel(PerfLevel.DISABLE);
+        byte[] sorted = RocksBatchFormat.encode(batch, KeyOrder.of(batch));
+        try (WriteBatch changes = new WriteBatch(sorted)) {
             db.write(writes, changes);
         } catch (RocksDBException e) {
             return writeResult(e);
