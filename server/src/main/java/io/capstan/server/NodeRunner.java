@@ -23,8 +23,8 @@ import io.capstan.node.version.ProgramVersions;
 import io.capstan.server.admin.AdminHttp;
 import io.capstan.server.bootstrap.BootstrapRunner;
 import io.capstan.server.bootstrap.JoinVerifier;
+import io.capstan.server.port.BackgroundPriorities;
 import io.capstan.server.port.BufferedStore;
-import io.capstan.server.port.CompactionPriority;
 import io.capstan.server.port.ConnectionLimits;
 import io.capstan.server.port.EventLoops;
 import io.capstan.server.port.FaultyNetwork;
@@ -150,10 +150,13 @@ public final class NodeRunner implements AutoCloseable {
             ExecutorService storeWriter =
                     register(
                             Executors.newSingleThreadExecutor(
-                                    Thread.ofPlatform().name("capstan-store").daemon().factory()));
+                                    Thread.ofPlatform()
+                                            .name(BackgroundPriorities.BUFFER_THREAD)
+                                            .daemon()
+                                            .factory()));
             BufferedStore store = new BufferedStore(rocks, storeWriter);
             register(store::writeBuffer);
-            CompactionPriority.lower();
+            storeWriter.execute(BackgroundPriorities::lower);
             links = new FaultyNetwork(network, loops, settings.host().address());
             Ports ports = new Ports(links, disk, store, clock, new SystemEntropy());
             NodeMetrics metrics = telemetry.metrics();
