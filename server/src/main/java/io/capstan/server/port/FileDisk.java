@@ -20,6 +20,7 @@ import java.util.TreeSet;
 import java.util.function.LongConsumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// The disk port on files in one folder. Writes go to the operating system at once and in order. A
 /// separate thread carries out the syncs ([SyncThread]), so that the host's loop never waits for
@@ -38,12 +39,6 @@ import java.util.stream.Stream;
 ///    pages that it could not write (Rebello et al., "Can Applications Recover from fsync
 ///    Failures?", 2020).
 public final class FileDisk implements Disk, AutoCloseable {
-    private static final int REWRITE_BYTES = 1 << 20;
-    private static final Bytes ZEROS = Bytes.wrap(new byte[512 << 10]);
-
-    /// For larger writes the zeros cost more than they save.
-    private static final int MAX_WRITE_BEFORE_ZEROS = 64 << 10;
-
     private static final Pattern PLAIN_NAME = Pattern.compile("[A-Za-z0-9._-]{1,200}");
 
     private final Path folder;
@@ -58,6 +53,9 @@ public final class FileDisk implements Disk, AutoCloseable {
 
     private String newestSegment = "";
 
+    /// Kept, because finding it reads the system's whole table of mounts.
+    private @Nullable FileStore device;
+
     /// Opens the folder, which must exist. Syncs what it finds: a killed process may have left it
     /// in the system's cache only, and later writes build on it.
     public FileDisk(Path folder, CompletionListener completions) {
@@ -69,7 +67,7 @@ public final class FileDisk implements Disk, AutoCloseable {
         this.folder = folder;
         try (Stream<Path> listed = Files.list(folder)) {
             for (Path path : listed.filter(Files::isRegularFile).toList())
-                files.put(path.getFileName().toString(), open(path));
+                files.put(path.getFileName().toString(), new OpenFile(path));
             for (String name : NodeLog.possiblyUnsynced(files.keySet())) rewrite(requireFile(name));
             for (OpenFile file : files.values()) file.channel.force(true);
             syncFolder(folder);
@@ -93,7 +91,7 @@ public final class FileDisk implements Disk, AutoCloseable {
     @Override
     public Space space() {
         try {
-            FileStore device = Files.getFileStore(folder);
+            if (device == null) device = Files.getFileStore(folder);
             return new Space(device.getUsableSpace(), device.getTotalSpace());
         } catch (IOException e) {
             return Space.UNLIMITED; // the first write without space will fail
@@ -108,14 +106,14 @@ public final class FileDisk implements Disk, AutoCloseable {
     @Override
     public long size(String file) {
         OpenFile open = files.get(file);
-        return open == null ? -1 : open.size;
+        return open == null ? -1 : open.size();
     }
 
     @Override
     public Bytes read(String file, long offset, int length) {
         OpenFile open = files.get(file);
-        if (open == null || offset >= open.size) return Bytes.EMPTY;
-        ByteBuffer buffer = ByteBuffer.allocate((int) Math.min(length, open.size - offset));
+        if (open == null || offset >= open.size()) return Bytes.EMPTY;
+        ByteBuffer buffer = ByteBuffer.allocate((int) Math.min(length, open.size() - offset));
         try {
             while (buffer.hasRemaining())
                 if (open.channel.read(buffer, offset + buffer.position()) < 0) break;
@@ -139,41 +137,22 @@ public final class FileDisk implements Disk, AutoCloseable {
             if (open.isSegment && !data.isEmpty()) prepareNextWrite(file, open, data.length());
             return WriteResult.DONE;
         } catch (IOException e) {
-            return rollBack(open) ? writeResult(e) : WriteResult.FAILED;
+            return open.cutAtSize() ? writeResult(e) : WriteResult.FAILED;
         }
     }
 
-    /// Keeps zeros ahead of the log's end. A sync of bytes that overwrite them takes about half as
-    /// long, because the file's size and blocks stay the same.
+    /// Keeps zeros ahead of the newest segment, and of no other.
     private void prepareNextWrite(String file, OpenFile segment, int written) {
         if (!file.equals(newestSegment)) {
             removeZeros();
             newestSegment = file;
         }
-        if (written > MAX_WRITE_BEFORE_ZEROS || segment.size < segment.zerosUntil) return;
-        try {
-            segment.zerosUntil = segment.size + ZEROS.length();
-            segment.writeFully(segment.size, ZEROS);
-        } catch (IOException e) {
-            rollBack(segment); // the log works without them
-        }
+        segment.requestZeros(written);
     }
 
     private void removeZeros() {
         OpenFile segment = files.get(newestSegment);
-        if (segment != null && segment.zerosUntil > segment.size && rollBack(segment))
-            truncated.add(newestSegment);
-    }
-
-    /// A write that failed half-way must not leave its first half behind. If the file system lacks
-    /// the space to truncate, the next write does it.
-    private static boolean rollBack(OpenFile open) {
-        try {
-            open.cut();
-            return true;
-        } catch (IOException e) {
-            return NoSpaceErrors.OF_PROCESS.matches(e.getMessage());
-        }
+        if (segment != null && segment.removeZeros()) truncated.add(newestSegment);
     }
 
     private static WriteResult writeResult(IOException why) {
@@ -201,9 +180,8 @@ public final class FileDisk implements Disk, AutoCloseable {
     @Override
     public void truncate(String file, long size) {
         OpenFile open = files.get(file);
-        if (open == null || open.size <= size) return;
-        open.size = size;
-        if (!rollBack(open))
+        if (open == null || open.size() <= size) return;
+        if (!open.truncate(size))
             throw new PortFailure("truncating " + folder.resolve(file) + " failed");
         truncated.add(file);
     }
@@ -248,7 +226,7 @@ public final class FileDisk implements Disk, AutoCloseable {
         OpenFile open = files.get(file);
         if (open != null) return open;
         checkName(file);
-        OpenFile made = open(folder.resolve(file));
+        OpenFile made = new OpenFile(folder.resolve(file));
         files.put(file, made);
         namesChanged = true;
         return made;
@@ -256,8 +234,7 @@ public final class FileDisk implements Disk, AutoCloseable {
 
     /// Records that a pending sync will extend the file to this size.
     void extendTo(String file, long size) {
-        OpenFile open = requireFile(file);
-        open.size = Math.max(open.size, size);
+        requireFile(file).extendTo(size);
     }
 
     /// Waits until all syncs begun so far are carried out.
@@ -276,16 +253,6 @@ public final class FileDisk implements Disk, AutoCloseable {
         }
     }
 
-    private static OpenFile open(Path path) throws IOException {
-        FileChannel channel =
-                FileChannel.open(
-                        path,
-                        StandardOpenOption.READ,
-                        StandardOpenOption.WRITE,
-                        StandardOpenOption.CREATE);
-        return new OpenFile(path, channel, channel.size());
-    }
-
     /// Stops the syncing thread after its pending syncs, and closes all files. Unsynced bytes are
     /// left to the system.
     @Override
@@ -294,59 +261,5 @@ public final class FileDisk implements Disk, AutoCloseable {
         files.values().forEach(syncs::close);
         files.clear();
         syncs.close();
-    }
-
-    /// An open file and its size, including this process's writes.
-    static final class OpenFile {
-        final Path path;
-        final FileChannel channel;
-
-        /// Used only by the host's loop.
-        long size;
-
-        /// The file is longer than `size`. It must be cut before the next write, or what follows
-        /// the written bytes would belong to an earlier write.
-        private boolean isTooLong;
-
-        private final boolean isSegment;
-
-        /// No further zeros are written ahead until `size` reaches this.
-        private long zerosUntil;
-
-        OpenFile(Path path, FileChannel channel, long size) {
-            this.path = path;
-            this.channel = channel;
-            isSegment = NodeLog.isSegment(path.getFileName().toString());
-            this.size = size;
-        }
-
-        /// Removes everything after `size`.
-        void cut() throws IOException {
-            isTooLong = true;
-            channel.truncate(size);
-            isTooLong = false;
-        }
-
-        void write(long offset, Bytes data) throws IOException {
-            if (isTooLong) cut();
-            writeFully(offset, data);
-            size = Math.max(size, offset + data.length());
-        }
-
-        /// Writes the whole content again.
-        void rewrite() throws IOException {
-            ByteBuffer chunk = ByteBuffer.allocate(REWRITE_BYTES);
-            for (long at = 0; at < size; at += chunk.limit()) {
-                chunk.clear();
-                if (channel.read(chunk, at) <= 0) return;
-                writeFully(at, Bytes.wrap(chunk.array(), 0, chunk.flip().limit()));
-            }
-        }
-
-        void writeFully(long offset, Bytes data) throws IOException {
-            ByteBuffer source = data.asBuffer();
-            long at = offset;
-            while (source.hasRemaining()) at += channel.write(source, at);
-        }
     }
 }

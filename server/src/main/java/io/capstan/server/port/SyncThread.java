@@ -21,14 +21,14 @@ final class SyncThread implements AutoCloseable {
     /// Sync `file`, the files in `truncatedFiles` and, if `names`, the folder, after carrying out
     /// the writes in `heldWrites`.
     record Sync(
-            FileDisk.OpenFile file,
-            List<FileDisk.OpenFile> truncatedFiles,
+            OpenFile file,
+            List<OpenFile> truncatedFiles,
             boolean syncFolder,
             List<UnsyncedLossDisk.HeldWrite> heldWrites,
             long ticket)
             implements Job {}
 
-    private record Close(FileDisk.OpenFile file) implements Job {}
+    private record Close(OpenFile file) implements Job {}
 
     private record Await(CountDownLatch done) implements Job {}
 
@@ -38,7 +38,7 @@ final class SyncThread implements AutoCloseable {
     private final CompletionListener completions;
     private final LongConsumer tookNanos;
     private final LinkedBlockingQueue<Job> jobs = new LinkedBlockingQueue<>();
-    private final Set<FileDisk.OpenFile> failed = new LinkedHashSet<>();
+    private final Set<OpenFile> failed = new LinkedHashSet<>();
     private boolean folderFailed;
     private final Thread thread;
 
@@ -54,7 +54,7 @@ final class SyncThread implements AutoCloseable {
     }
 
     /// Closes the file after the syncs submitted before.
-    void close(FileDisk.OpenFile file) {
+    void close(OpenFile file) {
         jobs.add(new Close(file));
     }
 
@@ -133,7 +133,7 @@ final class SyncThread implements AutoCloseable {
 
     private void commit(List<Sync> together) {
         if (together.isEmpty()) return;
-        Set<FileDisk.OpenFile> files = new LinkedHashSet<>();
+        Set<OpenFile> files = new LinkedHashSet<>();
         boolean names = false;
         for (Sync sync : together) {
             writeHeld(sync);
@@ -144,6 +144,13 @@ final class SyncThread implements AutoCloseable {
         files.forEach(this::force);
         if (names) forceFolder();
         together.forEach(this::report);
+        files.forEach(this::prepareNextSync);
+    }
+
+    /// Writes zeros while the node answers and waits for its next records. If those have come
+    /// already, their sync includes the zeros.
+    private void prepareNextSync(OpenFile file) {
+        if (file.writeRequestedZeros() && jobs.isEmpty()) force(file);
     }
 
     private void writeHeld(Sync sync) {
@@ -157,7 +164,7 @@ final class SyncThread implements AutoCloseable {
         }
     }
 
-    private void force(FileDisk.OpenFile file) {
+    private void force(OpenFile file) {
         long begun = System.nanoTime();
         try {
             file.channel.force(false);
@@ -184,7 +191,7 @@ final class SyncThread implements AutoCloseable {
         else completions.synced(sync.ticket);
     }
 
-    private static void closeQuietly(FileDisk.OpenFile file) {
+    private static void closeQuietly(OpenFile file) {
         try {
             file.channel.close();
         } catch (IOException e) {

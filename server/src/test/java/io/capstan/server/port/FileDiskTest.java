@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.LongConsumer;
@@ -47,6 +48,8 @@ class FileDiskTest {
         try (FileDisk disk = new FileDisk(folder, gathered)) {
             disk.write(first, 0, HELLO);
             disk.write(first, 5, HELLO);
+            disk.sync(first, 1);
+            disk.awaitSyncs();
             assertThat(folder.resolve(first).toFile().length()).isGreaterThan(10);
             assertThat(disk.size(first)).isEqualTo(10);
             assertThat(disk.read(first, 5, 100)).isEqualTo(HELLO);
@@ -54,6 +57,23 @@ class FileDiskTest {
             assertThat(folder.resolve(first)).hasContent("hellohello");
         }
         assertThat(folder.resolve(second)).hasContent("hello");
+    }
+
+    @Test
+    void zerosThatAreWrittenBesideTheLoopReplaceNoData() {
+        String segment = "log-0000000000000001";
+        byte[] ones = new byte[60_000];
+        Arrays.fill(ones, (byte) 1);
+        Bytes batch = Bytes.wrap(ones);
+        try (FileDisk disk = new FileDisk(folder, gathered)) {
+            for (long i = 0; i < 200; i++) {
+                disk.write(segment, i * ones.length, batch);
+                disk.sync(segment, i + 1);
+            }
+            disk.awaitSyncs();
+            for (long i = 0; i < 200; i++)
+                assertThat(disk.read(segment, i * ones.length, ones.length)).isEqualTo(batch);
+        }
     }
 
     @Test
