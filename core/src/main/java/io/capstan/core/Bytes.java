@@ -71,28 +71,29 @@ public final class Bytes implements Comparable<Bytes> {
     }
 
     public byte at(int index) {
-        Invariant.check(index >= 0 && index < length, "byte %s of %s", index, length);
+        checkRange(index, 1);
         return array[offset + index];
     }
 
     /// The eight bytes from `index`, most significant first.
     public long longAt(int index) {
-        Invariant.check(
-                index >= 0 && index + Long.BYTES <= length,
-                "long at %s of %s bytes",
-                index,
-                length);
+        checkRange(index, Long.BYTES);
         return (long) LONG.get(array, offset + index);
     }
 
     /// The four bytes from `index`, most significant first.
     public int intAt(int index) {
-        Invariant.check(
-                index >= 0 && index + Integer.BYTES <= length,
-                "int at %s of %s bytes",
-                index,
-                length);
+        checkRange(index, Integer.BYTES);
         return (int) INT.get(array, offset + index);
+    }
+
+    /// Separate, so that its callers are short enough to be inlined into loops.
+    private void checkRange(int index, int count) {
+        if (index < 0 || index > length - count) throw outOfRange(index, count);
+    }
+
+    private Invariant.Violation outOfRange(int index, int count) {
+        return Invariant.violation("%s bytes at %s of %s", count, index, length);
     }
 
     public Bytes slice(int from, int until) {
@@ -101,7 +102,8 @@ public final class Bytes implements Comparable<Bytes> {
     }
 
     public Bytes concat(Bytes tail) {
-        byte[] whole = Arrays.copyOf(toArray(), length + tail.length);
+        byte[] whole = new byte[length + tail.length];
+        copyTo(whole, 0);
         tail.copyTo(whole, length);
         return wrap(whole);
     }

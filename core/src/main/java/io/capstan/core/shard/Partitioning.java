@@ -1,6 +1,7 @@
 package io.capstan.core.shard;
 
 import io.capstan.core.Bytes;
+import java.nio.ByteBuffer;
 
 /// Converts keys to routing keys. Rows are ordered and split into shards by their routing keys.
 ///
@@ -11,7 +12,10 @@ public enum Partitioning {
     HASH {
         @Override
         public Bytes routingKey(Bytes key) {
-            return Bytes.ofLong(KeyHash.of(key)).concat(key);
+            byte[] routingKey = new byte[Long.BYTES + key.length()];
+            ByteBuffer.wrap(routingKey).putLong(0, KeyHash.of(key));
+            key.copyTo(routingKey, Long.BYTES);
+            return Bytes.wrap(routingKey);
         }
 
         @Override

@@ -17,6 +17,7 @@ public final class ListCodec {
         int count = in.count();
         if (count == 0) return List.of();
         if (count == 1) return List.of(element.read(in));
+        if (count == 2) return List.of(element.read(in), element.read(in));
         List<T> values = new ArrayList<>(count);
         for (int i = 0; i < count; i++) values.add(element.read(in));
         return values;

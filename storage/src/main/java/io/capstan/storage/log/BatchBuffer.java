@@ -10,6 +10,9 @@ import java.util.Arrays;
 final class BatchBuffer {
     private static final int SMALLEST = 512;
 
+    /// A batch begins with room for a little more than the one before it, but no more than this.
+    private static final int LARGEST_AT_FIRST = 4 * Fragment.BLOCK;
+
     private final Fragment fragment = new Fragment();
     private final WireWriter header = new WireWriter(BatchHeader.LENGTH);
     private byte[] bytes = new byte[SMALLEST];
@@ -39,7 +42,7 @@ final class BatchBuffer {
 
     /// Starts batch `batch` at `offset` of its segment, after a batch with the chain `previous`.
     void begin(long batch, long offset, int previous) {
-        bytes = new byte[Math.max(SMALLEST, Math.min(size, Fragment.BLOCK))];
+        bytes = new byte[Math.clamp(size + size / 8L, SMALLEST, LARGEST_AT_FIRST)];
         size = 0;
         start = offset;
         number = batch;

@@ -8,6 +8,7 @@ import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.TransactionCommand;
 import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.core.transaction.KeyRead;
 import io.capstan.core.version.VersionedRow;
 import java.util.List;
 import java.util.Optional;
@@ -25,7 +26,9 @@ final class KeyRangeCheck {
                             .or(() -> first(shard, operation.mutations(), Mutation::key));
             case Command.EvaluatedWrite effects -> first(shard, effects.mutations(), Mutation::key);
             case Command.Merge merge -> first(shard, merge.rows(), VersionedRow::key);
-            case TransactionCommand step -> refusal(shard, step.keys());
+            case TransactionCommand step ->
+                    first(shard, step.rows().keyReads(), KeyRead::key)
+                            .or(() -> first(shard, step.rows().writes(), Mutation::key));
         };
     }
 

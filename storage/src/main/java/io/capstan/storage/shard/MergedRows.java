@@ -315,7 +315,7 @@ final class MergedRows {
 
     /// The store now contains the changes.
     void clear() {
-        cache.update(permanent);
+        permanent.forEach(cache::update);
         permanent.clear();
         changed.clear();
         writtenKeys.clear();

@@ -12,6 +12,7 @@ import java.util.Iterator;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A view of a shard's rows as of one time: the newest version of each row that is not later. It
@@ -38,7 +39,7 @@ final class PointInTimeView implements RowView {
     private final Partitioning partitioning;
     private final HybridTime asOf;
     private final Times times;
-    private final SortedMap<Bytes, Optional<Row>> overlay;
+    private final Supplier<SortedMap<Bytes, Optional<Row>>> overlay;
     private final RowCache.CachePartition cache;
     private final DeletedRanges deletedRanges;
 
@@ -47,7 +48,7 @@ final class PointInTimeView implements RowView {
             Bytes section,
             Partitioning partitioning,
             Times times,
-            SortedMap<Bytes, Optional<Row>> overlay,
+            Supplier<SortedMap<Bytes, Optional<Row>>> overlay,
             RowCache.CachePartition cache,
             DeletedRanges deletedRanges) {
         this.store = store;
@@ -97,7 +98,8 @@ final class PointInTimeView implements RowView {
 
     private Optional<Row> version(Bytes key) {
         Bytes routingKey = partitioning.routingKey(key);
-        if (overlay.containsKey(routingKey)) return overlay.get(routingKey);
+        SortedMap<Bytes, Optional<Row>> changed = overlay.get();
+        if (changed.containsKey(routingKey)) return changed.get(routingKey);
         Optional<Row> newest = newest(routingKey);
         boolean isVisible =
                 asOf.equals(HybridTime.MAX)
@@ -211,7 +213,7 @@ final class PointInTimeView implements RowView {
         /// Moves to the first row at or after this routing key; false if there is none.
         boolean seek(Bytes from) {
             hasStored = stored.seek(from);
-            pending = overlay.tailMap(from).entrySet().iterator();
+            pending = overlay.get().tailMap(from).entrySet().iterator();
             change = pending.hasNext() ? pending.next() : null;
             return next();
         }

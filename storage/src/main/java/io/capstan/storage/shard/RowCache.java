@@ -4,7 +4,6 @@ import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
 import io.capstan.core.request.Row;
 import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -88,6 +87,9 @@ public final class RowCache {
     final class CachePartition {
         private final long state;
 
+        /// Most followers never read a row, so their writes need not search the cache.
+        private boolean wasFilled;
+
         private CachePartition(long state) {
             this.state = state;
         }
@@ -102,6 +104,7 @@ public final class RowCache {
 
         /// Adds a row that was read from the store.
         void add(Bytes routingKey, Optional<Row> newest) {
+            wasFilled = true;
             put(new RowKey(state, copy(routingKey)), new CachedRow(newest.map(RowCache::copy)));
         }
 
@@ -110,14 +113,12 @@ public final class RowCache {
             evict(new RowKey(state, routingKey));
         }
 
-        /// Updates cached rows after these changes were written to the store.
-        void update(Map<Bytes, Optional<Row>> newest) {
-            if (rows.isEmpty()) return;
-            newest.forEach((routingKey, row) -> {
-                // The map keeps its own key when a value is replaced, so this one needs no copy.
-                RowKey place = new RowKey(state, routingKey);
-                if (rows.containsKey(place)) put(place, new CachedRow(row.map(RowCache::copy)));
-            });
+        /// Updates a row, if it is cached, after this change was written to the store.
+        void update(Bytes routingKey, Optional<Row> newest) {
+            if (!wasFilled) return;
+            // The map keeps its own key when a value is replaced, so this one needs no copy.
+            RowKey place = new RowKey(state, routingKey);
+            if (rows.containsKey(place)) put(place, new CachedRow(newest.map(RowCache::copy)));
         }
     }
 

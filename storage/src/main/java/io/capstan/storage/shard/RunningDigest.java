@@ -19,19 +19,29 @@ final class RunningDigest {
     }
 
     RunningDigest add(long number) {
-        long z = state * 0x9e3779b97f4a7c15L + number;
-        z = (z ^ (z >>> 30)) * 0xbf58476d1ce4e5b9L;
-        z = (z ^ (z >>> 27)) * 0x94d049bb133111ebL;
-        state = z ^ (z >>> 31);
+        state = next(state, number);
         return this;
     }
 
+    // These steps are short enough for the compiler to inline them under a node's limits.
+    private static long next(long state, long number) {
+        long z = mix(state * 0x9e3779b97f4a7c15L + number);
+        return z ^ (z >>> 31);
+    }
+
+    private static long mix(long input) {
+        long z = (input ^ (input >>> 30)) * 0xbf58476d1ce4e5b9L;
+        return (z ^ (z >>> 27)) * 0x94d049bb133111ebL;
+    }
+
     RunningDigest add(Bytes bytes) {
-        add(bytes.length());
+        long running = next(state, bytes.length());
         int at = 0;
-        for (; at + Long.BYTES <= bytes.length(); at += Long.BYTES) add(bytes.longAt(at));
+        for (; at + Long.BYTES <= bytes.length(); at += Long.BYTES)
+            running = next(running, bytes.longAt(at));
         long rest = 0;
         for (; at < bytes.length(); at++) rest = rest << 8 | (bytes.at(at) & 0xff);
+        state = running;
         return add(rest);
     }
 }

@@ -12,16 +12,23 @@ import io.capstan.core.version.SeenRows;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 
 /// Holds the versions that applied commands have written but the store does not contain yet, and
 /// the newest row of each key among them.
 final class UnflushedVersions {
+    private record Version(Bytes routingKey, Optional<Row> row, Bytes storeKey, Bytes stored) {}
+
     private final Bytes section;
     private final Partitioning partitioning;
     private final RowCache.CachePartition cache;
+    private final List<Version> versions = new ArrayList<>();
+
+    /// Built only for reads: most batches are written before anybody reads them.
     private final TreeMap<Bytes, Optional<Row>> newest = new TreeMap<>();
-    private final List<Bytes> keysAndValues = new ArrayList<>();
+
+    private int versionsInNewest;
     private final DeletedRanges deletedRanges = new DeletedRanges();
     private HybridTime logTime = HybridTime.ZERO;
 
@@ -34,7 +41,15 @@ final class UnflushedVersions {
     }
 
     boolean isEmpty() {
-        return newest.isEmpty();
+        return versions.isEmpty();
+    }
+
+    private SortedMap<Bytes, Optional<Row>> newestRows() {
+        while (versionsInNewest < versions.size()) {
+            Version next = versions.get(versionsInNewest++);
+            newest.put(next.routingKey(), next.row());
+        }
+        return newest;
     }
 
     /// A view of the shard's rows as of a time, in which the changes here override the store. Must
@@ -49,7 +64,7 @@ final class UnflushedVersions {
                 section,
                 partitioning,
                 new PointInTimeView.Times(asOf, liveAt, logTime),
-                newest,
+                this::newestRows,
                 cache,
                 deletedRanges);
     }
@@ -66,15 +81,15 @@ final class UnflushedVersions {
     }
 
     void addTo(KvBatch batch) {
-        for (int i = 0; i < keysAndValues.size(); i += 2)
-            batch.put(keysAndValues.get(i), keysAndValues.get(i + 1));
+        for (Version each : versions) batch.put(each.storeKey(), each.stored());
     }
 
     /// The store holds the changes now. `store`: to look for ranges of deleted rows there.
     void clear(KvStore.View store) {
-        keysAndValues.clear();
-        cache.update(newest);
+        for (Version each : versions) cache.update(each.routingKey(), each.row());
+        versions.clear();
         newest.clear();
+        versionsInNewest = 0;
         if (deletedRanges.isCheckDue())
             viewOver(store, HybridTime.MAX).findDeletedRanges(DeletedRanges.MAX_SEARCHED);
     }
@@ -96,9 +111,8 @@ final class UnflushedVersions {
 
             private void add(Bytes key, Bytes stored, Optional<Row> row) {
                 Bytes routingKey = partitioning.routingKey(key);
-                keysAndValues.add(StoreKeys.version(section, routingKey, stamp));
-                keysAndValues.add(stored);
-                newest.put(routingKey, row);
+                Bytes storeKey = StoreKeys.version(section, routingKey, stamp);
+                versions.add(new Version(routingKey, row, storeKey, stored));
                 if (row.isPresent()) deletedRanges.rowWritten(routingKey);
                 else deletedRanges.rowDeleted(routingKey, SeenRows.NONE, HybridTime.ZERO);
                 history.add(routingKey).add(stored);
