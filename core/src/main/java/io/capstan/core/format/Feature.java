@@ -28,7 +28,10 @@ public enum Feature {
     ROW_EXPIRY(4),
 
     /// Changes of a table's policy. An older node would keep the policy that it read first.
-    POLICY_CHANGES(5);
+    POLICY_CHANGES(5),
+
+    /// Records in the store and in snapshots that hold the commits of several transactions.
+    GROUPED_COMMITS(6);
 
     private final int since;
 

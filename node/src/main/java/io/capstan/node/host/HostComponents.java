@@ -120,7 +120,9 @@ final class HostComponents {
         MessageSender sender = new MessageSender(outgoing);
         tracer = new RequestTracer(self, observer, sender);
         log = new LogWriter(nodeLog, tickets, tracer, options.diskStallAfter().toNanos());
-        store = new StoreWriter(ports.store(), nodeLog, options.flushAfterBytes());
+        store =
+                new StoreWriter(
+                        ports.store(), nodeLog, this::activeVersion, options.flushAfterBytes());
         rows = new RowCache(options.rowCacheBytes());
         snapshots =
                 new SnapshotTransfers(
@@ -275,5 +277,10 @@ final class HostComponents {
         if (address.shard().isNone()) return actors.at(address.replica());
         ReplicaSlot<?> slot = replicas.of(address.shard());
         return slot != null && slot.replica().equals(address.replica()) ? slot.actor : null;
+    }
+
+    /// For the components that are created before [#versions].
+    private int activeVersion() {
+        return versions.active();
     }
 }

@@ -1,6 +1,7 @@
 package io.capstan.node.replica;
 
 import io.capstan.core.actor.ResourcePressure.Level;
+import io.capstan.core.format.ClusterVersion;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.port.KvBatch;
@@ -32,6 +33,7 @@ public final class StoreWriter {
 
     private final KvStore store;
     private final NodeLog log;
+    private final ClusterVersion version;
     private final long flushAfterBytes;
     private final Set<ReplicaSlot<?>> backlog = new LinkedHashSet<>();
     private final List<ShardStore> writing = new ArrayList<>();
@@ -45,9 +47,10 @@ public final class StoreWriter {
     private long flushedTicket;
     private long requestedFlush;
 
-    public StoreWriter(KvStore store, NodeLog log, long flushAfterBytes) {
+    public StoreWriter(KvStore store, NodeLog log, ClusterVersion version, long flushAfterBytes) {
         this.store = store;
         this.log = log;
+        this.version = version;
         this.flushAfterBytes = flushAfterBytes;
     }
 
@@ -136,7 +139,7 @@ public final class StoreWriter {
         if (writing.isEmpty() && nextBatch.isEmpty()) return;
         KvBatch batch = nextBatch;
         nextBatch = new KvBatch();
-        for (ShardStore each : writing) each.drainTo(batch);
+        for (ShardStore each : writing) each.drainTo(batch, version);
         pendingBatch = batch;
         retry(nowNanos);
     }

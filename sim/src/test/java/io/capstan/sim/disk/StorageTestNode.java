@@ -3,6 +3,7 @@ package io.capstan.sim.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.format.ClusterVersion;
 import io.capstan.core.id.ClientId;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
@@ -165,7 +166,7 @@ final class StorageTestNode implements DeviceCompletions {
             if (shard.lost) continue;
             while (shard.store.appliedIndex() < shard.durable) applyNext(shard);
             if (!shard.store.hasPending()) continue;
-            shard.store.drainTo(pendingBatch);
+            shard.store.drainTo(pendingBatch, ClusterVersion.NEVER_RAISED);
             pendingShards.add(shard);
         }
         writePendingBatch();

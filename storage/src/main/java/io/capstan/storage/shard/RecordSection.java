@@ -30,6 +30,24 @@ final class RecordSection {
         return store.latest().get(prefix.concat(key));
     }
 
+    List<Bytes> storedWithPrefix(Bytes keyPrefix) {
+        Bytes from = prefix.concat(keyPrefix);
+        List<Bytes> found = new ArrayList<>();
+        try (KvStore.Cursor cursor = store.latest().scan(from, from.prefixEnd())) {
+            while (cursor.next()) found.add(cursor.value());
+        }
+        return found;
+    }
+
+    /// The last key, if it is not before `from`. Walks over all keys in between.
+    Optional<Bytes> lastStoredKeyFrom(Bytes from) {
+        Optional<Bytes> last = Optional.empty();
+        try (KvStore.Cursor cursor = store.latest().scan(prefix.concat(from), prefix.prefixEnd())) {
+            while (cursor.next()) last = Optional.of(cursor.key());
+        }
+        return last.map(key -> key.slice(prefix.length(), key.length()));
+    }
+
     void put(Bytes key, Bytes record) {
         unwritten.add(new KvBatch.Change.Put(prefix.concat(key), record));
     }

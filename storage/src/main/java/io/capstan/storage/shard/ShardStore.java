@@ -3,6 +3,7 @@ package io.capstan.storage.shard;
 import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
 import io.capstan.core.consistency.ReadPosition;
+import io.capstan.core.format.ClusterVersion;
 import io.capstan.core.id.ClientId;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.ShardId;
@@ -360,14 +361,14 @@ public final class ShardStore {
     }
 
     /// Adds all changes since the last batch. The host then writes the batch, with as many attempts
-    /// as necessary, and calls [#written].
-    public void drainTo(KvBatch batch) {
+    /// as necessary, and calls [#written]. `version` decides which formats it may contain.
+    public void drainTo(KvBatch batch, ClusterVersion version) {
         Invariant.check(!draining, "the changes of %s were collected twice", shard);
         draining = true;
         long incarnation = pointer.generation();
         if (inStore.index() < 0) StateGenerations.switchTo(store.latest(), shard, pointer, batch);
         rows.addTo(batch);
-        transactions.drainTo(batch);
+        transactions.drainTo(batch, version);
         dedup.drainChanges((client, row) -> putOrDelete(batch, client, row));
         if (descriptorChanged) {
             WireWriter encoded = new WireWriter();

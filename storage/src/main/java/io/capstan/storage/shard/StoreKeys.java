@@ -4,6 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.id.ClientId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.time.HybridTime;
+import io.capstan.core.transaction.TransactionId;
 import java.nio.ByteBuffer;
 
 /// The keys of a shard's rows in the node's store. Every key starts with the shard (8 bytes), the
@@ -23,6 +24,7 @@ import java.nio.ByteBuffer;
 /// | `h` | n | | the mutations held |
 /// | `x` | n | attempt, part | a prepared part of a transaction |
 /// | `t` | n | transaction: start, nonce | its outcome |
+/// | `g` | n | transaction | its commit, and others of the same start ([GroupedCommits]) |
 /// | `u` | n | transaction | a commit that other shards have yet to finish |
 ///
 /// A zero byte in a routing key is written as `00 ff`, and its end as `00 01`, so that keys of
@@ -41,6 +43,7 @@ final class StoreKeys {
     static final byte HELD = 'h';
     static final byte PREPARED = 'x';
     static final byte OUTCOMES = 't';
+    static final byte GROUPED_COMMITS = 'g';
     static final byte UNFINISHED = 'u';
 
     /// The generation number for data that outlives the generations.
@@ -69,6 +72,15 @@ final class StoreKeys {
 
     static Bytes dedup(ShardId shard, long incarnation, ClientId client) {
         return Bytes.wrap(prefix(shard, incarnation, DEDUP, 8).putLong(client.value()).array());
+    }
+
+    /// The rest of a key that names a transaction.
+    static Bytes transaction(TransactionId id) {
+        return Bytes.wrap(
+                ByteBuffer.allocate(2 * Long.BYTES)
+                        .putLong(id.startMillis())
+                        .putLong(id.nonce())
+                        .array());
     }
 
     static Bytes version(Bytes versions, Bytes routingKey, HybridTime stamp) {
@@ -117,15 +129,21 @@ final class StoreKeys {
         for (int i = 0; i < length; i++) if (routingKey.at(i) == 0) zeros++;
         byte[] key = new byte[PREFIX + length + zeros + END + (timed ? Long.BYTES : 0)];
         versions.copyTo(key, 0);
-        int at = PREFIX;
-        for (int i = 0; i < length; i++) {
-            key[at++] = routingKey.at(i);
-            if (key[at - 1] == 0) key[at++] = (byte) 0xff;
-        }
+        if (zeros == 0) routingKey.copyTo(key, PREFIX);
+        else copyEscaped(routingKey, key);
+        int at = PREFIX + length + zeros;
         key[at++] = 0;
         key[at++] = (byte) end;
         if (timed) ByteBuffer.wrap(key).putLong(at, inverted);
         return Bytes.wrap(key);
+    }
+
+    private static void copyEscaped(Bytes routingKey, byte[] key) {
+        int at = PREFIX;
+        for (int i = 0; i < routingKey.length(); i++) {
+            key[at++] = routingKey.at(i);
+            if (key[at - 1] == 0) key[at++] = (byte) 0xff;
+        }
     }
 
     private static ByteBuffer prefix(ShardId shard, long incarnation, byte section, int more) {

@@ -2,6 +2,8 @@ package io.capstan.storage.shard;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.consistency.Durations;
+import io.capstan.core.format.ClusterVersion;
+import io.capstan.core.format.Feature;
 import io.capstan.core.port.KvBatch;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.TransactionResult;
@@ -12,7 +14,6 @@ import io.capstan.core.transaction.TransactionLimits;
 import io.capstan.core.wire.TransactionResultCodec;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
-import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -20,8 +21,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// The outcomes that a shard has decided or finished. A transaction has one record: the attempt
-/// that committed, or the attempt up to which all are aborted.
+/// The outcomes that a shard has decided or finished. A transaction has one outcome: the attempt
+/// that committed, or the attempt up to which all are aborted. A commit among the [GroupedCommits]
+/// overrides the record of earlier aborts.
 ///
 /// Invariants
 /// 1. A recorded commit never changes.
@@ -47,6 +49,11 @@ public final class TransactionOutcomes {
                             + " ago, and its outcome is no longer kept; read the data to find out");
 
     private record OutcomeRecord(int attempt, TransactionResult result) {
+        static OutcomeRecord committed(Attempt attempt, HybridTime time) {
+            return new OutcomeRecord(
+                    attempt.number(), new TransactionResult.Committed(time, List.of()));
+        }
+
         Bytes encode() {
             WireWriter out = new WireWriter(16).varint(attempt);
             TransactionResultCodec.INSTANCE.write(result, out);
@@ -66,19 +73,26 @@ public final class TransactionOutcomes {
     }
 
     private final RecordSection records;
+    private final RecordSection groupRecords;
     private final RecordSection unfinishedRecords;
+    private final GroupedCommits groups;
     private final LinkedHashMap<TransactionId, OutcomeRecord> recent = new LinkedHashMap<>();
     private final TreeMap<TransactionId, UnfinishedCommit> unfinished = new TreeMap<>();
     private long completeAfterMillis = -1;
     private long nextPurgeMillis;
 
-    TransactionOutcomes(RecordSection records, RecordSection unfinishedRecords) {
-        this.records = records;
-        this.unfinishedRecords = unfinishedRecords;
+    TransactionOutcomes(ShardRows rows) {
+        records = rows.records(StoreKeys.OUTCOMES);
+        groupRecords = rows.records(StoreKeys.GROUPED_COMMITS);
+        unfinishedRecords = rows.records(StoreKeys.UNFINISHED);
+        groups = new GroupedCommits(groupRecords);
     }
 
     void load(HybridTime applied) {
-        completeAfterMillis = applied.millis() + MAX_START_AHEAD_MILLIS;
+        completeAfterMillis = applied.millis();
+        for (RecordSection section : List.of(records, groupRecords))
+            section.lastStoredKeyFrom(Bytes.ofLong(completeAfterMillis))
+                    .ifPresent(key -> completeAfterMillis = key.longAt(0));
         unfinishedRecords.forEachStored(stored -> {
             UnfinishedCommit commit = UnfinishedCommit.decode(stored);
             unfinished.put(commit.attempt().transaction(), commit);
@@ -93,15 +107,18 @@ public final class TransactionOutcomes {
         TransactionId id = attempt.transaction();
         UnfinishedCommit commit = unfinished.get(id);
         if (commit != null)
-            return new OutcomeRecord(
-                            commit.attempt().number(),
-                            new TransactionResult.Committed(commit.time(), List.of()))
-                    .of(attempt);
+            return OutcomeRecord.committed(commit.attempt(), commit.time()).of(attempt);
         if (id.startMillis() < retainedSince(now)) return Optional.of(FORGOTTEN);
         OutcomeRecord known = recent.get(id);
         if (known != null) return known.of(attempt);
         if (id.startMillis() > completeAfterMillis) return Optional.empty();
-        return records.stored(key(id)).flatMap(stored -> OutcomeRecord.decode(stored).of(attempt));
+        return stored(id).flatMap(record -> record.of(attempt));
+    }
+
+    private Optional<OutcomeRecord> stored(TransactionId id) {
+        return groups.find(id)
+                .map(commit -> OutcomeRecord.committed(commit.attempt(), commit.time()))
+                .or(() -> records.stored(StoreKeys.transaction(id)).map(OutcomeRecord::decode));
     }
 
     /// The unfinished commits, the oldest transaction first.
@@ -116,25 +133,45 @@ public final class TransactionOutcomes {
     void record(Attempt attempt, TransactionResult result, HybridTime now) {
         OutcomeRecord record = new OutcomeRecord(attempt.number(), result);
         recent.put(attempt.transaction(), record);
-        records.put(key(attempt.transaction()), record.encode());
+        records.put(StoreKeys.transaction(attempt.transaction()), record.encode());
+        purgeIfDue(now);
+    }
+
+    /// Records that this shard has decided to commit, which happens once for a transaction.
+    void recordDecidedCommit(Attempt attempt, TransactionResult.Committed commit) {
+        recent.put(attempt.transaction(), new OutcomeRecord(attempt.number(), commit));
+        groups.add(new GroupedCommits.Commit(attempt, commit.time()));
+        purgeIfDue(commit.time());
+    }
+
+    private void purgeIfDue(HybridTime now) {
         if (now.millis() < nextPurgeMillis) return;
         nextPurgeMillis = now.millis() + PURGE_EVERY_MILLIS;
-        records.deleteBefore(key(new TransactionId(retainedSince(now), 0)));
+        Bytes firstKept = StoreKeys.transaction(new TransactionId(retainedSince(now), 0));
+        records.deleteBefore(firstKept);
+        groupRecords.deleteBefore(firstKept);
     }
 
     void addUnfinished(UnfinishedCommit commit) {
         TransactionId id = commit.attempt().transaction();
         unfinished.put(id, commit);
-        unfinishedRecords.put(key(id), commit.encode());
+        unfinishedRecords.put(StoreKeys.transaction(id), commit.encode());
     }
 
     void complete(TransactionId id) {
-        if (unfinished.remove(id) != null) unfinishedRecords.delete(key(id));
+        if (unfinished.remove(id) != null) unfinishedRecords.delete(StoreKeys.transaction(id));
     }
 
-    void drainTo(KvBatch batch) {
+    void drainTo(KvBatch batch, ClusterVersion version) {
+        groups.drainTo(batch, version.allows(Feature.GROUPED_COMMITS), this::storeAlone);
         records.drainTo(batch);
         unfinishedRecords.drainTo(batch);
+    }
+
+    private void storeAlone(GroupedCommits.Commit commit) {
+        records.put(
+                StoreKeys.transaction(commit.attempt().transaction()),
+                OutcomeRecord.committed(commit.attempt(), commit.time()).encode());
     }
 
     /// The store has all records now, so memory need not.
@@ -146,13 +183,5 @@ public final class TransactionOutcomes {
 
     private static long retainedSince(HybridTime now) {
         return Math.max(0, now.millis() - TransactionLimits.OUTCOME_RETENTION.toMillis());
-    }
-
-    private static Bytes key(TransactionId id) {
-        return Bytes.wrap(
-                ByteBuffer.allocate(2 * Long.BYTES)
-                        .putLong(id.startMillis())
-                        .putLong(id.nonce())
-                        .array());
     }
 }

@@ -1,5 +1,6 @@
 package io.capstan.storage.shard;
 
+import io.capstan.core.format.ClusterVersion;
 import io.capstan.core.port.KvBatch;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
@@ -43,9 +44,7 @@ public final class TransactionStateMachine {
     TransactionStateMachine(ShardRows rows, Partitioning partitioning) {
         this.rows = rows;
         prepared = new PreparedParts(rows.records(StoreKeys.PREPARED), partitioning);
-        outcomes =
-                new TransactionOutcomes(
-                        rows.records(StoreKeys.OUTCOMES), rows.records(StoreKeys.UNFINISHED));
+        outcomes = new TransactionOutcomes(rows);
     }
 
     void load(HybridTime applied) {
@@ -138,9 +137,9 @@ public final class TransactionStateMachine {
                 changedRead(commit)
                         .or(() -> conflict(commit, attempt, hasParticipants))
                         .orElseGet(() -> new TransactionResult.Committed(stamp, List.of()));
-        if (result instanceof TransactionResult.Blocked) return result;
-        outcomes.record(attempt, result, stamp);
-        if (result instanceof TransactionResult.Aborted) return result;
+        if (result instanceof TransactionResult.Aborted) outcomes.record(attempt, result, stamp);
+        if (!(result instanceof TransactionResult.Committed committed)) return result;
+        outcomes.recordDecidedCommit(attempt, committed);
         KvStateMachine.write(commit.writes(), rows.writes(stamp, history));
         if (hasParticipants)
             outcomes.addUnfinished(new UnfinishedCommit(attempt, stamp, commit.participants()));
@@ -201,9 +200,9 @@ public final class TransactionStateMachine {
         return Optional.of(new TransactionResult.Blocked(others.first()));
     }
 
-    void drainTo(KvBatch batch) {
+    void drainTo(KvBatch batch, ClusterVersion version) {
         prepared.drainTo(batch);
-        outcomes.drainTo(batch);
+        outcomes.drainTo(batch, version);
     }
 
     void written() {

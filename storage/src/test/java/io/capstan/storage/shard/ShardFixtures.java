@@ -1,6 +1,8 @@
 package io.capstan.storage.shard;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.format.ClusterVersion;
+import io.capstan.core.format.SupportedVersions;
 import io.capstan.core.id.ClientId;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
@@ -59,8 +61,12 @@ final class ShardFixtures {
     }
 
     static void write(KvStore store, ShardStore shard) {
+        write(store, shard, SupportedVersions.OF_THIS_PROGRAM::newest);
+    }
+
+    static void write(KvStore store, ShardStore shard, ClusterVersion version) {
         KvBatch batch = new KvBatch();
-        shard.drainTo(batch);
+        shard.drainTo(batch, version);
         store.write(batch);
         shard.written();
     }

@@ -4,6 +4,7 @@ import static io.capstan.core.Bytes.utf8;
 import static io.capstan.storage.shard.ShardFixtures.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.capstan.core.Bytes;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
@@ -24,6 +25,8 @@ import io.capstan.core.transaction.TransactionLimits;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// The rules of commits that depend on long times, restarts or a precise order.
 class TransactionStateMachineTest {
@@ -90,6 +93,80 @@ class TransactionStateMachineTest {
                         aborted -> assertThat(aborted.code()).isEqualTo(ErrorCode.FORGOTTEN));
     }
 
+    @ParameterizedTest
+    @CsvSource({"5, 0", "6, 1"})
+    void commitsOfOneMillisecondShareARecordOnceTheVersionAllowsIt(int version, int groups) {
+        List<Attempt> attempts = List.of(attempt(100, 1), attempt(99, 2), attempt(100, 3));
+        List<Result> results = attempts.stream().map(each -> commit(each, "a", List.of())).toList();
+        ShardFixtures.write(store, shard, () -> version);
+        restart();
+        assertThat(stored(StoreKeys.GROUPED_COMMITS)).hasSize(groups);
+        assertThat(stored(StoreKeys.OUTCOMES)).hasSize(3 - 2 * groups);
+        assertThat(attempts).map(each -> commit(each, "b", List.of())).isEqualTo(results);
+        assertThat(value(shard, "b")).isEqualTo("-");
+        commit(attempt(100, 4), "b", List.of());
+        assertThat(value(shard, "b")).isEqualTo("v");
+    }
+
+    @Test
+    void theBytesOfAGroupNeverChange() {
+        commit(attempt(100, 1), "a", List.of());
+        commit(attempt(100, -1).next(), "a", List.of());
+        restart();
+        assertThat(stored(StoreKeys.GROUPED_COMMITS))
+                .map(Bytes::hex)
+                .containsExactly(
+                        "02"
+                                + "0000000000000001"
+                                + "01"
+                                + "0000000000650000"
+                                + "ffffffffffffffff"
+                                + "02"
+                                + "0000000000660000");
+    }
+
+    @Test
+    void aCommitInAGroupOverridesTheAbortOfAnEarlierAttempt() {
+        apply(new TransactionCommand.Abort(TAG, OLDER, REASON));
+        Result committed = commit(OLDER.next(), "a", List.of());
+        commit(attempt(1, 8), "a", List.of());
+        restart();
+        assertThat(
+                        apply(
+                                new TransactionCommand.Abort(
+                                        TAG, Attempt.all(OLDER.transaction()), REASON)))
+                .isEqualTo(committed);
+    }
+
+    @Test
+    void outcomesOfTransactionsThatBeganAheadOfTheLogSurviveARestart() {
+        apply(new TransactionCommand.Abort(TAG, attempt(500), REASON));
+        Result committed = commit(attempt(900, 1), "a", List.of());
+        commit(attempt(900, 2), "a", List.of());
+        restart();
+        assertThat(commit(attempt(500), "a", List.of())).isEqualTo(REASON);
+        assertThat(commit(attempt(900, 1), "a", List.of())).isEqualTo(committed);
+    }
+
+    @Test
+    void groupsHoldNoLongTransactionsAndAreDeletedAfterTheRetention() {
+        commit(attempt(100, 1), "a", List.of());
+        commit(attempt(100, 2), "a", List.of());
+        millis += GroupedCommits.MAX_DURATION_MILLIS;
+        commit(attempt(100, 3), "a", List.of());
+        restart();
+        assertThat(stored(StoreKeys.OUTCOMES)).hasSize(1);
+        assertThat(stored(StoreKeys.GROUPED_COMMITS)).hasSize(1);
+        millis += 2 * TransactionLimits.OUTCOME_RETENTION.toMillis();
+        commit(attempt(millis), "a", List.of());
+        restart();
+        assertThat(stored(StoreKeys.GROUPED_COMMITS)).isEmpty();
+    }
+
+    private List<Bytes> stored(byte section) {
+        return shard.rows().records(section).storedWithPrefix(Bytes.EMPTY);
+    }
+
     private Result prepare(Attempt attempt, String key) {
         return apply(new TransactionCommand.Prepare(TAG, attempt, 0, OTHER, writes(key)));
     }
@@ -127,6 +204,10 @@ class TransactionStateMachineTest {
     }
 
     private static Attempt attempt(long startMillis) {
-        return Attempt.first(new TransactionId(startMillis, 7));
+        return attempt(startMillis, 7);
+    }
+
+    private static Attempt attempt(long startMillis, long nonce) {
+        return Attempt.first(new TransactionId(startMillis, nonce));
     }
 }
