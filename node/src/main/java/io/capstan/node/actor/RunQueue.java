@@ -16,6 +16,11 @@ public final class RunQueue {
         return waiting.isEmpty();
     }
 
+    /// Takes this actor alone; false if it has no waiting inputs.
+    public boolean take(ActorSlot<?> slot) {
+        return waiting.remove(slot);
+    }
+
     /// Takes all actors that can run now. The list is valid until the next call.
     public List<ActorSlot<?>> take() {
         List<ActorSlot<?>> ready = waiting;

@@ -38,7 +38,7 @@ public final class NodeActors {
     public final CatalogFetcher catalogFetcher;
     public final JobRunner jobRunner;
     final TransactionCoordinator<NoMessage> coordinator;
-    final ActorSlot<NoMessage> coordinatorSlot;
+    public final ActorSlot<NoMessage> coordinatorSlot;
     public final ActorSlot<LivenessMessage> livenessSlot;
     final ActorSlot<NoMessage> catalogPublisherSlot;
     public final ActorSlot<NoMessage> catalogFetcherSlot;

@@ -164,6 +164,7 @@ public final class Host {
             stop(tooOld.get());
             return;
         }
+        runCoordinator(now);
         List<ActorSlot<?>> stepped = step(now);
         components.catalogSync.checkPeerVersions();
         if (!components.outboxes.persist(stepped, nanos)) {
@@ -171,6 +172,7 @@ public final class Host {
             return;
         }
         carryOut(stepped, now);
+        runCoordinator(now);
         components.requests.access().catalogUpdated(components.catalog);
         components.outgoing.flush(now.hybrid(), components.incoming.lamport());
     }
@@ -236,6 +238,15 @@ public final class Host {
         return ready;
     }
 
+    /// The coordinator of transactions stands between clients and replicas and persists nothing. It
+    /// runs before and after the replicas, so that a commit takes no more turns than a plain write.
+    private void runCoordinator(CurrentTime now) {
+        ActorSlot<?> slot = components.actors.coordinatorSlot;
+        if (!components.runQueue.take(slot) || slot.failure() != null) return;
+        if (slot.step(now, observer)) components.outboxes.carryOut(slot, null);
+        else reportFailure(slot);
+    }
+
     private void reportFailure(ActorSlot<?> slot) {
         ReplicaSlot<?> replica = components.events.replicaOf(slot);
         Throwable why = slot.failure();
@@ -257,6 +268,7 @@ public final class Host {
         }
         components.snapshots.installNext(nanos, components.events);
         components.versionGc.advance(nanos, now.hybrid());
+        acknowledgeBeforeApplying(now);
         components.store.apply(nanos, components.requests, components.events, touched);
         for (ReplicaSlot<?> replica : touched) {
             replica.answerDueReads(components.requests);
@@ -267,6 +279,16 @@ public final class Host {
         components.store.flushIfDue(components.replicas.all());
         if (nextExpiryCheckNanos == Long.MAX_VALUE && !touched.isEmpty())
             nextExpiryCheckNanos = nanos + EXPIRY_CHECK_NANOS;
+    }
+
+    /// The leader waits for a follower's acknowledgement, but not for its state. So entries that
+    /// nothing waits for are applied after the current sync and the messages that it releases.
+    private void acknowledgeBeforeApplying(CurrentTime now) {
+        boolean awaitsSync = components.log.awaitsNextSync();
+        boolean mayWait = components.store.mayApplyLater();
+        components.store.postpone(mayWait && awaitsSync);
+        if (mayWait && !awaitsSync)
+            components.outgoing.flush(now.hybrid(), components.incoming.lamport());
     }
 
     private void forgetExpired(long nanos) {

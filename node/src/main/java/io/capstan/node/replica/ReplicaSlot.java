@@ -138,6 +138,13 @@ public final class ReplicaSlot<M extends Message> {
         return !replacingState && !steps.isEmpty();
     }
 
+    /// Whether nothing on this node waits for the replica's next entries, as at most followers.
+    boolean mayApplyLater() {
+        return waiting.isEmpty()
+                && !store.mergesConcurrentWrites()
+                && !shard().equals(ShardId.SYSTEM);
+    }
+
     /// Stops applying entries until the state is replaced by a snapshot that is already in the
     /// store.
     void pauseSteps() {

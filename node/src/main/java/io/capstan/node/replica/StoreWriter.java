@@ -46,6 +46,7 @@ public final class StoreWriter {
     private long lastFlush;
     private long flushedTicket;
     private long requestedFlush;
+    private boolean postponed;
 
     public StoreWriter(KvStore store, NodeLog log, ClusterVersion version, long flushAfterBytes) {
         this.store = store;
@@ -93,7 +94,18 @@ public final class StoreWriter {
 
     /// Whether the next turn has something to apply or write.
     public boolean hasWork() {
-        return pendingBatch == null && !backlog.isEmpty();
+        return pendingBatch == null && !backlog.isEmpty() && !postponed;
+    }
+
+    /// Whether there are entries to apply, and nothing waits for any of them.
+    public boolean mayApplyLater() {
+        for (ReplicaSlot<?> slot : backlog) if (!slot.mayApplyLater()) return false;
+        return !backlog.isEmpty();
+    }
+
+    /// Whether [#apply] leaves the waiting entries for a later turn.
+    public void postpone(boolean later) {
+        postponed = later;
     }
 
     /// Whether a batch is waiting that the store did not take: then nothing may be applied or
@@ -110,7 +122,7 @@ public final class StoreWriter {
             ReplicaSlot.ApplyListener listener,
             List<ReplicaSlot<?>> touched) {
         if (pendingBatch != null && !retry(nowNanos)) return;
-        if (!backlog.isEmpty()) applyBacklog(outcomes, listener, touched);
+        if (!backlog.isEmpty() && !postponed) applyBacklog(outcomes, listener, touched);
         drain(nowNanos);
     }
 
