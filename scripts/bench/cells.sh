@@ -46,12 +46,13 @@ begin_capstan() {
     capstan_pids=$(IFS=,; echo "${pid[*]}")
 }
 
+# Several operations, between commas, take turns $repeats times.
 capstan_cells() { # OP [TABLE]
     local table=${2:-bench} line asked=$servers
     [ "$contact" = any ] || asked=127.0.0.1:${native[$(leader_of "$table")]}
     timeout "$limit" "$capstan" bench kv --op "$1" --table "$table" --server "$asked" --json \
         --in-flight "$in_flight" --connections "$connections" --value-size "$value_bytes" --keys "$keys" \
-        --warm "${warm}s" --count "${count}s" --server-pids "$capstan_pids" | while read -r line; do
+        --rounds "${repeats:-1}" --warm "${warm}s" --count "${count}s" --server-pids "$capstan_pids" | while read -r line; do
         # shellcheck disable=SC2046
         row $(figures "$line" "capstan${2:+/$2}")
     done

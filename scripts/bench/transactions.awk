@@ -9,6 +9,14 @@ BEGIN { FS = "\t" }
     if ($9 != "0") errors[cell] = errors[cell] " " $9
 }
 
+# The median of the ratios of equal rounds.
+function ratio(values, bases,   value, base, rounds, round, ratios) {
+    rounds = split(values, value, " ")
+    split(bases, base, " ")
+    for (round = 1; round <= rounds; round++) ratios = ratios " " value[round] / base[round]
+    return median(ratios)
+}
+
 END {
     print "| operation | system | ops/s | least to most | p50 ms | p99 ms | servers' CPU s/1,000 | client's | × puts, one shard | × puts, three shards |"
     print "| --- | --- | --- | --- | --- | --- | --- | --- | --- | --- |"
@@ -17,7 +25,7 @@ END {
         rate = median(throughput[cell])
         printf "| %s | %s | %s |", cell, thousands(rate), spread(throughput[cell])
         for (column = 5; column <= 8; column++) printf " %s |", figure(figures[cell, column], column < 7 ? "%.2f" : "%.3f")
-        printf " %.3f | %.3f |%s\n", rate / median(throughput["put | capstan"]), rate / median(throughput["put | capstan/three"]),
+        printf " %.3f | %.3f |%s\n", ratio(throughput[cell], throughput["put | capstan"]), ratio(throughput[cell], throughput["put | capstan/three"]),
             (cell in errors) ? " errors:" errors[cell] : ""
     }
 }

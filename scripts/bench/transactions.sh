@@ -1,9 +1,10 @@
 #!/usr/bin/env bash
 # Transactions beside single puts and beside etcd's txn, in one run: three processes each, fsync on, 64 in flight,
-# 256-byte values. Prints medians, and their ratios to Capstan's single puts.
+# 256-byte values. Prints medians. The operations on one table take turns in one client, because the speed of a shared
+# machine drifts; a ratio is the median of the ratios of the rounds.
 #   scripts/bench/transactions.sh [OPTION...]
-#     --rounds N           each cell is measured so often (3)
-#     --warm S, --count S  seconds of load that do not count, and that do (5, 10)
+#     --rounds N           each cell is measured so often (15)
+#     --warm S, --count S  seconds of load that do not count, and that do (1, 2)
 #     --profile DIR        a recording (JFR) of the coordinator there for each cell, of a round of its own
 #
 # `capstan` is a table of one shard, as etcd has one Raft group; `capstan/three` has three shards. The client contacts
@@ -12,7 +13,7 @@
 set -eu
 
 here=$(cd -P "$(dirname "${BASH_SOURCE[0]}")" && pwd)
-rounds=3 warm=5 count=10 profile=''
+rounds=15 warm=1 count=2 profile=''
 nodes=3 shards=1 in_flight=64 connections=1 contact=leader value_bytes=256 keys=100000
 . "$here/cells.sh"
 
@@ -33,28 +34,21 @@ done
 . "$here/etcd.sh"
 require_jdk25 || exit 1
 trap 'end_etcd; end_nodes; [ -n "${KEEP:-}" ] || rm -rf "$work"' EXIT
-rows=$work/rows limit=$((330 + warm + count))
-
-for_each_cell() { # FUNCTION
-    "$1" put
-    "$1" txn-one-shard
-    "$1" txn-counter
-    "$1" put three
-    "$1" txn-two-shards three
-    "$1" txn-read three
-}
+rows=$work/rows limit=$((330 + 3 * rounds * (warm + count)))
 
 describe_machine
 begin_capstan
 "$capstan" table create three --shards 3 --deadline 60 --server "$servers" >/dev/null
 begin_etcd
 
-for round in $(seq "$rounds"); do
-    echo "round $round of $rounds, load $(cut -d' ' -f1-3 /proc/loadavg)"
-    for_each_cell capstan_cells
-    [ -z "$etcd_pids" ] || etcd_cells txn
-done
-[ -z "$profile" ] || for_each_cell profile_capstan
+repeats=$rounds capstan_cells put,txn-one-shard
+repeats=$rounds capstan_cells put,txn-two-shards,txn-read three
+repeats=$rounds capstan_cells txn-counter
+[ -z "$etcd_pids" ] || for _ in $(seq "$rounds"); do etcd_cells txn; done
+if [ -n "$profile" ]; then
+    for op in put txn-one-shard txn-counter; do profile_capstan "$op"; done
+    for op in put txn-two-shards txn-read; do profile_capstan "$op" three; done
+fi
 
 echo
 awk -f "$here/statistics.awk" -f "$here/transactions.awk" "$rows"

@@ -72,10 +72,14 @@ public final class KvBench {
         return call.findContradiction();
     }
 
+    /// Whether [#loadKeys] must run before the first measurement.
+    public boolean needsKeys() {
+        return load.operation() != KvLoad.LoadOperation.TXN_COUNTER;
+    }
+
     /// Stores every key once. If a key cannot be stored, it stops and returns the reason; the table
     /// may then hold any subset of the keys.
     public Optional<String> loadKeys() throws InterruptedException {
-        if (load.operation() == KvLoad.LoadOperation.TXN_COUNTER) return Optional.empty();
         Semaphore room = new Semaphore(MAX_CONCURRENT_LOADS);
         AtomicReference<Optional<String>> problem = new AtomicReference<>(Optional.empty());
         for (int i = 0; i < rows.keys().size() && problem.get().isEmpty(); i++) {

@@ -30,7 +30,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /// `capstan bench kv`: a closed-loop load of puts, gets or transactions on a running cluster. It
-/// prints one line for each number of calls in flight.
+/// prints one line for each round, operation and number of calls in flight.
 @Command(
         name = "kv",
         description = {
@@ -46,6 +46,7 @@ import picocli.CommandLine.Spec;
         })
 final class BenchKvCommand implements Callable<Integer> {
     private static final int MAX_CONNECTIONS = 64;
+    private static final int MAX_ROUNDS = 999;
     private static final Duration LONGEST = Duration.ofHours(1);
 
     /// Every second keeps its own counters in memory.
@@ -63,14 +64,23 @@ final class BenchKvCommand implements Callable<Integer> {
             names = "--op",
             paramLabel = "OP",
             required = true,
+            split = ",",
             description = {
-                "put or get, or a transaction:",
+                "One or several of put, get and these transactions:",
                 "txn-one-shard: two writes in one shard;",
                 "txn-two-shards: two writes in different shards;",
                 "txn-read: read-only, ten rows;",
                 "txn-counter: locks and increments one row."
             })
-    private String operation = "put";
+    private List<String> operations = List.of();
+
+    @Option(
+            names = "--rounds",
+            paramLabel = "N",
+            description =
+                    "Repeats all measurements, every second time with the operations in reverse"
+                            + " order (default: ${DEFAULT-VALUE}).")
+    private int rounds = 1;
 
     @Option(
             names = "--consistency",
@@ -146,21 +156,25 @@ final class BenchKvCommand implements Callable<Integer> {
         return server.withClient(terminal, first -> measure(first, processes));
     }
 
-    private KvLoad.LoadOperation operation() {
+    private KvLoad.LoadOperation operation(String word) {
         List<KvLoad.LoadOperation> all = List.of(KvLoad.LoadOperation.values());
-        for (KvLoad.LoadOperation each : all)
-            if (each.word().equalsIgnoreCase(operation)) return each;
+        for (KvLoad.LoadOperation each : all) if (each.word().equalsIgnoreCase(word)) return each;
         throw usage(
                 "--op takes "
                         + all.stream().map(KvLoad.LoadOperation::word).toList()
                         + ", not '"
-                        + operation
+                        + word
                         + "'");
     }
 
     private void check() {
-        if (operation().isTransaction() && !consistency.isEmpty())
-            throw usage("--consistency does not apply to transactions; omit it");
+        if (operations.isEmpty()) throw usage("--op names no operation");
+        if (operations.stream().map(this::operation).distinct().count() < operations.size())
+            throw usage("--op names an operation twice; use --rounds to repeat it");
+        for (String word : operations)
+            if (operation(word).isTransaction() && !consistency.isEmpty())
+                throw usage("--consistency does not apply to transactions; omit it");
+        check("--rounds", rounds, MAX_ROUNDS);
         check("--connections", connections, MAX_CONNECTIONS);
         int most = connections * ClientOptions.WINDOW;
         for (int calls : inFlight)
@@ -177,9 +191,9 @@ final class BenchKvCommand implements Callable<Integer> {
         level(Consistency.EVENTUAL);
     }
 
-    private KvLoad load(Table table) {
+    private KvLoad load(Table table, String word) {
         return new KvLoad(
-                operation(),
+                operation(word),
                 level(table.policy().consistency()),
                 table.replicaCount(),
                 valueBytes,
@@ -235,8 +249,16 @@ final class BenchKvCommand implements Callable<Integer> {
         List<CapstanClient> sessions = new ArrayList<>(List.of(first));
         try {
             while (sessions.size() < connections) sessions.add(server.client());
-            return measure(
-                    new KvBench(sessions, table, load(table), server.requestTimeout(), servers));
+            List<KvBench> benches = new ArrayList<>();
+            for (String word : operations)
+                benches.add(
+                        new KvBench(
+                                sessions,
+                                table,
+                                load(table, word),
+                                server.requestTimeout(),
+                                servers));
+            return measure(benches);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return ExitCode.FAILED;
@@ -245,23 +267,31 @@ final class BenchKvCommand implements Callable<Integer> {
         }
     }
 
-    private int measure(KvBench bench) throws InterruptedException {
-        Optional<String> problem = bench.loadKeys();
+    private int measure(List<KvBench> benches) throws InterruptedException {
+        // All operations use the same keys.
+        Optional<KvBench> loading = benches.stream().filter(KvBench::needsKeys).findFirst();
+        Optional<String> problem = loading.isEmpty() ? Optional.empty() : loading.get().loadKeys();
         if (problem.isPresent()) {
             terminal.err().println("capstan bench kv: cannot store the keys: " + problem.get());
             return ExitCode.FAILED;
         }
         boolean whole = true;
-        for (int calls : inFlight) {
-            BenchResult cell = bench.measure(calls, this::announceMeasurement);
-            terminal.out().println(common.json() ? cell.json() : cell.text());
-            if (!common.json()) cell.linesBySecond().forEach(terminal.out()::println);
-            terminal.out().flush();
-            whole &= cell.operations() > 0;
-        }
-        Optional<String> contradiction = bench.findContradiction();
-        contradiction.ifPresent(what -> terminal.err().println("capstan bench kv: " + what));
-        return whole && contradiction.isEmpty() ? ExitCode.OK : ExitCode.FAILED;
+        for (int round = 0; round < rounds; round++)
+            for (KvBench bench : round % 2 == 0 ? benches : benches.reversed())
+                for (int calls : inFlight) whole &= measureCell(bench, calls);
+        List<String> contradictions =
+                benches.stream().flatMap(bench -> bench.findContradiction().stream()).toList();
+        contradictions.forEach(what -> terminal.err().println("capstan bench kv: " + what));
+        return whole && contradictions.isEmpty() ? ExitCode.OK : ExitCode.FAILED;
+    }
+
+    /// Prints one line; false if no call succeeded.
+    private boolean measureCell(KvBench bench, int calls) throws InterruptedException {
+        BenchResult cell = bench.measure(calls, this::announceMeasurement);
+        terminal.out().println(common.json() ? cell.json() : cell.text());
+        if (!common.json()) cell.linesBySecond().forEach(terminal.out()::println);
+        terminal.out().flush();
+        return cell.operations() > 0;
     }
 
     /// Tells scripts that disturb the cluster during the measurement when its first second begins.

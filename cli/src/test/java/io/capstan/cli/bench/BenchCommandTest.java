@@ -44,6 +44,9 @@ class BenchCommandTest {
             value = {
                 "--in-flight 1                                | --op=OP",
                 "--op scan                                    | 'scan'",
+                "--op put,scan                                | 'scan'",
+                "--op put,PUT                                 | an operation twice",
+                "--op put --rounds 0                          | --rounds takes 1 to 999",
                 "--op get --by-second --count 11m             | at most 10m",
                 "--op get --consistency soon                  | soon",
                 "--op put --in-flight 0                       | 1 to 256",

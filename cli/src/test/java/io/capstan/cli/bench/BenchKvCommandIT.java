@@ -80,6 +80,15 @@ class BenchKvCommandIT {
     }
 
     @Test
+    void operationsTakeTurnsAndEverySecondRoundReversesThem() {
+        assertThat(bench("--op", "put,get", "--in-flight", "4", "--rounds", "2"))
+                .as(err.toString())
+                .isEqualTo(ExitCode.OK);
+        assertThat(out.toString().lines().map(line -> line.substring(0, 3)))
+                .containsExactly("put", "get", "get", "put");
+    }
+
+    @Test
     void getsReadTheKeysStoredBefore() {
         String self = Long.toString(ProcessHandle.current().pid());
         assertThat(
