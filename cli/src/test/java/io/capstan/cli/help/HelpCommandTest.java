@@ -10,9 +10,11 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.Arrays;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests the topics and commands that `help` explains.
+@Tag("slow")
 class HelpCommandTest {
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();

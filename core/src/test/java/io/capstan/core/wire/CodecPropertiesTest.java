@@ -12,11 +12,13 @@ import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BiConsumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Checks the rules of [Codec] for every codec of this module and every record type that it
 /// encodes.
+@Tag("slow")
 class CodecPropertiesTest {
     private static final int VALUES_PER_KIND = 200;
     private static final int MUTATIONS_PER_KIND = 3_000;

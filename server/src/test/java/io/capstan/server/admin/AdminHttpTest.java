@@ -22,10 +22,12 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 /// Tests the admin port with valid, invalid, slow and silent clients.
+@Tag("slow")
 class AdminHttpTest {
     private static final InetAddress HERE = InetAddress.getLoopbackAddress();
     private static final NodeStatus NEW =

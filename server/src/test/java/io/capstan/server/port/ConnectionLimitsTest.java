@@ -23,9 +23,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests the native port with clients that violate the protocol or the limits.
+@Tag("slow")
 class ConnectionLimitsTest {
     private static final InetAddress HERE = InetAddress.getLoopbackAddress();
     private static final NodeId NODE = new NodeId(1);

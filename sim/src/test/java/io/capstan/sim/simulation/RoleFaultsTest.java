@@ -8,10 +8,12 @@ import io.capstan.sim.fault.FaultSchedule;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// Faults aimed at a role take effect repeatedly, and correct code tolerates them.
+@Tag("slow")
 class RoleFaultsTest {
     private static final long SECOND = 1_000_000_000L;
     private static final int NODES = 6;

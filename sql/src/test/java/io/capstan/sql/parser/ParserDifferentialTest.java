@@ -21,6 +21,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Compares the parser with PostgreSQL's: whether a text is accepted, and the message and position
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.Test;
 /// parenthesis, and PostgreSQL must parse that to the same tree as the original. Statements that we
 /// refuse as unsupported are not compared. `-Dcapstan.parser.samples=N` generates more texts; those
 /// reveal a few more differences on meaningless input, such as `FETCH FIRST rows ROWS`.
+@Tag("slow")
 class ParserDifferentialTest {
     private static final int SAMPLES = Integer.getInteger("capstan.parser.samples", 5_000);
     private static final Optional<PostgresParser> POSTGRES = PostgresParser.load();

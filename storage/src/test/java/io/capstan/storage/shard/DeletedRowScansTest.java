@@ -26,11 +26,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Scans over many deleted rows: what they find, and how many rows of the store they visit.
+@Tag("slow")
 class DeletedRowScansTest {
     private static final WriterIncarnation WRITER = new WriterIncarnation(new ReplicaId(1), 1);
 

@@ -8,9 +8,11 @@ import java.util.Deque;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The page that shows a run.
+@Tag("slow")
 class ReportPageTest {
     private static final int MANY = 100_000;
     private static final String HOSTILE = "</script><img src=x onerror=alert(1)>\"'&\u0000<!--";
