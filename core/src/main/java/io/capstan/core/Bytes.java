@@ -101,6 +101,12 @@ public final class Bytes implements Comparable<Bytes> {
         return wrap(array, offset + from, until - from);
     }
 
+    /// These bytes, copied if they are less than half of their array. Call it before keeping a
+    /// slice for long: it keeps its whole array in memory.
+    public Bytes compact() {
+        return length < array.length / 2 ? wrap(toArray()) : this;
+    }
+
     public Bytes concat(Bytes tail) {
         byte[] whole = new byte[length + tail.length];
         copyTo(whole, 0);

@@ -248,7 +248,8 @@ public final class MessageDispatcher implements IncomingFrames.Receiver {
 
     private static <M extends Message> void deliverTo(
             ActorSlot<M> slot, ActorAddress from, Envelope envelope) {
-        M message = slot.messageFormat.codec().decode(envelope.body());
+        // A quiet shard keeps its entries for long, and their frames hold those of busy shards too.
+        M message = slot.messageFormat.codec().decode(envelope.body().compact());
         slot.offer(new Input.MessageReceived<>(from, message));
     }
 }

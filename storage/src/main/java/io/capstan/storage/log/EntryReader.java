@@ -37,8 +37,7 @@ final class EntryReader {
         SegmentCursor cursor = new SegmentCursor();
         long bytes = 0;
         for (long index = from; index < end; index++) {
-            Entry entry = log.entries().cached(index);
-            if (entry == null) entry = cursor.read(log, index);
+            Entry entry = cursor.read(log, index);
             if (entry == null)
                 return found.isEmpty()
                         ? new EntryReadResult.Corrupt(
@@ -51,13 +50,20 @@ final class EntryReader {
         return new EntryReadResult.Found(found);
     }
 
-    /// Reads entries from the segments, in the order of the entries. Returns null if a record is
-    /// not the expected entry.
-    private final class SegmentCursor {
+    /// For several entries in their order, while their segments do not change.
+    SegmentCursor newCursor() {
+        return new SegmentCursor();
+    }
+
+    /// Reads entries from the cache or the segments, in the order of the entries. Returns null if a
+    /// record is not the expected entry.
+    final class SegmentCursor {
         private long segment;
         private @Nullable SegmentScanner scanner;
 
         @Nullable Entry read(ReplicaLog log, long index) {
+            Entry cached = log.entries().cached(index);
+            if (cached != null) return cached;
             long place = log.entries().location(index);
             SegmentScanner here = at(place);
             return here.next() instanceof ScannedRecord.Valid record
@@ -83,7 +89,7 @@ final class EntryReader {
         if (record.kind() != LogRecordKind.ENTRY && record.kind() != LogRecordKind.MOVED)
             return null;
         try {
-            Entry entry = EntryCodec.INSTANCE.read(new WireReader(record.body()));
+            Entry entry = EntryCodec.INSTANCE.read(new WireReader(record.body().compact()));
             return entry.index() == index && entry.term() == term ? entry : null;
         } catch (MalformedDataException e) {
             return null;

@@ -59,7 +59,7 @@ public final class NodeLog {
         reader = new EntryReader(disk);
         reserve = new DiskReserve(disk, options.reserveBytes());
         freeSpace = new FreeSpace(disk, options);
-        segmentGc = new SegmentGc(this, segments, options);
+        segmentGc = new SegmentGc(this, segments, reader, options);
         syncs = new SyncTracker(disk, replayed.lastBatch());
         writer = new BatchWriter(disk, options, replayed, reserve, syncs);
         cache = new EntryCache(options.cacheBytes());
@@ -306,16 +306,15 @@ public final class NodeLog {
 
     /// Writes an entry again, so that its first copy can be deleted. Returns false if the entry
     /// cannot be read.
-    boolean rewriteEntry(ReplicaLog log, long index) {
-        EntryReadResult read = reader.read(log, index, index + 1, 1);
-        if (!(read instanceof EntryReadResult.Found found)) {
+    boolean rewriteEntry(ReplicaLog log, long index, EntryReader.SegmentCursor cursor) {
+        Entry entry = cursor.read(log, index);
+        if (entry == null) {
             log.markCorrupt("entry " + index + " is unreadable");
             newlyCorrupt.add(log);
             return false;
         }
         writer.begin();
         scratch.clear();
-        Entry entry = found.entries().getFirst();
         EntryCodec.INSTANCE.write(entry, scratch);
         log.move(index, writer.put(log, LogRecordKind.MOVED, scratch.view(0)), entry);
         cache.add(log, index, index + 1, entry.weight());

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 final class SegmentGc {
     private final NodeLog log;
     private final SegmentTable segments;
+    private final EntryReader reader;
     private final LogOptions options;
     private long trimTicket;
     private long trimTo;
@@ -23,9 +24,10 @@ final class SegmentGc {
     private boolean exhausted;
     private int exhaustedCount;
 
-    SegmentGc(NodeLog log, SegmentTable segments, LogOptions options) {
+    SegmentGc(NodeLog log, SegmentTable segments, EntryReader reader, LogOptions options) {
         this.log = log;
         this.segments = segments;
+        this.reader = reader;
         this.options = options;
     }
 
@@ -92,12 +94,13 @@ final class SegmentGc {
         if (replica.corruption().isPresent()) replica.dropEntries();
         if (patient && replica.waitsForStore()) return budget;
         EntryIndex entries = replica.entries();
+        EntryReader.SegmentCursor cursor = reader.newCursor();
         int left = budget;
         for (long i = Math.max(scannedIndex, entries.first()); i < entries.end(); i++) {
             scannedIndex = i + 1;
             if (RecordLocation.segment(entries.location(i)) != scannedSegment) continue;
             int before = log.bufferedBytes();
-            if (!log.rewriteEntry(replica, i)) return left;
+            if (!log.rewriteEntry(replica, i, cursor)) return left;
             left -= Math.max(1, log.bufferedBytes() - before);
             if (left <= 0) return left;
         }

@@ -27,6 +27,7 @@ final class MemoryDisk implements Disk {
     private final List<Integer> begun = new ArrayList<>();
     long capacity = Long.MAX_VALUE;
     boolean broken;
+    int reads;
     Space reported = Space.UNLIMITED;
 
     @Override
@@ -47,6 +48,7 @@ final class MemoryDisk implements Disk {
 
     @Override
     public Bytes read(String file, long offset, int length) {
+        reads++;
         byte[] bytes = files.get(file);
         if (bytes == null || offset >= bytes.length) return Bytes.EMPTY;
         int end = (int) Math.min(bytes.length, offset + length);

@@ -171,6 +171,23 @@ final class NodeLogTest {
     }
 
     @Test
+    void smallEntriesThatAreRewrittenShareReadsButKeepNoBlockInMemory() {
+        log = NodeLog.recover(disk, MANY).log();
+        log.append(TWO, R, entries(1, 101, 1, 100));
+        for (long index = 1; index <= 5; index++) {
+            log.append(ONE, R, entries(index, index + 1, 1, 70_000));
+            flush();
+        }
+        restart();
+        disk.reads = 0;
+        log.flush();
+        assertThat(disk.reads).isBetween(1, 5);
+        assertThat(read(TWO, 1, 101)).hasSize(100);
+        for (Entry entry : read(TWO, 1, 101))
+            assertThat(entry.body().compact()).isSameAs(entry.body());
+    }
+
+    @Test
     void aVoteCanStillBeWrittenToAFullDisk() {
         disk.capacity = disk.used() + 200_000;
         long index = 1;
