@@ -173,6 +173,11 @@ public final class Host {
         }
         carryOut(stepped, now);
         runCoordinator(now);
+        sendFrames(now);
+    }
+
+    /// Changed grants take effect first, because a frame may acknowledge them.
+    private void sendFrames(CurrentTime now) {
         components.requests.access().catalogUpdated(components.catalog);
         components.outgoing.flush(now.hybrid(), components.incoming.lamport());
     }
@@ -287,8 +292,7 @@ public final class Host {
         boolean awaitsSync = components.log.awaitsNextSync();
         boolean mayWait = components.store.mayApplyLater();
         components.store.postpone(mayWait && awaitsSync);
-        if (mayWait && !awaitsSync)
-            components.outgoing.flush(now.hybrid(), components.incoming.lamport());
+        if (mayWait && !awaitsSync) sendFrames(now);
     }
 
     private void forgetExpired(long nanos) {
