@@ -1,12 +1,13 @@
 #!/usr/bin/env bash
 # The price of security: puts and gets with 64 in flight, on three insecure processes and on three with TLS whose
-# client has a password and a grant on one table. The clusters take turns. Takes about four minutes.
-#   scripts/bench/tls.sh [ROUNDS [SECONDS]]    rounds (2); each cell warms up this long (10), and counts for 4 s
-# Each cell has a new client, whose AES-GCM is slow until the optimizing compiler has reached it.
+# client has a password and a grant on one table. The clusters take turns. Takes about six minutes.
+#   scripts/bench/tls.sh [ROUNDS [SECONDS]]    rounds (2); each cell warms up this long (25), and counts for 4 s
+# Each cell has a new client, whose AES-GCM is slow until the optimizing compiler has reached it: on two busy cores,
+# for about twenty seconds.
 # OPS=put or OPS=get measures only that.
 set -eu
 . "$(dirname "${BASH_SOURCE[0]}")/cluster.sh"
-rounds=${1:-2} seconds=${2:-10}
+rounds=${1:-2} seconds=${2:-25}
 unset CAPSTAN_CERTS
 declare -A leader=()
 
