@@ -19,6 +19,7 @@ root=$(cd -P "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 . "$root/scripts/temporary.sh"
 capstan=${CAPSTAN:-$root/capstan}
 if [ -n "${KEEP:-}" ]; then work=$(mktemp -d "${TMPDIR:-/tmp}/capstan-live.XXXXXX"); else work=$(temporary_folder); fi
+export -n CAPSTAN_FIRST_PORT CAPSTAN_PORTS # nodes refuse settings that they do not know
 declare -A pid=()
 options=() native=() servers='' background=''
 
