@@ -6,7 +6,7 @@ import io.capstan.console.access.RequestGuard;
 import io.capstan.console.cluster.ClusterSample;
 import io.capstan.console.cluster.Summary;
 import io.capstan.console.http.Json;
-import io.capstan.console.http.Refusal;
+import io.capstan.console.http.RequestRefusedException;
 import io.capstan.console.http.StaticFiles;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.server.RestartableNode;
@@ -73,7 +73,7 @@ public final class Console implements ConsoleHandler {
     public CompletionStage<AdminResponse> handle(AdminQuery request) {
         if (!requests.tryAcquire())
             return CompletableFuture.completedStage(
-                    Refusal.busy(
+                    RequestRefusedException.busy(
                                     "the console is answering "
                                             + MAX_REQUESTS
                                             + " requests, which is the limit; retry")
@@ -110,7 +110,7 @@ public final class Console implements ConsoleHandler {
 
     private static AdminResponse errorResponse(Throwable wrapped) {
         return switch (wrapped.getCause()) {
-            case Refusal refusal -> refusal.response();
+            case RequestRefusedException refusal -> refusal.response();
             case CapstanException failure ->
                     errorResponse(failure.code(), String.valueOf(failure.getMessage()));
             case null, default -> throw new CompletionException(wrapped.getCause());

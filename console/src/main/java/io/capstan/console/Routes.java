@@ -17,12 +17,12 @@ import io.capstan.console.fault.FaultChange;
 import io.capstan.console.fault.NodeFaults;
 import io.capstan.console.http.EventFeed;
 import io.capstan.console.http.Json;
-import io.capstan.console.http.Refusal;
+import io.capstan.console.http.RequestRefusedException;
 import io.capstan.console.lab.FaultLab;
 import io.capstan.console.table.LevelComparison;
-import io.capstan.console.table.Rows;
+import io.capstan.console.table.RowRequests;
 import io.capstan.console.table.SqlScript;
-import io.capstan.console.table.TableCard;
+import io.capstan.console.table.TableGuarantees;
 import io.capstan.console.table.Traces;
 import io.capstan.node.host.NodeStatus;
 import io.capstan.server.RestartableNode;
@@ -80,8 +80,8 @@ final class Routes implements AutoCloseable {
         post(
                 "card",
                 STATUS,
-                TableCard.Request.class,
-                (_, body) -> TableCard.of(sampler.current().table(body.table())));
+                TableGuarantees.Request.class,
+                (_, body) -> TableGuarantees.of(sampler.current().table(body.table())));
         post(
                 "trace",
                 STATUS,
@@ -90,9 +90,9 @@ final class Routes implements AutoCloseable {
     }
 
     private void addRowRoutes() {
-        post("rows/scan", ROWS, Rows.Scan.class, (query, body) -> rows(query).scan(body));
-        post("rows/get", ROWS, Rows.Get.class, (query, body) -> rows(query).get(body));
-        post("rows/write", ROWS, Rows.Write.class, (query, body) -> rows(query).write(body));
+        post("rows/scan", ROWS, RowRequests.Scan.class, (query, body) -> rows(query).scan(body));
+        post("rows/get", ROWS, RowRequests.Get.class, (query, body) -> rows(query).get(body));
+        post("rows/write", ROWS, RowRequests.Write.class, (query, body) -> rows(query).write(body));
         post(
                 "sql",
                 ROWS,
@@ -111,7 +111,7 @@ final class Routes implements AutoCloseable {
         post(
                 "lab/scenario",
                 FAULTS,
-                TableCard.Request.class,
+                TableGuarantees.Request.class,
                 (_, body) -> Map.of("text", lab.scenario(body.table())));
         post("node/faults", FAULTS, FaultChange.class, (_, body) -> faults.apply(body));
     }
@@ -147,8 +147,8 @@ final class Routes implements AutoCloseable {
         return Optional.ofNullable(routes.get(path));
     }
 
-    private Rows rows(AdminQuery query) {
-        return new Rows(access.client(query));
+    private RowRequests rows(AdminQuery query) {
+        return new RowRequests(access.client(query));
     }
 
     private NodeFigures figures() {
@@ -169,7 +169,8 @@ final class Routes implements AutoCloseable {
     private LevelComparison.Report compare(AdminQuery query, LevelComparison.Request request) {
         String reader = sampler.current().node(request.reader()).entry().address();
         if (!comparisons.tryAcquire())
-            throw Refusal.busy("another measurement is running; retry in a few seconds");
+            throw RequestRefusedException.busy(
+                    "another measurement is running; retry in a few seconds");
         try {
             return new LevelComparison(access.client(query), request.table())
                     .measure(() -> access.connect(query, reader));

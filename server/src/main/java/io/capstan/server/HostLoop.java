@@ -6,7 +6,7 @@ import io.capstan.core.port.Clock;
 import io.capstan.node.host.Host;
 import io.capstan.node.host.NodeExcluded;
 import io.capstan.server.port.CompletionListener;
-import io.capstan.server.port.Inbox;
+import io.capstan.server.port.FrameInbox;
 import io.capstan.server.telemetry.LatestStatus;
 import io.netty.channel.EventLoop;
 import java.util.concurrent.CancellationException;
@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// If an exception escapes the host, its turns end: [#ended] completes with the exception, and no
 /// request is answered any more.
-public final class HostLoop implements CompletionListener, Inbox {
+public final class HostLoop implements CompletionListener, FrameInbox {
     /// Bytes of frames that may wait for the host's next turn; above it the network stops reading.
     static final long MAX_WAITING_BYTES = 32L << 20;
 

@@ -136,7 +136,7 @@ public final class NodeRunner implements AutoCloseable {
             network = new PeerNetwork(sockets, settings);
             loop = new HostLoop(loops.hostLoop(), clock, sockets, telemetry.latestStatus());
             BootstrapRunner bootstrapRunner = new BootstrapRunner();
-            InboxSwitch inbox = new InboxSwitch(bootstrapRunner);
+            FrameInboxSwitch inbox = new FrameInboxSwitch(bootstrapRunner);
             folder = register(new DataFolder(settings.data()));
             sockets.listen(settings.listen(), inbox);
             FileDisk files = register(new FileDisk(folder.log(), inbox, telemetry::synced));

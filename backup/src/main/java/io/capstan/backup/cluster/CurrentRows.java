@@ -61,6 +61,6 @@ public final class CurrentRows {
         } catch (CapstanException _) {
             allReplicas = null;
         }
-        return Calls.read(() -> read.apply(enoughReplicas));
+        return BlockingRequests.read(() -> read.apply(enoughReplicas));
     }
 }

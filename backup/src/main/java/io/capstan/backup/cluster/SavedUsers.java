@@ -30,7 +30,7 @@ public record SavedUsers(Roles roles) {
     /// The present ones; empty if the cluster never had any, or the client may not read them.
     public static Optional<SavedUsers> of(CapstanClient client, Consumer<String> notices) {
         try {
-            return Optional.of(Calls.read(client::roles))
+            return Optional.of(BlockingRequests.read(client::roles))
                     .filter(roles -> !roles.all().equals(Roles.INITIAL.all()))
                     .map(SavedUsers::new);
         } catch (CapstanException e) {

@@ -175,8 +175,9 @@ public final class Snapshot {
         var query =
                 new TransactionQuery.Read(
                         new ReadTarget.Page(KeyRange.ALL, start, limit), at, Optional.empty());
-        return Calls.read(() ->
-                switch (Calls.await(client.submit(table, Consistency.LINEARIZABLE, query))
+        return BlockingRequests.read(() ->
+                switch (BlockingRequests.await(
+                                client.submit(table, Consistency.LINEARIZABLE, query))
                         .outcome()) {
                     case Outcome.Done done -> done;
                     case Outcome.Refused refused ->

@@ -83,7 +83,7 @@ public final class TableWriter {
 
     private void send() {
         if (batch.isEmpty()) return;
-        if (inFlight.size() >= MAX_IN_FLIGHT) Calls.await(inFlight.removeFirst());
+        if (inFlight.size() >= MAX_IN_FLIGHT) BlockingRequests.await(inFlight.removeFirst());
         inFlight.add(table.command(Requests.operation(List.of(), List.copyOf(batch))));
         batch.clear();
         batchBytes = 0;
@@ -92,6 +92,6 @@ public final class TableWriter {
     /// Returns when all rows are acknowledged.
     public void flush() {
         send();
-        while (!inFlight.isEmpty()) Calls.await(inFlight.removeFirst());
+        while (!inFlight.isEmpty()) BlockingRequests.await(inFlight.removeFirst());
     }
 }

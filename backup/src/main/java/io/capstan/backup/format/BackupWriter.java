@@ -2,7 +2,7 @@ package io.capstan.backup.format;
 
 import io.capstan.backup.BackupException;
 import io.capstan.backup.row.SavedRow;
-import io.capstan.backup.store.Target;
+import io.capstan.backup.store.BackupLocation;
 import io.capstan.core.Bytes;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.time.HybridTime;
@@ -23,13 +23,13 @@ public final class BackupWriter implements AutoCloseable {
     /// A file ends with the row that reaches this size, before compression.
     private static final int FILE_BYTES = 4 << 20;
 
-    private final Target target;
+    private final BackupLocation target;
     private final String id;
     private final WireWriter rows = new WireWriter();
     private final List<DataFile> layer = new ArrayList<>();
     private final List<String> uncommitted = new ArrayList<>();
 
-    public BackupWriter(Target target, HybridTime start) {
+    public BackupWriter(BackupLocation target, HybridTime start) {
         this.target = target;
         id = Backups.newId(start);
     }

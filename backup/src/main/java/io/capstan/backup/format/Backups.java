@@ -1,7 +1,7 @@
 package io.capstan.backup.format;
 
 import io.capstan.backup.BackupException;
-import io.capstan.backup.store.Target;
+import io.capstan.backup.store.BackupLocation;
 import io.capstan.core.time.HybridTime;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Finds the backups in a target. Their ids begin with their start in UTC, so they sort by age.
-public record Backups(Target target) {
+public record Backups(BackupLocation target) {
     /// Stands for the id of the newest complete backup.
     public static final String LATEST = "latest";
 

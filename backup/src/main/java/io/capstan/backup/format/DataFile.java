@@ -1,6 +1,6 @@
 package io.capstan.backup.format;
 
-import io.capstan.backup.store.Target;
+import io.capstan.backup.store.BackupLocation;
 import io.capstan.core.Bytes;
 import java.util.Locale;
 import java.util.Optional;
@@ -14,7 +14,7 @@ public record DataFile(String backup, int number, int sizeBytes, Bytes checksum)
     }
 
     /// The verified content.
-    byte[] read(Target target) {
+    byte[] read(BackupLocation target) {
         byte[] content =
                 target.read(name(), sizeBytes + 1)
                         .orElseThrow(() -> new DamagedFileException(name(), "it is missing"));
@@ -27,7 +27,7 @@ public record DataFile(String backup, int number, int sizeBytes, Bytes checksum)
     }
 
     /// Reads the file, and says what is wrong with it.
-    public Optional<String> findDamage(Target target) {
+    public Optional<String> findDamage(BackupLocation target) {
         try {
             var _ = read(target);
             return Optional.empty();

@@ -2,7 +2,7 @@ package io.capstan.backup.format;
 
 import io.capstan.backup.row.RowCursor;
 import io.capstan.backup.row.SavedRow;
-import io.capstan.backup.store.Target;
+import io.capstan.backup.store.BackupLocation;
 import io.capstan.core.Bytes;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.time.HybridTime;
@@ -18,12 +18,12 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads the rows that [BackupWriter] wrote. It verifies each file before it returns a row of it.
 final class LayerReader implements RowCursor {
-    private final Target target;
+    private final BackupLocation target;
     private final Iterator<DataFile> files;
     private final Partitioning partitioning;
     private WireReader in = new WireReader(Bytes.EMPTY);
 
-    LayerReader(Target target, List<DataFile> files, Partitioning partitioning) {
+    LayerReader(BackupLocation target, List<DataFile> files, Partitioning partitioning) {
         this.target = target;
         this.files = files.iterator();
         this.partitioning = partitioning;

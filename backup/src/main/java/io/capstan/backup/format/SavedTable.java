@@ -1,7 +1,7 @@
 package io.capstan.backup.format;
 
 import io.capstan.backup.row.RowCursor;
-import io.capstan.backup.store.Target;
+import io.capstan.backup.store.BackupLocation;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.policy.PolicyOptions;
 import io.capstan.core.shard.Partitioning;
@@ -48,7 +48,7 @@ public record SavedTable(
     }
 
     /// The rows that have a value. The cursor holds one file of each layer in memory.
-    public RowCursor read(Target target) {
+    public RowCursor read(BackupLocation target) {
         RowCursor merged = RowCursor.empty();
         // Newest first, so that the rows of the large first layer pass through only one merge.
         for (List<DataFile> layer : layers.reversed())

@@ -10,7 +10,7 @@ import io.capstan.backup.format.DamagedFileException;
 import io.capstan.backup.format.Manifest;
 import io.capstan.backup.format.SavedTable;
 import io.capstan.backup.row.RowCursor;
-import io.capstan.backup.store.Target;
+import io.capstan.backup.store.BackupLocation;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
 import io.capstan.core.catalog.TableEntry;
@@ -37,12 +37,12 @@ public final class BackupJob {
     private static final int MAX_LAYERS = 32;
 
     private final CapstanClient client;
-    private final Target target;
+    private final BackupLocation target;
     private final Progress progress;
     private final Map<String, SavedTable> saved = new TreeMap<>();
     private int pass;
 
-    public BackupJob(CapstanClient client, Target target, Progress progress) {
+    public BackupJob(CapstanClient client, BackupLocation target, Progress progress) {
         this.client = client;
         this.target = target;
         this.progress = progress;

@@ -7,7 +7,7 @@ import io.capstan.backup.cluster.TableSelection;
 import io.capstan.backup.cluster.TableWriter;
 import io.capstan.backup.format.SavedTable;
 import io.capstan.backup.row.SavedRow;
-import io.capstan.backup.store.Target;
+import io.capstan.backup.store.BackupLocation;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.Table;
 import io.capstan.core.Bytes;
@@ -32,7 +32,7 @@ public final class RestoreJob {
             List.of("partitioning", "replication", "conflict");
 
     private final CapstanClient client;
-    private final Target target;
+    private final BackupLocation target;
     private final RestoreOptions options;
     private final Progress progress;
 
@@ -44,7 +44,10 @@ public final class RestoreJob {
     private long changedRows;
 
     private RestoreJob(
-            CapstanClient client, Target target, RestoreOptions options, Progress progress) {
+            CapstanClient client,
+            BackupLocation target,
+            RestoreOptions options,
+            Progress progress) {
         this.client = client;
         this.target = target;
         this.options = options;
@@ -53,7 +56,7 @@ public final class RestoreJob {
 
     public static RestoreJob prepare(
             CapstanClient client,
-            Target target,
+            BackupLocation target,
             List<SavedTable> tables,
             RestoreOptions options,
             Progress progress) {

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.capstan.backup.row.RowCursor;
 import io.capstan.backup.row.SavedRow;
-import io.capstan.backup.store.DirectoryTarget;
-import io.capstan.backup.store.Target;
+import io.capstan.backup.store.BackupLocation;
+import io.capstan.backup.store.DirectoryLocation;
 import io.capstan.core.Bytes;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.time.HybridTime;
@@ -42,12 +42,12 @@ class BackupFormatTest {
             new SavedTable("t", Map.of("partitioning", "range"), 0, List.of());
 
     private final Path folder;
-    private final Target target;
+    private final BackupLocation target;
     private final Backups backups;
 
     BackupFormatTest(@TempDir Path folder) {
         this.folder = folder;
-        target = new DirectoryTarget(folder);
+        target = new DirectoryLocation(folder);
         backups = new Backups(target);
     }
 

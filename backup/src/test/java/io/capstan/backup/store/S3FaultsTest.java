@@ -39,7 +39,7 @@ class S3FaultsTest {
     @Test
     void aPassing503IsRetried() {
         AtomicInteger requests = new AtomicInteger();
-        try (Target target =
+        try (BackupLocation target =
                 target(exchange -> answer(exchange, requests.incrementAndGet() == 1 ? 503 : 200))) {
             assertThat(target.read("a/b", 100)).isPresent();
         }
@@ -75,7 +75,7 @@ class S3FaultsTest {
 
     @Test
     void aTruncatedDownloadIsNotReturned() {
-        try (Target target =
+        try (BackupLocation target =
                 target(exchange -> {
                     exchange.sendResponseHeaders(200, 200);
                     exchange.getResponseBody().write(CONTENT);
@@ -97,7 +97,7 @@ class S3FaultsTest {
     }
 
     private void assertWriteFails(HttpHandler handler, String cause, String remedy) {
-        try (Target target = target(handler)) {
+        try (BackupLocation target = target(handler)) {
             assertThatThrownBy(() -> target.write("a/b", CONTENT))
                     .isInstanceOf(BackupException.class)
                     .hasMessageContainingAll("s3://bucket/p/a/b", cause, remedy)
@@ -111,9 +111,9 @@ class S3FaultsTest {
         exchange.close();
     }
 
-    private Target target(HttpHandler handler) {
+    private BackupLocation target(HttpHandler handler) {
         server.createContext("/", handler);
-        return new S3Target("s3://bucket/p", S3Settings.of(variables(), timeout), 2);
+        return new S3Location("s3://bucket/p", S3Settings.of(variables(), timeout), 2);
     }
 
     private Map<String, String> variables() {

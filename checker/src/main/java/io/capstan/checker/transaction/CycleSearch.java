@@ -41,7 +41,8 @@ final class CycleSearch {
     }
 
     /// Adds the cycles to the findings; false if the search was cancelled.
-    static boolean run(DependencyGraph dependencies, Findings findings, Cancellation cancellation) {
+    static boolean run(
+            DependencyGraph dependencies, FoundAnomalies findings, Cancellation cancellation) {
         List<Dependency> cyclic = edgesOnCycles(dependencies);
         if (cyclic.isEmpty()) return true;
         for (IsolationLevel.Isolation isolation : IsolationLevel.Isolation.values()) {
@@ -97,7 +98,7 @@ final class CycleSearch {
     }
 
     /// Whether a cycle was found, which may be of a more severe type.
-    private boolean find(AnomalyType type, Findings findings) {
+    private boolean find(AnomalyType type, FoundAnomalies findings) {
         boolean found = false;
         steps = 0;
         for (int edge = 0; edge < graph.edges() && steps < MAX_STEPS; edge++) {
@@ -107,7 +108,7 @@ final class CycleSearch {
             if (!searchPath(graph.head(edge), graph.tail(edge), type != AnomalyType.G_SINGLE))
                 continue;
             DependencyCycle cycle = cycleThrough(edge, first);
-            Classification classification = cycle.classification();
+            AnomalyClass classification = cycle.classification();
             findings.addCycle(classification, cycle);
             found = true;
             if (classification.type() == type && cycle.edges().size() == SHORTEST) break;

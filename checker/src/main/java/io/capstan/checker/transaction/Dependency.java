@@ -63,9 +63,9 @@ record Dependency(int from, int to, Kind kind, Value key, Reason reason) {
                 Value.nil(),
                 (first, second) ->
                         "one process ran "
-                                + Findings.name(first)
+                                + FoundAnomalies.name(first)
                                 + " and later "
-                                + Findings.name(second));
+                                + FoundAnomalies.name(second));
     }
 
     static Dependency realtime(int from, int to) {
@@ -75,9 +75,9 @@ record Dependency(int from, int to, Kind kind, Value key, Reason reason) {
                 Kind.REALTIME,
                 Value.nil(),
                 (first, second) ->
-                        Findings.name(first)
+                        FoundAnomalies.name(first)
                                 + " had completed before "
-                                + Findings.name(second)
+                                + FoundAnomalies.name(second)
                                 + " began");
     }
 

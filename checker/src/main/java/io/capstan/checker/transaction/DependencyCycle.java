@@ -73,10 +73,10 @@ record DependencyCycle(List<Dependency> edges) {
         return false;
     }
 
-    Classification classification() {
+    AnomalyClass classification() {
         IsolationLevel.Order order =
                 Collections.max(edges.stream().map(edge -> edge.kind().order()).toList());
-        return new Classification(type(), order, count(Dependency.Kind.PREDICATE_RW) > 0);
+        return new AnomalyClass(type(), order, count(Dependency.Kind.PREDICATE_RW) > 0);
     }
 
     private AnomalyType type() {

@@ -14,13 +14,17 @@ final class KeyAccesses {
     /// @param ordinal how many writes of the key come before it in its transaction
     record Write(int transaction, Step step, int ordinal) {
         String describe() {
-            return Findings.name(transaction) + " " + step.describe();
+            return FoundAnomalies.name(transaction) + " " + step.describe();
         }
 
         /// `T3's append of 7`.
         String name() {
             String noun = step.kind() == Step.Kind.APPEND ? "append" : "write";
-            return Findings.name(transaction) + "'s " + noun + " of " + step.value().abbreviated();
+            return FoundAnomalies.name(transaction)
+                    + "'s "
+                    + noun
+                    + " of "
+                    + step.value().abbreviated();
         }
     }
 
@@ -39,7 +43,7 @@ final class KeyAccesses {
         }
 
         String describe() {
-            return Findings.name(transaction) + " " + step.describe();
+            return FoundAnomalies.name(transaction) + " " + step.describe();
         }
     }
 

@@ -21,17 +21,18 @@ final class ListDependencies {
     private final AccessIndex index;
     private final KeyAccesses key;
     private final DependencyGraph graph;
-    private final Findings findings;
+    private final FoundAnomalies findings;
 
     private ListDependencies(
-            AccessIndex index, KeyAccesses key, DependencyGraph graph, Findings findings) {
+            AccessIndex index, KeyAccesses key, DependencyGraph graph, FoundAnomalies findings) {
         this.index = index;
         this.key = key;
         this.graph = graph;
         this.findings = findings;
     }
 
-    static void add(AccessIndex index, KeyAccesses key, DependencyGraph graph, Findings findings) {
+    static void add(
+            AccessIndex index, KeyAccesses key, DependencyGraph graph, FoundAnomalies findings) {
         ListDependencies list = new ListDependencies(index, key, graph, findings);
         key.reads.stream()
                 .max(Comparator.comparingInt(read -> read.elements().size()))
@@ -149,7 +150,7 @@ final class ListDependencies {
                                         + " before "
                                         + later.name()
                                         + ", as "
-                                        + Findings.name(witness.transaction())
+                                        + FoundAnomalies.name(witness.transaction())
                                         + " read "
                                         + witness.step().value().abbreviated()
                                         + " (events "

@@ -13,18 +13,18 @@ import org.jspecify.annotations.Nullable;
 final class ReadAnalysis {
     private final AccessIndex index;
     private final KeyAccesses key;
-    private final Findings findings;
+    private final FoundAnomalies findings;
 
     /// By version: a read of it whose transaction then wrote the key.
     private final Map<List<Value>, Read> updates = new LinkedHashMap<>();
 
-    private ReadAnalysis(AccessIndex index, KeyAccesses key, Findings findings) {
+    private ReadAnalysis(AccessIndex index, KeyAccesses key, FoundAnomalies findings) {
         this.index = index;
         this.key = key;
         this.findings = findings;
     }
 
-    static void run(AccessIndex index, KeyAccesses key, Findings findings) {
+    static void run(AccessIndex index, KeyAccesses key, FoundAnomalies findings) {
         ReadAnalysis analysis = new ReadAnalysis(index, key, findings);
         @Nullable Read previous = null;
         for (Read read : key.reads) {
@@ -117,8 +117,7 @@ final class ReadAnalysis {
         boolean overwritten = !index.hasLists() && !second.isExternal();
         if (overwritten || foreignElements(first).equals(foreignElements(second))) return;
         findings.add(
-                Classification.of(
-                        AnomalyType.NON_REPEATABLE_READ, first.isMiss() || second.isMiss()),
+                AnomalyClass.of(AnomalyType.NON_REPEATABLE_READ, first.isMiss() || second.isMiss()),
                 () ->
                         first.describe()
                                 + ", then "
@@ -147,7 +146,7 @@ final class ReadAnalysis {
         Read other = updates.putIfAbsent(read.elements(), read);
         if (other == null || other.transaction() == read.transaction()) return;
         findings.addCycle(
-                Classification.of(AnomalyType.LOST_UPDATE, read.isMiss() || other.isMiss()),
+                AnomalyClass.of(AnomalyType.LOST_UPDATE, read.isMiss() || other.isMiss()),
                 new DependencyCycle(
                         List.of(
                                 key.antiDependency(other, read.transaction()),

@@ -31,14 +31,14 @@ public final class TransactionChecker {
     private final AccessIndex index;
     private final IsolationLevel level;
     private final CheckLimits limits;
-    private final Findings findings;
+    private final FoundAnomalies findings;
     private final DependencyGraph graph;
 
     private TransactionChecker(AccessIndex index, IsolationLevel level, CheckLimits limits) {
         this.index = index;
         this.level = level;
         this.limits = limits;
-        this.findings = new Findings(index.transactions());
+        this.findings = new FoundAnomalies(index.transactions());
         this.graph = new DependencyGraph(index);
     }
 
@@ -82,7 +82,8 @@ public final class TransactionChecker {
                             + " KiB; raise it");
         }
         return index.problem()
-                .map(problem -> Findings.name(problem.transaction()) + ": " + problem.cause());
+                .map(problem ->
+                        FoundAnomalies.name(problem.transaction()) + ": " + problem.cause());
     }
 
     /// Returns the limit that was reached, if any.

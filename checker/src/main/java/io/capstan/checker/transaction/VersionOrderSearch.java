@@ -33,8 +33,8 @@ final class VersionOrderSearch {
     }
 
     private record Case(List<Precedence> assumptions, DependencyCycle cycle) {
-        Findings.Case described() {
-            return new Findings.Case(
+        FoundAnomalies.Case described() {
+            return new FoundAnomalies.Case(
                     assumptions.stream()
                             .map(Precedence::describe)
                             .collect(Collectors.joining(", and ", "If ", "")),
@@ -47,14 +47,14 @@ final class VersionOrderSearch {
     /// @param isProof false if it only ends in a deferred choice
     private record Conflict(
             NavigableSet<Integer> depths,
-            Classification classification,
+            AnomalyClass classification,
             List<Case> cases,
             long caseCount,
             boolean isProof) {
         static Conflict deferred(int depth) {
             return new Conflict(
                     new TreeSet<>(List.of(depth)),
-                    Classification.of(AnomalyType.G0, false),
+                    AnomalyClass.of(AnomalyType.G0, false),
                     List.of(),
                     0,
                     false);
@@ -90,7 +90,7 @@ final class VersionOrderSearch {
     }
 
     /// If no order exists, the proof is added to the findings.
-    Result run(Findings findings, long maxSteps, Cancellation cancellation) {
+    Result run(FoundAnomalies findings, long maxSteps, Cancellation cancellation) {
         for (var next = schedule.nextConflict(); next.isPresent(); next = schedule.nextConflict()) {
             if (schedule.steps() > maxSteps || cancellation.isRequested())
                 return Result.LIMIT_REACHED;
@@ -163,7 +163,7 @@ final class VersionOrderSearch {
         choices.subList(depth, choices.size()).clear();
     }
 
-    private static void report(Conflict proof, Findings findings) {
+    private static void report(Conflict proof, FoundAnomalies findings) {
         String shown =
                 proof.caseCount > MAX_CASES
                         ? " These are " + MAX_CASES + " of " + proof.caseCount + " cases."

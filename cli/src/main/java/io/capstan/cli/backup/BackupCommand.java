@@ -3,8 +3,8 @@ package io.capstan.cli.backup;
 import io.capstan.backup.BackupException;
 import io.capstan.backup.format.Backups;
 import io.capstan.backup.format.Manifest;
-import io.capstan.backup.job.Verification;
-import io.capstan.backup.store.Target;
+import io.capstan.backup.job.VerificationResult;
+import io.capstan.backup.store.BackupLocation;
 import io.capstan.cli.common.ExitCode;
 import io.capstan.cli.common.Terminal;
 import java.util.ArrayList;
@@ -77,14 +77,15 @@ public final class BackupCommand {
                 terminal, target -> verifyFiles(target, new Backups(target).find(id)));
     }
 
-    private int verifyFiles(Target target, Backups.Folder folder) {
+    private int verifyFiles(BackupLocation target, Backups.Folder folder) {
         Manifest backup = folder.requireManifest();
         List<String> damage = new ArrayList<>(folder.damage());
         damage.addAll(
                 new RateOption()
                         .withProgress(
                                 terminal,
-                                progress -> Verification.run(target, backup.tables(), progress))
+                                progress ->
+                                        VerificationResult.run(target, backup.tables(), progress))
                         .damage());
         damage.forEach(terminal.err()::println);
         if (!damage.isEmpty())

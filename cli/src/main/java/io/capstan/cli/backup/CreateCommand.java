@@ -4,7 +4,7 @@ import io.capstan.backup.cluster.TableSelection;
 import io.capstan.backup.format.Backups;
 import io.capstan.backup.format.Manifest;
 import io.capstan.backup.job.BackupJob;
-import io.capstan.backup.store.Target;
+import io.capstan.backup.store.BackupLocation;
 import io.capstan.cli.common.ExitCode;
 import io.capstan.cli.common.ServerOptions;
 import io.capstan.cli.common.Terminal;
@@ -63,7 +63,7 @@ final class CreateCommand implements Callable<Integer> {
                 terminal, target -> server.withClient(terminal, client -> create(client, target)));
     }
 
-    private int create(CapstanClient client, Target target) {
+    private int create(CapstanClient client, BackupLocation target) {
         Backups backups = new Backups(target);
         Optional<Manifest> base = since.map(id -> backups.find(id).requireManifest());
         Manifest backup =

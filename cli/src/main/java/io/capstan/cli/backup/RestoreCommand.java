@@ -8,8 +8,8 @@ import io.capstan.backup.format.Manifest;
 import io.capstan.backup.format.SavedTable;
 import io.capstan.backup.job.RestoreJob;
 import io.capstan.backup.job.RestoreOptions;
-import io.capstan.backup.job.Verification;
-import io.capstan.backup.store.Target;
+import io.capstan.backup.job.VerificationResult;
+import io.capstan.backup.store.BackupLocation;
 import io.capstan.cli.common.ExitCode;
 import io.capstan.cli.common.ServerOptions;
 import io.capstan.cli.common.Terminal;
@@ -101,7 +101,7 @@ final class RestoreCommand implements Callable<Integer> {
                 terminal, target -> server.withClient(terminal, client -> restore(client, target)));
     }
 
-    private int restore(CapstanClient client, Target target) {
+    private int restore(CapstanClient client, BackupLocation target) {
         Backups.Folder folder = new Backups(target).find(id);
         Manifest backup = folder.requireManifest();
         folder.damage()
@@ -122,7 +122,7 @@ final class RestoreCommand implements Callable<Integer> {
         return table.name().equals(SavedUsers.TABLE.name());
     }
 
-    private int restoreUsers(CapstanClient client, Target target, Manifest backup) {
+    private int restoreUsers(CapstanClient client, BackupLocation target, Manifest backup) {
         Optional<SavedTable> saved =
                 backup.tables().stream().filter(RestoreCommand::holdsUsers).findAny();
         if (saved.isEmpty())
@@ -135,10 +135,13 @@ final class RestoreCommand implements Callable<Integer> {
     }
 
     private int restoreTables(
-            CapstanClient client, Target target, Manifest backup, List<SavedTable> selected) {
-        Verification files =
+            CapstanClient client,
+            BackupLocation target,
+            Manifest backup,
+            List<SavedTable> selected) {
+        VerificationResult files =
                 rate.withProgress(
-                        terminal, progress -> Verification.run(target, selected, progress));
+                        terminal, progress -> VerificationResult.run(target, selected, progress));
         files.damage().forEach(terminal.err()::println);
         if (!files.damage().isEmpty() && !skipDamaged)
             throw new BackupException(

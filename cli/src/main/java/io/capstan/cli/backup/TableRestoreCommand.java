@@ -6,8 +6,8 @@ import io.capstan.backup.format.Manifest;
 import io.capstan.backup.job.BackupJob;
 import io.capstan.backup.job.RestoreJob;
 import io.capstan.backup.job.RestoreOptions;
-import io.capstan.backup.store.DirectoryTarget;
-import io.capstan.backup.store.Target;
+import io.capstan.backup.store.BackupLocation;
+import io.capstan.backup.store.DirectoryLocation;
 import io.capstan.cli.common.ExitCode;
 import io.capstan.cli.common.ServerOptions;
 import io.capstan.cli.common.TemporaryFolders;
@@ -86,7 +86,7 @@ public final class TableRestoreCommand implements Callable<Integer> {
     private int restore(CapstanClient client) throws IOException {
         requireRestorable(client.tables());
         Path folder = TemporaryFolders.create("restore");
-        Target target = new DirectoryTarget(folder);
+        BackupLocation target = new DirectoryLocation(folder);
         Manifest past = copyPast(client, target, folder);
         TemporaryFolders.keep(folder);
         terminal.err()
@@ -131,7 +131,7 @@ public final class TableRestoreCommand implements Callable<Integer> {
     }
 
     /// Not throttled, because the versions are about to expire.
-    private Manifest copyPast(CapstanClient client, Target target, Path folder) {
+    private Manifest copyPast(CapstanClient client, BackupLocation target, Path folder) {
         try {
             Manifest past =
                     new RateOption()

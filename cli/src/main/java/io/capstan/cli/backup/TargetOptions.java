@@ -1,10 +1,10 @@
 package io.capstan.cli.backup;
 
 import io.capstan.backup.BackupException;
-import io.capstan.backup.store.DirectoryTarget;
+import io.capstan.backup.store.BackupLocation;
+import io.capstan.backup.store.DirectoryLocation;
+import io.capstan.backup.store.S3Location;
 import io.capstan.backup.store.S3Settings;
-import io.capstan.backup.store.S3Target;
-import io.capstan.backup.store.Target;
 import io.capstan.cli.common.ExitCode;
 import io.capstan.cli.common.ServerOptions;
 import io.capstan.cli.common.Terminal;
@@ -50,8 +50,8 @@ final class TargetOptions {
     private String timeout = "30s";
 
     /// Runs `action` with the open target, and returns its exit code.
-    int withTarget(Terminal terminal, ToIntFunction<Target> action) {
-        try (Target target = open()) {
+    int withTarget(Terminal terminal, ToIntFunction<BackupLocation> action) {
+        try (BackupLocation target = open()) {
             return action.applyAsInt(target);
         } catch (BackupException e) {
             terminal.err().println(command.qualifiedName() + ": " + e.getMessage());
@@ -59,13 +59,13 @@ final class TargetOptions {
         }
     }
 
-    private Target open() {
-        if (location.startsWith(S3Target.SCHEME))
-            return new S3Target(location, S3Settings.of(variables(), timeout()));
+    private BackupLocation open() {
+        if (location.startsWith(S3Location.SCHEME))
+            return new S3Location(location, S3Settings.of(variables(), timeout()));
         if (location.isBlank() || location.matches("\\w+:/.*"))
             throw new ParameterException(
                     command.commandLine(), "TARGET must be a directory or s3://BUCKET/PREFIX");
-        return new DirectoryTarget(Path.of(location));
+        return new DirectoryLocation(Path.of(location));
     }
 
     private Duration timeout() {

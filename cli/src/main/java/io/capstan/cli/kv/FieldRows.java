@@ -12,7 +12,7 @@ final class FieldRows {
 
     private final DecodedInput in;
     private final FieldReader fields;
-    private final LineRange lines;
+    private final FileLineRange lines;
     private final Optional<QuoteCheck> quoteCheck;
     private final char separator;
     private boolean afterBlank;
@@ -22,7 +22,7 @@ final class FieldRows {
     FieldRows(DecodedInput in, RowReader.Format form, InputOptions options, boolean whole)
             throws IOException {
         this.in = in;
-        this.lines = options.lines().orElse(LineRange.ALL);
+        this.lines = options.lines().orElse(FileLineRange.ALL);
         boolean tab = form == RowReader.Format.TAB;
         FieldSyntax syntax =
                 new FieldSyntax(

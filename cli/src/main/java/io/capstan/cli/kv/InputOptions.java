@@ -99,7 +99,7 @@ public final class InputOptions {
     @Option(names = "--trim", description = "Remove the blanks around each field.")
     private boolean trim;
 
-    private Optional<LineRange> lines = Optional.empty();
+    private Optional<FileLineRange> lines = Optional.empty();
 
     @Option(
             names = "--lines",
@@ -108,7 +108,7 @@ public final class InputOptions {
                     "Read these lines only, such as 3- or 3-120, where text stands above or below"
                             + " the table.")
     void lines(String text) {
-        lines = LineRange.parse(text);
+        lines = FileLineRange.parse(text);
         if (lines.isEmpty()) throw usage("--lines takes 3-, 3-120 or -120, not '" + text + "'");
     }
 
@@ -225,7 +225,7 @@ public final class InputOptions {
         return trim;
     }
 
-    Optional<LineRange> lines() {
+    Optional<FileLineRange> lines() {
         return lines;
     }
 

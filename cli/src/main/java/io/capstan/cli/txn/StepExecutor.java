@@ -94,12 +94,14 @@ final class StepExecutor {
         if (comparison.holds(value, condition.operand())) return;
         throw new StepFailure(
                 "`"
-                        + Words.excerpt(condition.key())
+                        + WordSplitter.excerpt(condition.key())
                         + " "
                         + comparison.symbol
-                        + (comparison.hasOperand() ? " " + Words.excerpt(condition.operand()) : "")
+                        + (comparison.hasOperand()
+                                ? " " + WordSplitter.excerpt(condition.operand())
+                                : "")
                         + "` does not hold: "
-                        + value.map(found -> "the value is " + Words.excerpt(found))
+                        + value.map(found -> "the value is " + WordSplitter.excerpt(found))
                                 .orElse("there is no row"));
     }
 }

@@ -12,21 +12,21 @@ record StepPrinter(boolean json, Consumer<String> lines) {
         lines.accept(
                 json
                         ? object(step, RowJson.write(key, value), "")
-                        : Words.format(key) + "\t" + Words.format(value));
+                        : WordSplitter.format(key) + "\t" + WordSplitter.format(value));
     }
 
     void missing(Step step, Bytes key) {
         lines.accept(
                 json
                         ? object(step, RowJson.writeKey(key), ",\"value\":null")
-                        : Words.format(key) + "\t(no row)");
+                        : WordSplitter.format(key) + "\t(no row)");
     }
 
     void skipped(Step step, Bytes key) {
         lines.accept(
                 json
                         ? object(step, RowJson.writeKey(key), ",\"skipped\":true")
-                        : Words.format(key) + "\t(locked, skipped)");
+                        : WordSplitter.format(key) + "\t(locked, skipped)");
     }
 
     void outcome(String outcome, TransactionId id) {

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.capstan.backup.cluster.Snapshot;
 import io.capstan.backup.cluster.TableSelection;
 import io.capstan.backup.format.Backups;
-import io.capstan.backup.store.DirectoryTarget;
+import io.capstan.backup.store.DirectoryLocation;
 import io.capstan.client.net.Table;
 import io.capstan.client.transaction.TransactionOptions;
 import io.capstan.core.Bytes;
@@ -189,7 +189,7 @@ class BackupCommandsIT {
         cluster.table("good", "--shards 1", 3);
         backup(0, "create --table bad,good");
         String file =
-                new Backups(new DirectoryTarget(folder))
+                new Backups(new DirectoryLocation(folder))
                         .find(Backups.LATEST)
                         .requireManifest()
                         .files()

@@ -6,14 +6,14 @@ import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.ClientBuilder;
 import io.capstan.client.net.security.Credentials;
 import io.capstan.client.net.security.TlsContext;
-import io.capstan.console.http.Refusal;
+import io.capstan.console.http.RequestRefusedException;
 import io.capstan.core.trace.TraceContext;
 import io.capstan.server.Addresses;
 import io.capstan.server.RestartableNode;
 import io.capstan.server.admin.AdminQuery;
 import io.capstan.server.admin.AdminResponse;
 import io.capstan.server.security.Caller;
-import io.capstan.sql.api.SessionRequest;
+import io.capstan.sql.api.OpenSessionRequest;
 import io.capstan.sql.api.SqlClient;
 import io.capstan.sql.api.SqlSession;
 import java.io.IOException;
@@ -100,11 +100,11 @@ public final class ClusterAccess implements AutoCloseable {
     public SqlSession openSql(
             AdminQuery request, String database, SqlClient client, TraceContext trace) {
         if (node.state() != RestartableNode.State.RUNNING)
-            throw Refusal.silent(
+            throw RequestRefusedException.silent(
                     "the fault lab has stopped or paused this node; heal it, or use another node's"
                             + " console");
         var session =
-                new SessionRequest(
+                new OpenSessionRequest(
                         tls().isPresent() ? request.caller().user() : SQL_USER,
                         database,
                         Map.of("application_name", "console"),

@@ -1,6 +1,6 @@
 package io.capstan.console.access;
 
-import io.capstan.console.http.Refusal;
+import io.capstan.console.http.RequestRefusedException;
 import io.capstan.core.access.Grant;
 import io.capstan.server.admin.AdminQuery;
 import io.capstan.server.config.ConsoleSettings;
@@ -41,16 +41,17 @@ public final class RequestGuard {
     public void check(AdminQuery request) {
         String host = request.header("Host").orElse("");
         if (!isOwnName(host.replaceFirst(":\\d+$", "")))
-            throw Refusal.forbidden(
+            throw RequestRefusedException.forbidden(
                     "'"
                             + host
                             + "' is not a name of this node; use its IP address, or set"
                             + " console.url");
         String origin = request.header("Origin").orElse(host);
         if (!origin.replaceFirst("^https?://", "").equalsIgnoreCase(host))
-            throw Refusal.forbidden("a page of " + origin + " may not use the console of " + host);
+            throw RequestRefusedException.forbidden(
+                    "a page of " + origin + " may not use the console of " + host);
         if (!request.isRead() && request.header(HEADER).isEmpty())
-            throw Refusal.forbidden(
+            throw RequestRefusedException.forbidden(
                     "this request needs the header '"
                             + HEADER
                             + ": 1', which a page of another origin cannot send");
@@ -72,9 +73,9 @@ public final class RequestGuard {
                         security.get()
                                 .flatMap(secure ->
                                         secure.access().denial(request.caller(), Grant.EVERYTHING));
-                if (denial.isPresent()) throw Refusal.forbidden(denial.get());
+                if (denial.isPresent()) throw RequestRefusedException.forbidden(denial.get());
                 if (!settings.faultsAllowed())
-                    throw Refusal.forbidden(
+                    throw RequestRefusedException.forbidden(
                             "this node does not allow faults; use `capstan demo`, or start every"
                                     + " node of a test cluster with --faults-allowed");
             }
@@ -87,13 +88,13 @@ public final class RequestGuard {
         switch (settings.rows()) {
             case ON -> {}
             case OFF ->
-                    throw Refusal.forbidden(
+                    throw RequestRefusedException.forbidden(
                             "the console shows no rows, because this node has console.rows = off");
             case LOCAL -> {
                 boolean proxied =
                         PROXY_HEADERS.stream().anyMatch(name -> request.header(name).isPresent());
                 if ((proxied || !listensOnLoopback) && security.get().isEmpty())
-                    throw Refusal.forbidden(
+                    throw RequestRefusedException.forbidden(
                             "the console shows no rows, because other machines can reach this admin"
                                     + " port; set console.rows = on if all who reach it may read and"
                                     + " change all data");

@@ -1,7 +1,7 @@
 package io.capstan.console.cluster;
 
 import io.capstan.console.fault.NodeFaults;
-import io.capstan.console.http.Refusal;
+import io.capstan.console.http.RequestRefusedException;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.shard.ShardDescriptor;
@@ -44,7 +44,7 @@ public record ClusterSample(
                 .filter(node -> node.name().equals(name))
                 .findFirst()
                 .orElseThrow(() ->
-                        Refusal.invalid(
+                        RequestRefusedException.invalid(
                                 "there is no node '"
                                         + name
                                         + "'; the nodes are "
@@ -55,6 +55,8 @@ public record ClusterSample(
         return tables.stream()
                 .filter(table -> table.name().equals(name))
                 .findFirst()
-                .orElseThrow(() -> Refusal.notFound("this node knows no table '" + name + "'"));
+                .orElseThrow(() ->
+                        RequestRefusedException.notFound(
+                                "this node knows no table '" + name + "'"));
     }
 }

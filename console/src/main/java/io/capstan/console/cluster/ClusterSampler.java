@@ -6,7 +6,7 @@ import io.capstan.client.net.CapstanException;
 import io.capstan.client.net.ClusterCatalog;
 import io.capstan.console.access.ClusterAccess;
 import io.capstan.console.http.Json;
-import io.capstan.console.http.Refusal;
+import io.capstan.console.http.RequestRefusedException;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.Consistency;
@@ -129,7 +129,7 @@ public final class ClusterSampler {
     private <T> Optional<T> get(NodeEntry entry, String path, Function<String, T> parser) {
         try {
             return access.callAdmin(entry.adminAddress(), path, "").map(parser);
-        } catch (JacksonException | Refusal unreadable) {
+        } catch (JacksonException | RequestRefusedException unreadable) {
             return Optional.empty();
         }
     }

@@ -1,6 +1,6 @@
 package io.capstan.console.fault;
 
-import io.capstan.console.http.Refusal;
+import io.capstan.console.http.RequestRefusedException;
 
 /// What happens to the frames between two nodes, in both directions.
 public record LinkSetting(String from, String to, boolean cut, long delayMillis) {
@@ -8,9 +8,10 @@ public record LinkSetting(String from, String to, boolean cut, long delayMillis)
     private static final long MAX_DELAY_MILLIS = 2_000;
 
     public LinkSetting {
-        if (from.equals(to)) throw Refusal.invalid("a link needs two different nodes");
+        if (from.equals(to))
+            throw RequestRefusedException.invalid("a link needs two different nodes");
         if (delayMillis < 0 || delayMillis > MAX_DELAY_MILLIS)
-            throw Refusal.invalid(
+            throw RequestRefusedException.invalid(
                     "delayMillis must be 0 to " + MAX_DELAY_MILLIS + ", not " + delayMillis);
     }
 

@@ -38,7 +38,7 @@ public final class EventFeed {
 
     public synchronized AdminResponse subscribe() {
         if (isFull())
-            throw Refusal.busy(
+            throw RequestRefusedException.busy(
                     MAX_VIEWERS
                             + " pages watch this node, which is the limit; close one, or use another node");
         return AdminResponse.events(this::add);

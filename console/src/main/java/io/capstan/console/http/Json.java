@@ -79,13 +79,15 @@ public final class Json {
     }
 
     /// Reads a record of strings, longs, booleans, enums, lists, optionals and such records.
-    /// Ignores unknown fields. Throws a [Refusal] that names a missing or invalid one.
+    /// Ignores unknown fields. Throws a [RequestRefusedException] that names a missing or invalid
+    /// one.
     public static <R extends Record> R parse(String text, Class<R> type) {
         try (JsonParser in = FACTORY.createParser(ObjectReadContext.empty(), text)) {
             in.nextToken();
             return type.cast(read(in, type, "the body"));
         } catch (JacksonException e) {
-            throw Refusal.invalid("the body is not valid JSON: " + e.getOriginalMessage());
+            throw RequestRefusedException.invalid(
+                    "the body is not valid JSON: " + e.getOriginalMessage());
         }
     }
 
@@ -145,13 +147,13 @@ public final class Json {
             constructor.setAccessible(true);
             return constructor.newInstance(values);
         } catch (ReflectiveOperationException e) {
-            if (e.getCause() instanceof Refusal invalid) throw invalid;
+            if (e.getCause() instanceof RequestRefusedException invalid) throw invalid;
             throw new LinkageError("cannot create " + type, e);
         }
     }
 
     private static void expect(boolean holds, String name, String what) {
-        if (!holds) throw Refusal.invalid(name + " must be " + what);
+        if (!holds) throw RequestRefusedException.invalid(name + " must be " + what);
     }
 
     private static String word(Object constant) {

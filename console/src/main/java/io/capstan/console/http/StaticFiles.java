@@ -50,7 +50,8 @@ public final class StaticFiles {
         String resource = LIBRARIES.getOrDefault(path, "/io/capstan/console/web" + path);
         try (InputStream in =
                 type == null ? null : StaticFiles.class.getResourceAsStream(resource)) {
-            if (in == null) throw Refusal.notFound("the console has no page " + path);
+            if (in == null)
+                throw RequestRefusedException.notFound("the console has no page " + path);
             // Preact's hooks import it by name. An import map would need an inline script.
             String text =
                     new String(in.readAllBytes(), UTF_8)

@@ -8,8 +8,8 @@ import io.capstan.console.fault.FaultChange;
 import io.capstan.console.fault.NodeFaults;
 import io.capstan.console.http.EventFeed;
 import io.capstan.console.http.Json;
-import io.capstan.console.http.Refusal;
-import io.capstan.console.table.TableCard;
+import io.capstan.console.http.RequestRefusedException;
+import io.capstan.console.table.TableGuarantees;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.TablePolicy;
@@ -72,7 +72,7 @@ public final class FaultLab implements EventFeed.Source {
         List<String> missed =
                 concerned.stream().filter(name -> !reports.containsKey(name)).toList();
         if (!missed.isEmpty())
-            throw Refusal.silent(
+            throw RequestRefusedException.silent(
                     "the change reached all nodes but "
                             + String.join(", ", missed)
                             + "; check that their processes run and their admin ports are"
@@ -94,7 +94,7 @@ public final class FaultLab implements EventFeed.Source {
 
     private static void requireNoObstacle(ClusterSample sample) {
         String obstacle = obstacle(sample);
-        if (!obstacle.isEmpty()) throw Refusal.forbidden(obstacle);
+        if (!obstacle.isEmpty()) throw RequestRefusedException.forbidden(obstacle);
     }
 
     private static String obstacle(ClusterSample sample) {
@@ -105,7 +105,7 @@ public final class FaultLab implements EventFeed.Source {
                 return node.name()
                         + " does not allow faults; start every node with --faults-allowed";
         for (TableEntry table : sampleTables(sample))
-            if (TableCard.keepsSiblings(table))
+            if (TableGuarantees.keepsSiblings(table))
                 return "the table "
                         + table.name()
                         + " keeps siblings, so its reads cannot be judged at a level; drop it to"
@@ -175,7 +175,8 @@ public final class FaultLab implements EventFeed.Source {
         requireNoObstacle(sample);
         observe(sample);
         if (!SampleTables.names().contains(table))
-            throw Refusal.invalid("the tables of the fault lab are " + SampleTables.names());
+            throw RequestRefusedException.invalid(
+                    "the tables of the fault lab are " + SampleTables.names());
         return new ScenarioWriter(
                         sample.table(table),
                         nodes.stream().map(NodeEntry::name).toList(),
@@ -195,7 +196,7 @@ public final class FaultLab implements EventFeed.Source {
         List<FaultTimeline.Phase> phases = timeline.phases();
         long earlier =
                 phases.stream()
-                        .filter(phase -> phase.startMillis() < now - Lane.WINDOW_MILLIS)
+                        .filter(phase -> phase.startMillis() < now - RecentAnswers.WINDOW_MILLIS)
                         .count();
         return new Event(
                 obstacle,

@@ -3,7 +3,7 @@ package io.capstan.console.lab;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
 import io.capstan.client.net.Table;
-import io.capstan.console.table.Rows;
+import io.capstan.console.table.RowRequests;
 import io.capstan.core.Bytes;
 import io.capstan.core.request.Outcome;
 import io.capstan.sim.workload.ClientOperation;
@@ -26,7 +26,7 @@ final class LabClient {
     private final int index;
     private final List<String> nodes;
     private final RunningVerdicts history;
-    private final Lane lane;
+    private final RecentAnswers lane;
     private long process;
     private long operations;
     private long reads;
@@ -36,13 +36,13 @@ final class LabClient {
         this.index = index;
         this.nodes = nodes;
         this.history = history;
-        lane = new Lane(nodes.get(index));
+        lane = new RecentAnswers(nodes.get(index));
         process = index + 1L;
         // The clients write in turns, so that a read soon follows each write.
         operations = index;
     }
 
-    Lane lane() {
+    RecentAnswers lane() {
         return lane;
     }
 
@@ -62,7 +62,7 @@ final class LabClient {
 
     private Optional<Table> open(CapstanClient session, String name) {
         try {
-            return Optional.of(Rows.open(session, name).withTtl(ROW_TTL));
+            return Optional.of(RowRequests.open(session, name).withTtl(ROW_TTL));
         } catch (CapstanException failure) {
             lane.couldNotStart(String.valueOf(failure.getMessage()));
             return Optional.empty();

@@ -3,7 +3,7 @@ package io.capstan.console.lab;
 import io.capstan.checker.linearizability.Cancellation;
 import io.capstan.checker.linearizability.CheckLimits;
 import io.capstan.console.table.AcknowledgedWrites;
-import io.capstan.console.table.TableCard;
+import io.capstan.console.table.TableGuarantees;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.policy.Guarantees;
@@ -58,7 +58,7 @@ final class RunningVerdicts {
 
     RunningVerdicts(TableEntry table) {
         this.table = table;
-        guarantees = TableCard.guarantees(table);
+        guarantees = TableGuarantees.guarantees(table);
     }
 
     /// The time of the history, in nanoseconds.
@@ -121,7 +121,7 @@ final class RunningVerdicts {
     /// Goes from strong to weak levels. One that follows from a valid stronger one needs no check.
     private void judge(Round round) {
         List<Consistency> valid = new ArrayList<>();
-        for (Consistency level : TableCard.levels(table)) {
+        for (Consistency level : TableGuarantees.levels(table)) {
             if (verdicts.get(level) instanceof RunVerdict.Violated) continue;
             RunVerdict found =
                     valid.stream().anyMatch(stronger -> stronger.isAtLeast(level))

@@ -2,7 +2,7 @@ package io.capstan.console.lab;
 
 import io.capstan.client.net.CapstanClient;
 import io.capstan.console.access.ClusterAccess;
-import io.capstan.console.table.TableCard;
+import io.capstan.console.table.TableGuarantees;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.Consistency;
@@ -31,7 +31,7 @@ final class TableExperiment {
             long nowMillis,
             long windowMillis,
             long operations,
-            List<Lane.View> lanes,
+            List<RecentAnswers.View> lanes,
             List<LevelVerdict> verdicts) {}
 
     /// `result`: `valid`, `violated` or `unknown`. `promised`: whether the table guarantees it.
@@ -103,10 +103,10 @@ final class TableExperiment {
         return new View(
                 table.name(),
                 table.policy().consistency().toString(),
-                TableCard.guarantees(table).duringPartition()
+                TableGuarantees.guarantees(table).duringPartition()
                         == Guarantees.PacelcChoice.AVAILABILITY,
                 history.now() / 1_000_000,
-                Lane.WINDOW_MILLIS,
+                RecentAnswers.WINDOW_MILLIS,
                 history.judged(),
                 clients.stream().map(client -> client.lane().view()).toList(),
                 history.verdicts().entrySet().stream()

@@ -1,6 +1,6 @@
 package io.capstan.console.table;
 
-import io.capstan.console.http.Refusal;
+import io.capstan.console.http.RequestRefusedException;
 import io.capstan.core.Bytes;
 import java.util.HexFormat;
 
@@ -37,7 +37,7 @@ final class ByteText {
         try {
             return Bytes.wrap(HexFormat.of().parseHex(text.substring(HEX.length())));
         } catch (IllegalArgumentException _) {
-            throw Refusal.invalid(
+            throw RequestRefusedException.invalid(
                     "after \\x must follow pairs of hexadecimal digits; the two characters themselves are \\x5c78");
         }
     }

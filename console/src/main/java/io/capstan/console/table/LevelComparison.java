@@ -62,20 +62,20 @@ public final class LevelComparison {
     private String writeError = "";
 
     public LevelComparison(CapstanClient writer, String table) {
-        this.table = Rows.open(writer, table).withDeadline(DEADLINE);
+        this.table = RowRequests.open(writer, table).withDeadline(DEADLINE);
     }
 
     /// `readers` opens a new session each time.
     public Report measure(Supplier<CapstanClient> readers) {
         List<Consistency> levels =
-                TableCard.levels(table.entry()).stream()
-                        .filter(level -> TableCard.refusal(table.entry(), level).isEmpty())
+                TableGuarantees.levels(table.entry()).stream()
+                        .filter(level -> TableGuarantees.refusal(table.entry(), level).isEmpty())
                         .toList();
         CompletableFuture<List<Measurement>> reading =
                 CompletableFuture.supplyAsync(
                         () -> ClusterAccess.allAtOnce(levels, level -> read(readers, level)),
                         Thread::startVirtualThread);
-        if (!Rows.isInternal(table.entry()) && !TableCard.keepsSiblings(table.entry()))
+        if (!RowRequests.isInternal(table.entry()) && !TableGuarantees.keepsSiblings(table.entry()))
             writeDuring(reading);
         return new Report(writes, writeError, reading.join());
     }
@@ -102,7 +102,7 @@ public final class LevelComparison {
         List<Read> reads = new ArrayList<>();
         int refused = 0;
         try (CapstanClient client = readers.get()) {
-            TableWithReceipts own = Rows.open(client, table.name()).withReceipts();
+            TableWithReceipts own = RowRequests.open(client, table.name()).withReceipts();
             for (long start = System.nanoTime();
                     System.nanoTime() - start < DURATION_NANOS;
                     pause()) {

@@ -2,7 +2,7 @@ package io.capstan.console.table;
 
 import io.capstan.console.access.ClusterAccess;
 import io.capstan.console.cluster.ClusterSample;
-import io.capstan.console.http.Refusal;
+import io.capstan.console.http.RequestRefusedException;
 import io.capstan.core.trace.TraceContext;
 import io.capstan.server.admin.NodeReport;
 import java.util.List;
@@ -19,7 +19,7 @@ public final class Traces {
     public record Request(String id) {
         public Request {
             if (!ID.matcher(id).matches())
-                throw Refusal.invalid(
+                throw RequestRefusedException.invalid(
                         "a trace id has " + TraceContext.DIGITS + " hexadecimal digits");
         }
     }

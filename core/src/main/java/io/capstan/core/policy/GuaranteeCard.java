@@ -25,8 +25,8 @@ public final class GuaranteeCard {
                 .quorum()
                 .map(quorum ->
                         new QuorumSizes(guarantees.policy()).supportsLinearizable()
-                                ? new LinearizableCard(table, guarantees).text()
-                                : new QuorumCard(table, guarantees, quorum).text())
+                                ? new LinearizableGuaranteeText(table, guarantees).text()
+                                : new QuorumGuaranteeText(table, guarantees, quorum).text())
                 .orElseGet(() -> new GuaranteeCard(table, guarantees).text());
     }
 

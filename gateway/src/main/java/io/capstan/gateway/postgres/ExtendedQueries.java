@@ -57,7 +57,7 @@ final class ExtendedQueries {
         PreparedStatement statement = statements.get(statementName);
         @Nullable Object[] parameters =
                 readParameters(body, statementName, statement.parameterTypes());
-        Formats formats = Formats.read(body);
+        FormatCodes formats = FormatCodes.read(body);
         body.expectEnd();
         if (formats.isPerValue())
             statement
@@ -73,7 +73,7 @@ final class ExtendedQueries {
 
     private @Nullable Object[] readParameters(
             MessageBody body, String statementName, List<SqlType> types) {
-        Formats formats = Formats.read(body);
+        FormatCodes formats = FormatCodes.read(body);
         int count = body.u16();
         formats.checkCount(count, "parameters");
         if (count != types.size())
@@ -108,7 +108,8 @@ final class ExtendedQueries {
         out.parameterDescription(statement.parameterTypes());
         statement
                 .columns()
-                .ifPresentOrElse(columns -> out.rowDescription(columns, Formats.TEXT), out::noData);
+                .ifPresentOrElse(
+                        columns -> out.rowDescription(columns, FormatCodes.TEXT), out::noData);
     }
 
     void execute(MessageBody body, boolean syncFollows) {

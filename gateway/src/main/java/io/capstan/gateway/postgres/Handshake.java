@@ -27,14 +27,14 @@ final class Handshake {
 
     private Handshake() {}
 
-    static Startup read(ClientConnection connection, MessageReader in, MessageWriter out) {
+    static StartupRequest read(ClientConnection connection, MessageReader in, MessageWriter out) {
         connection.setReadDeadline(TIMEOUT_MILLIS);
         Set<Integer> requested = new TreeSet<>();
         while (true) {
             MessageBody packet = in.startupPacket();
             int code = packet.i32();
             if (code == CANCEL_REQUEST)
-                return new Startup.Cancel(new BackendKey(packet.i32(), packet.i32()));
+                return new StartupRequest.Cancel(new BackendKey(packet.i32(), packet.i32()));
             boolean asksForEncryption = code == SSL_REQUEST || code == GSS_REQUEST;
             if (!asksForEncryption || !requested.add(code)) return connect(code, packet, out);
             if (code == SSL_REQUEST && connection.offersTls()) startTls(connection, in);
@@ -50,7 +50,7 @@ final class Handshake {
         connection.startTls();
     }
 
-    private static Startup connect(int version, MessageBody packet, MessageWriter out) {
+    private static StartupRequest connect(int version, MessageBody packet, MessageWriter out) {
         if (version >>> 16 != 3)
             throw SqlException.unsupported(
                             "frontend protocol " + (version >>> 16) + "." + (version & 0xffff))
@@ -68,7 +68,7 @@ final class Handshake {
         return interpret(parameters);
     }
 
-    private static Startup interpret(Map<String, String> parameters) {
+    private static StartupRequest interpret(Map<String, String> parameters) {
         String user = take(parameters, "user");
         if (user.isEmpty())
             throw new SqlException(
@@ -79,7 +79,7 @@ final class Handshake {
         String database = take(parameters, "database");
         Map<String, String> settings = StartupOptions.parse(take(parameters, "options"));
         settings.putAll(parameters);
-        return new Startup.Connect(user, database.isEmpty() ? user : database, settings);
+        return new StartupRequest.Connect(user, database.isEmpty() ? user : database, settings);
     }
 
     private static String take(Map<String, String> parameters, String name) {

@@ -103,7 +103,7 @@ final class MessageWriter {
         out.end();
     }
 
-    void rowDescription(List<ResultColumn> columns, Formats formats) {
+    void rowDescription(List<ResultColumn> columns, FormatCodes formats) {
         out.begin('T').i16(columns.size());
         for (int i = 0; i < columns.size(); i++) {
             ResultColumn column = columns.get(i);
@@ -118,7 +118,7 @@ final class MessageWriter {
     void dataRow(
             @Nullable Object[] row,
             List<ResultColumn> columns,
-            Formats formats,
+            FormatCodes formats,
             TypeContext context) {
         out.begin('D').i16(columns.size());
         long rowBytes = 0;

@@ -25,7 +25,7 @@ final class OpenPortal {
     private final String name;
     private final PreparedStatement statement;
     private final Portal portal;
-    private final Formats formats;
+    private final FormatCodes formats;
     private final int sizeBytes;
     private State state = State.NEW;
     private boolean owesDescription;
@@ -34,7 +34,7 @@ final class OpenPortal {
             String name,
             PreparedStatement statement,
             Portal portal,
-            Formats formats,
+            FormatCodes formats,
             int sizeBytes) {
         this.name = name;
         this.statement = statement;

@@ -3,7 +3,7 @@ package io.capstan.gateway.postgres;
 import io.capstan.gateway.session.ClientConnection;
 import io.capstan.gateway.session.ConnectionEnded;
 import io.capstan.gateway.session.User;
-import io.capstan.sql.api.SessionRequest;
+import io.capstan.sql.api.OpenSessionRequest;
 import io.capstan.sql.api.SqlEngine;
 import io.capstan.sql.api.SqlSession;
 import io.capstan.sql.error.SqlException;
@@ -47,8 +47,8 @@ public final class PostgresSession {
     private Optional<SqlException> serve() {
         try {
             switch (Handshake.read(connection, in, out)) {
-                case Startup.Cancel cancel -> cancelRequests.accept(cancel.key());
-                case Startup.Connect connect -> runSession(connect);
+                case StartupRequest.Cancel cancel -> cancelRequests.accept(cancel.key());
+                case StartupRequest.Connect connect -> runSession(connect);
             }
             return Optional.empty();
         } catch (SqlException refusal) {
@@ -60,11 +60,11 @@ public final class PostgresSession {
         }
     }
 
-    private void runSession(Startup.Connect connect) {
+    private void runSession(StartupRequest.Connect connect) {
         User user = Authentication.run(connection.authenticate(connect.user()), in, out);
         Frontend frontend = new Frontend(connection, in, out);
         var request =
-                new SessionRequest(
+                new OpenSessionRequest(
                         user.name(), connect.database(), connect.settings(), key.processId());
         // libpq tries the next host of its URL only if the refusal precedes AuthenticationOk.
         SqlSession session = engine.open(request, frontend);

@@ -50,9 +50,9 @@ final class SimpleQueries {
             if (last) portal.markLastBeforeSync();
             @Nullable Object[] row = portal.next();
             Optional<List<ResultColumn>> columns = statement.columns();
-            if (columns.isPresent()) out.rowDescription(columns.get(), Formats.TEXT);
+            if (columns.isPresent()) out.rowDescription(columns.get(), FormatCodes.TEXT);
             for (; row != null; row = portal.next())
-                out.dataRow(row, columns.orElseThrow(), Formats.TEXT, session.typeContext());
+                out.dataRow(row, columns.orElseThrow(), FormatCodes.TEXT, session.typeContext());
             return portal.commandTag();
         } finally {
             portal.close();

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.capstan.core.Bytes;
 import io.capstan.core.trace.TraceContext;
 import io.capstan.core.wire.WireWriter;
+import io.capstan.sql.api.OpenSessionRequest;
 import io.capstan.sql.api.ParsedStatement;
 import io.capstan.sql.api.PreparedStatement;
-import io.capstan.sql.api.SessionRequest;
 import io.capstan.sql.api.SqlEngine;
 import io.capstan.sql.api.SqlSession;
 import io.capstan.sql.api.TransactionStatus;
@@ -32,7 +32,7 @@ class PostgresSessionTest {
                     message('C', "Ss\0"),
                     message('S', ""));
 
-    private final List<SessionRequest> requests = new ArrayList<>();
+    private final List<OpenSessionRequest> requests = new ArrayList<>();
     private int openSessions;
 
     @Test

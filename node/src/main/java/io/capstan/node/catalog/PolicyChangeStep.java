@@ -65,7 +65,10 @@ record PolicyChangeStep(Catalog catalog, PolicyChange change, ShardResize resize
             case RESIZE -> {
                 long filling = shards().filter(shard -> shard.configuration().isJoint()).count();
                 yield shards().flatMap(shard -> resize.ofLeaderless(shard).stream())
-                        .limit(grows() ? Math.max(0, JobRunner.MAX_MOVES - filling) : MAX_SHARDS);
+                        .limit(
+                                grows()
+                                        ? Math.max(0, NodeJobRunner.MAX_MOVES - filling)
+                                        : MAX_SHARDS);
             }
             // A replacement that is still catching up needs the members that leave.
             case TRIM ->

@@ -30,7 +30,7 @@ import java.util.function.Predicate;
 /// empties the node, the job moves these replicas too.
 ///
 /// Invariant: at most one change per shard is in progress from here, and at most
-/// [JobRunner#MAX_MOVES] in all.
+/// [NodeJobRunner#MAX_MOVES] in all.
 public final class ReplicaReplacer implements CatalogActor {
     /// Starts a check.
     public static final Timer REPLACE = new Timer("reseat");
@@ -73,7 +73,7 @@ public final class ReplicaReplacer implements CatalogActor {
 
     /// Whether this node is changing the shard.
     private boolean isBusy(ShardId shard) {
-        return changes.containsValue(shard) || changes.size() >= JobRunner.MAX_MOVES;
+        return changes.containsValue(shard) || changes.size() >= NodeJobRunner.MAX_MOVES;
     }
 
     private void replace(CurrentTime now, ShardDescriptor row, Outbox<NoMessage> out) {
@@ -115,7 +115,7 @@ public final class ReplicaReplacer implements CatalogActor {
     @Override
     public void checkInvariants() {
         Invariant.check(
-                changes.size() <= JobRunner.MAX_MOVES
+                changes.size() <= NodeJobRunner.MAX_MOVES
                         && changes.values().stream().distinct().count() == changes.size(),
                 "changes under way: %s",
                 changes);

@@ -24,8 +24,8 @@ import io.capstan.node.actor.Timers;
 import io.capstan.node.catalog.CatalogFetcher;
 import io.capstan.node.catalog.CatalogPublisher;
 import io.capstan.node.catalog.ClusterOperations;
-import io.capstan.node.catalog.JobRunner;
 import io.capstan.node.catalog.NoMessage;
+import io.capstan.node.catalog.NodeJobRunner;
 import io.capstan.node.catalog.ReplicaReplacer;
 import io.capstan.transaction.coordinator.TransactionCoordinator;
 import java.util.List;
@@ -36,7 +36,7 @@ public final class NodeActors {
     public final LivenessActor liveness;
     public final CatalogPublisher catalogPublisher;
     public final CatalogFetcher catalogFetcher;
-    public final JobRunner jobRunner;
+    public final NodeJobRunner jobRunner;
     final TransactionCoordinator<NoMessage> coordinator;
     public final ActorSlot<NoMessage> coordinatorSlot;
     public final ActorSlot<LivenessMessage> livenessSlot;
@@ -52,7 +52,7 @@ public final class NodeActors {
             CatalogPublisher catalogPublisher,
             CatalogFetcher catalogFetcher,
             ClusterOperations operations,
-            JobRunner jobRunner,
+            NodeJobRunner jobRunner,
             ReplicaReplacer replicaReplacer,
             TransactionCoordinator<NoMessage> coordinator,
             TicketSequence tickets,

@@ -20,8 +20,8 @@ import io.capstan.node.catalog.CatalogFetcher;
 import io.capstan.node.catalog.CatalogFile;
 import io.capstan.node.catalog.CatalogPublisher;
 import io.capstan.node.catalog.ClusterOperations;
-import io.capstan.node.catalog.JobRunner;
 import io.capstan.node.catalog.MemberVersions;
+import io.capstan.node.catalog.NodeJobRunner;
 import io.capstan.node.catalog.ReplicaReplacer;
 import io.capstan.node.catalog.RequiredVersion;
 import io.capstan.node.catalog.SystemTableRequests;
@@ -190,7 +190,7 @@ final class HostComponents {
                                 alive,
                                 options.defaultLevel(),
                                 members),
-                        new JobRunner(catalog, moves, self, liveness::liveness, members),
+                        new NodeJobRunner(catalog, moves, self, liveness::liveness, members),
                         new ReplicaReplacer(catalog, replacementCalls, self, replicas),
                         new TransactionCoordinator<>(
                                 self,

@@ -11,9 +11,9 @@ import io.capstan.node.actor.ActorSlot;
 import io.capstan.storage.shard.InstallResult;
 import io.capstan.storage.shard.RowCache;
 import io.capstan.storage.shard.ShardStore;
+import io.capstan.storage.shard.SnapshotChunkReader;
 import io.capstan.storage.shard.SnapshotInstaller;
 import io.capstan.storage.shard.SnapshotOptions;
-import io.capstan.storage.shard.SnapshotReader;
 import io.capstan.storage.shard.StateGenerations;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -62,7 +62,7 @@ public final class SnapshotTransfers {
     private final RowCache rows;
     private final StoreWriter store;
     private final LogWriter log;
-    private final SnapshotReader source;
+    private final SnapshotChunkReader source;
     private final SortedMap<ShardId, IncomingSnapshot> incoming = new TreeMap<>();
     private final SortedSet<ShardId> scheduleCleanup = new TreeSet<>();
     private long nowNanos;
@@ -76,7 +76,7 @@ public final class SnapshotTransfers {
         this.log = log;
         SnapshotOptions defaults = SnapshotOptions.DEFAULT;
         source =
-                new SnapshotReader(
+                new SnapshotChunkReader(
                         kv, new SnapshotOptions(chunkBytes, defaults.maxOpen(), defaults.idle()));
     }
 

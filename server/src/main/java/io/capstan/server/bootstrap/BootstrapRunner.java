@@ -12,7 +12,7 @@ import io.capstan.node.identity.BootstrapProposal;
 import io.capstan.node.identity.ClusterBootstrap;
 import io.capstan.node.identity.InitialCluster;
 import io.capstan.server.port.CompletionListener;
-import io.capstan.server.port.Inbox;
+import io.capstan.server.port.FrameInbox;
 import io.capstan.server.port.PortFailure;
 import io.capstan.server.port.PortSecurity;
 import java.net.InetSocketAddress;
@@ -26,7 +26,7 @@ import java.util.function.Function;
 ///
 /// Drops incoming messages while [#MAX_QUEUED] events wait, as if the network had lost them: every
 /// node repeats its questions. Disk completions are few and always have room.
-public final class BootstrapRunner implements Inbox, CompletionListener {
+public final class BootstrapRunner implements FrameInbox, CompletionListener {
     private static final int MAX_QUEUED = 1_024;
 
     /// Reserved for disk completions.

@@ -14,10 +14,10 @@ import java.util.function.Consumer;
 final class LocalClients implements LocalNode {
     private final Address address;
     private final EventLoop loop;
-    private final Inbox inbox;
+    private final FrameInbox inbox;
     private final Map<NodeId, Consumer<Bytes>> clients = new ConcurrentHashMap<>();
 
-    LocalClients(Address address, EventLoop loop, Inbox inbox) {
+    LocalClients(Address address, EventLoop loop, FrameInbox inbox) {
         this.address = address;
         this.loop = loop;
         this.inbox = inbox;

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 ///   beyond are dropped and counted.
 /// - [ConnectionLimits] for accepted connections: their number, timeouts and bytes.
 /// - While the inbox is full, connections that bring more frames are not read.
-public final class NettyNetwork implements Inbox.Reader, AutoCloseable {
+public final class NettyNetwork implements FrameInbox.Reader, AutoCloseable {
     private static final int BACKLOG = 1024;
 
     /// The name of this port in metrics and log.
@@ -73,7 +73,7 @@ public final class NettyNetwork implements Inbox.Reader, AutoCloseable {
     private final Duration maxSilence;
     private final PortSecurity security;
     private final AddressProbes probes;
-    private @Nullable Inbox inbox;
+    private @Nullable FrameInbox inbox;
     private @Nullable Channel listener;
     private volatile @Nullable LocalClients localClients;
 
@@ -107,7 +107,7 @@ public final class NettyNetwork implements Inbox.Reader, AutoCloseable {
 
     /// Starts to accept connections; their frames go to `into`. Returns the port, which the system
     /// chooses if `at` has port 0. Throws a [PortFailure] if the address cannot be bound.
-    public int listen(InetSocketAddress at, Inbox into) {
+    public int listen(InetSocketAddress at, FrameInbox into) {
         inbox = into;
         ChannelFuture bound =
                 new ServerBootstrap()
@@ -146,7 +146,7 @@ public final class NettyNetwork implements Inbox.Reader, AutoCloseable {
     }
 
     /// Starts to accept clients in this process, which know the node as `address`. Called once.
-    public LocalNode listenLocally(Address address, Inbox into) {
+    public LocalNode listenLocally(Address address, FrameInbox into) {
         LocalClients clients = new LocalClients(address, loops.hostLoop(), into);
         localClients = clients;
         return clients;

@@ -7,7 +7,7 @@ import io.capstan.server.postgres.store.ClusterStore;
 import io.capstan.server.postgres.store.Keyspaces;
 import io.capstan.server.security.Caller;
 import io.capstan.server.security.NodeSecurity;
-import io.capstan.sql.api.SessionRequest;
+import io.capstan.sql.api.OpenSessionRequest;
 import io.capstan.sql.api.SqlClient;
 import io.capstan.sql.api.SqlSession;
 import io.capstan.sql.session.Engine;
@@ -44,7 +44,7 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
 
     @Override
     public SqlSession open(
-            SessionRequest request,
+            OpenSessionRequest request,
             Caller caller,
             SqlClient sqlClient,
             Supplier<TraceContext> trace) {

@@ -7,7 +7,7 @@ import io.capstan.server.port.RefusalListener;
 import io.capstan.server.port.RefusalReason;
 import io.capstan.server.security.Caller;
 import io.capstan.server.security.NodeSecurity;
-import io.capstan.sql.api.SessionRequest;
+import io.capstan.sql.api.OpenSessionRequest;
 import io.capstan.sql.api.SqlClient;
 import io.capstan.sql.api.SqlEngine;
 import io.capstan.sql.api.SqlSession;
@@ -108,7 +108,8 @@ final class PostgresConnections {
         }
     }
 
-    private SqlSession admit(SocketConnection socket, SessionRequest request, SqlClient client) {
+    private SqlSession admit(
+            SocketConnection socket, OpenSessionRequest request, SqlClient client) {
 
         if (!freeSessions.tryAcquire())
             throw new SqlException(

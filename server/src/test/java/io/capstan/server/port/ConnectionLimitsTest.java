@@ -53,7 +53,7 @@ class ConnectionLimitsTest {
         network = new NettyNetwork(loops, bounds, refused);
         return network.listen(
                 new InetSocketAddress(HERE, 0),
-                new Inbox() {
+                new FrameInbox() {
                     @Override
                     public boolean received(NodeId from, Bytes frame) {
                         heard.add(from);

@@ -45,7 +45,7 @@ class NettyNetworkTest {
     }
 
     /// Records received frames, and can report that it is full.
-    private static final class RecordingInbox implements Inbox {
+    private static final class RecordingInbox implements FrameInbox {
         final BlockingQueue<Bytes> frames = new LinkedBlockingQueue<>();
         volatile boolean full;
 

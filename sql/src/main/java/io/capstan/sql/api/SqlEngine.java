@@ -4,5 +4,5 @@ package io.capstan.sql.api;
 public interface SqlEngine {
     /// Opens a session, and reports the first value of every setting that clients follow to
     /// [SqlClient#parameterChanged]. Throws if the database or a setting is invalid.
-    SqlSession open(SessionRequest request, SqlClient client);
+    SqlSession open(OpenSessionRequest request, SqlClient client);
 }

@@ -8,7 +8,7 @@ import io.capstan.sql.expression.Expressions;
 import io.capstan.sql.expression.SlotList;
 import io.capstan.sql.expression.SlotValue;
 import io.capstan.sql.plan.Planner;
-import io.capstan.sql.plan.Slots;
+import io.capstan.sql.plan.SlotAllocator;
 import io.capstan.sql.plan.Source;
 import io.capstan.sql.relation.Column;
 import io.capstan.sql.relation.Namespace;
@@ -33,7 +33,7 @@ final class BindingState {
     /// EXPLAIN cuts the text of a computed value at this length.
     private static final int MAX_LABEL_LENGTH = 200;
 
-    final Slots slots = new Slots();
+    final SlotAllocator slots = new SlotAllocator();
     final Planner planner;
     final ParameterTypes parameters;
     final Coercions coercions;

@@ -7,7 +7,7 @@ import java.util.BitSet;
 import java.util.List;
 
 /// Some bound items of FROM: where their rows come from, and what they are called.
-record BoundFrom(Source source, Names names) {
+record BoundFrom(Source source, VisibleNames names) {
     /// Assumed for sources of unknown size, such as functions.
     static final double GUESSED_ROWS = 100;
 
@@ -16,7 +16,7 @@ record BoundFrom(Source source, Names names) {
             Operator operator, double rows, List<NamedValue> columns, BitSet dependencies) {
         return new BoundFrom(
                 new Source.Fixed(operator, rows, NamedValue.slots(columns).toSet(), dependencies),
-                new Names(List.of(), columns));
+                new VisibleNames(List.of(), columns));
     }
 
     BoundFrom crossJoin(BoundFrom other) {

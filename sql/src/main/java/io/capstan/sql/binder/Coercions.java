@@ -2,7 +2,7 @@ package io.capstan.sql.binder;
 
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
-import io.capstan.sql.expression.Cached;
+import io.capstan.sql.expression.CachedExpression;
 import io.capstan.sql.expression.Call;
 import io.capstan.sql.expression.Constant;
 import io.capstan.sql.expression.Conversion;
@@ -10,7 +10,7 @@ import io.capstan.sql.expression.DateTimeLiteral;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.Parameter;
 import io.capstan.sql.function.ResolvedCall;
-import io.capstan.sql.plan.Slots;
+import io.capstan.sql.plan.SlotAllocator;
 import io.capstan.sql.relation.Column;
 import io.capstan.sql.relation.Namespace;
 import io.capstan.sql.type.Cast;
@@ -25,7 +25,7 @@ import java.util.Optional;
 
 /// Inserts casts, and gives literals and parameters of unknown type the type that their context
 /// asks for.
-record Coercions(Namespace namespace, ParameterTypes parameters, Slots slots) {
+record Coercions(Namespace namespace, ParameterTypes parameters, SlotAllocator slots) {
     Expression implicit(Operand operand, SqlType type) {
         return operand.type().is(type)
                 ? operand.value()
@@ -172,7 +172,7 @@ record Coercions(Namespace namespace, ParameterTypes parameters, Slots slots) {
             return constant;
         }
         var reading =
-                new Cached(
+                new CachedExpression(
                         new Conversion(literal, cast, type, CastContext.IMPLICIT),
                         slots.allocate());
         return (type.isArray() ? type.element() : type).category() == 'D'

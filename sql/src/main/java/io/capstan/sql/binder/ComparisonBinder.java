@@ -3,14 +3,14 @@ package io.capstan.sql.binder;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.expression.ArrayComparison;
-import io.capstan.sql.expression.Cached;
+import io.capstan.sql.expression.CachedExpression;
 import io.capstan.sql.expression.Call;
 import io.capstan.sql.expression.Composite;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.Expressions;
-import io.capstan.sql.expression.Logic;
+import io.capstan.sql.expression.LogicalExpression;
 import io.capstan.sql.function.ResolvedCall;
-import io.capstan.sql.plan.Slots;
+import io.capstan.sql.plan.SlotAllocator;
 import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.type.CommonType;
 import io.capstan.sql.type.SqlType;
@@ -56,8 +56,8 @@ record ComparisonBinder(ExpressionBinder binder) {
             return pairs.getFirst();
         }
         return switch (symbol) {
-            case "=" -> Logic.and(pairs);
-            case "<>" -> Logic.or(pairs);
+            case "=" -> LogicalExpression.and(pairs);
+            case "<>" -> LogicalExpression.or(pairs);
             case "<", "<=", ">", ">=" ->
                     orderRows(symbol.substring(0, 1), left, right, pairs.getLast());
             default ->
@@ -100,8 +100,11 @@ record ComparisonBinder(ExpressionBinder binder) {
         for (int i = left.size() - 2; i >= 0; i--) {
             Operand a = repeated.share(left.get(i));
             Operand b = repeated.share(right.get(i));
-            Expression decided = Logic.or(List.of(coercions().operator(strict, a, b), rest));
-            rest = Logic.and(List.of(coercions().operator(strict + "=", a, b), decided));
+            Expression decided =
+                    LogicalExpression.or(List.of(coercions().operator(strict, a, b), rest));
+            rest =
+                    LogicalExpression.and(
+                            List.of(coercions().operator(strict + "=", a, b), decided));
         }
         return repeated.around(rest);
     }
@@ -112,15 +115,19 @@ record ComparisonBinder(ExpressionBinder binder) {
         if (test.right() instanceof Expr.NullLiteral
                 && !left.isRow()
                 && !left.fields().getFirst().type().is(SqlType.RECORD)) {
-            return new Logic.Is(left.fields().getFirst().value(), null, !test.negated());
+            return new LogicalExpression.Is(
+                    left.fields().getFirst().value(), null, !test.negated());
         }
         List<Call> equalities =
                 left.isRow() && right.isRow()
                         ? pairwise("=", left.fields(), right.fields())
                         : List.of(operator("=", left, right));
         Expression distinct =
-                Logic.or(equalities.stream().<Expression>map(Logic.IsDistinct::new).toList());
-        return test.negated() ? new Logic.Not(distinct) : distinct;
+                LogicalExpression.or(
+                        equalities.stream()
+                                .<Expression>map(LogicalExpression.IsDistinct::new)
+                                .toList());
+        return test.negated() ? new LogicalExpression.Not(distinct) : distinct;
     }
 
     Expression between(Expr.Between between) {
@@ -137,13 +144,17 @@ record ComparisonBinder(ExpressionBinder binder) {
                 List.of(
                         range(value, low, high, between.negated()),
                         range(value, high, low, between.negated()));
-        return repeated.around(between.negated() ? Logic.and(bothWays) : Logic.or(bothWays));
+        return repeated.around(
+                between.negated()
+                        ? LogicalExpression.and(bothWays)
+                        : LogicalExpression.or(bothWays));
     }
 
     private Expression range(Comparand value, Comparand low, Comparand high, boolean outside) {
         return outside
-                ? Logic.or(List.of(compare("<", value, low), compare(">", value, high)))
-                : Logic.and(List.of(compare(">=", value, low), compare("<=", value, high)));
+                ? LogicalExpression.or(List.of(compare("<", value, low), compare(">", value, high)))
+                : LogicalExpression.and(
+                        List.of(compare(">=", value, low), compare("<=", value, high)));
     }
 
     /// The items without columns become one array, if they have a common type with the left side.
@@ -175,7 +186,8 @@ record ComparisonBinder(ExpressionBinder binder) {
             items.removeIf(ComparisonBinder::isConstant);
         }
         items.forEach(item -> tests.add(compare(symbol, left, item)));
-        return repeated.around(list.negated() ? Logic.and(tests) : Logic.or(tests));
+        return repeated.around(
+                list.negated() ? LogicalExpression.and(tests) : LogicalExpression.or(tests));
     }
 
     private static boolean isConstant(Comparand item) {
@@ -229,13 +241,13 @@ record ComparisonBinder(ExpressionBinder binder) {
         if (!Expressions.isInvariant(elements)) {
             return new ArrayComparison(operator, value, all, elements, OptionalInt.empty());
         }
-        Slots slots = binder.state().slots;
+        SlotAllocator slots = binder.state().slots;
         OptionalInt hashSlot =
                 symbol.equals(all ? "<>" : "=")
                         ? OptionalInt.of(slots.allocate())
                         : OptionalInt.empty();
         return new ArrayComparison(
-                operator, value, all, new Cached(elements, slots.allocate()), hashSlot);
+                operator, value, all, new CachedExpression(elements, slots.allocate()), hashSlot);
     }
 
     private Coercions coercions() {

@@ -5,7 +5,7 @@ import io.capstan.sql.error.SqlState;
 import io.capstan.sql.expression.Constant;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.Expressions;
-import io.capstan.sql.expression.Logic;
+import io.capstan.sql.expression.LogicalExpression;
 import io.capstan.sql.expression.SlotValue;
 import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.syntax.Exprs;
@@ -117,9 +117,9 @@ record ExpressionBinder(BindingState state, Scope scope, Clause clause, SelectCa
             case Expr.Star star -> wholeRow(star);
             case Expr.Unary unary ->
                     coercions().prefixOperator(unary.operator(), operand(unary.operand()));
-            case Expr.And and -> new Logic.And(conditions("AND", and.operands()));
-            case Expr.Or or -> new Logic.Or(conditions("OR", or.operands()));
-            case Expr.Not not -> new Logic.Not(condition("NOT", not.operand()));
+            case Expr.And and -> new LogicalExpression.And(conditions("AND", and.operands()));
+            case Expr.Or or -> new LogicalExpression.Or(conditions("OR", or.operands()));
+            case Expr.Not not -> new LogicalExpression.Not(condition("NOT", not.operand()));
             case Expr.Is test -> is(test);
             case Expr.Cast cast -> cast(cast);
             case Expr.NamedArgument _ ->
@@ -163,11 +163,11 @@ record ExpressionBinder(BindingState state, Scope scope, Clause clause, SelectCa
 
     private Expression is(Expr.Is test) {
         if (test.kind() == Expr.IsKind.NULL) {
-            return new Logic.Is(bind(test.operand()), null, test.negated());
+            return new LogicalExpression.Is(bind(test.operand()), null, test.negated());
         }
         Expression operand =
                 condition((test.negated() ? "IS NOT " : "IS ") + test.kind(), test.operand());
-        return new Logic.Is(
+        return new LogicalExpression.Is(
                 operand,
                 test.kind() == Expr.IsKind.UNKNOWN ? null : test.kind() == Expr.IsKind.TRUE,
                 test.negated());

@@ -3,7 +3,7 @@ package io.capstan.sql.binder;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.execution.Compute;
-import io.capstan.sql.execution.Scan;
+import io.capstan.sql.execution.SourceOperator;
 import io.capstan.sql.expression.Constant;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.SlotList;
@@ -34,7 +34,7 @@ final class FromBinder {
     ///
     /// @param lateral what it may refer to if it is LATERAL
     /// @param nullable whether an outer join may replace its row by nulls
-    record Place(Names lateral, boolean nullable) {}
+    record Place(VisibleNames lateral, boolean nullable) {}
 
     FromBinder(BindingState state, Scope outer, LockingClauses locking) {
         this.state = state;
@@ -42,17 +42,18 @@ final class FromBinder {
         this.locking = locking;
     }
 
-    Scope scopeOf(Names visible) {
+    Scope scopeOf(VisibleNames visible) {
         return outer.nest(visible, List.copyOf(tablesSoFar));
     }
 
     BoundFrom bind(List<FromItem> items) {
         BoundFrom all = null;
         for (FromItem item : items) {
-            BoundFrom next = bind(item, new Place(all == null ? Names.NONE : all.names(), false));
+            BoundFrom next =
+                    bind(item, new Place(all == null ? VisibleNames.NONE : all.names(), false));
             all = all == null ? next : all.crossJoin(next);
         }
-        return all == null ? new BoundFrom(Source.oneRow(), Names.NONE) : all;
+        return all == null ? new BoundFrom(Source.oneRow(), VisibleNames.NONE) : all;
     }
 
     BoundFrom bind(FromItem item, Place place) {
@@ -66,7 +67,7 @@ final class FromBinder {
     }
 
     private BoundFrom subquery(FromItem.Subquery item, Place place) {
-        Scope scope = scopeOf(item.lateral() ? place.lateral() : Names.NONE);
+        Scope scope = scopeOf(item.lateral() ? place.lateral() : VisibleNames.NONE);
         return named(derived(item.query(), scope, item.alias(), place), item.alias(), null, place);
     }
 
@@ -132,7 +133,8 @@ final class FromBinder {
         locking.refuseFor(table, alias.name());
         List<SlotValue> values = state.newColumns(alias.name(), table.columns());
         var scan =
-                new Scan.OfVirtualTable(table, SlotList.of(values), state.virtualTableSlot(table));
+                new SourceOperator.OfVirtualTable(
+                        table, SlotList.of(values), state.virtualTableSlot(table));
         return withColumnsOf(
                 table,
                 new Source.Fixed(
@@ -158,7 +160,7 @@ final class FromBinder {
             Relation relation, Source source, List<? extends Expression> values) {
         return new BoundFrom(
                 source,
-                new Names(
+                new VisibleNames(
                         List.of(), ScopeTable.visible(relation.columns(), values, relation.oid())));
     }
 
@@ -175,7 +177,7 @@ final class FromBinder {
                         bound.query(),
                         NamedValue.slots(bound.columns()).toSet(),
                         state.dependencies(mark));
-        return new BoundFrom(source, new Names(List.of(), bound.columns()));
+        return new BoundFrom(source, new VisibleNames(List.of(), bound.columns()));
     }
 
     private BoundFrom commonTable(CommonTable common, int position) {
@@ -193,7 +195,7 @@ final class FromBinder {
         BoundFrom rows = derived(table.query(), table.scope());
         return new BoundFrom(
                 rows.source(),
-                new Names(
+                new VisibleNames(
                         List.of(),
                         NamedValue.rename(
                                 rows.names().columns(), table.columnNames(), table.name())));
@@ -280,6 +282,6 @@ final class FromBinder {
             presence = marker;
         }
         tablesSoFar.add(new ScopeTable(alias.name(), relation, columns, wholeRow, presence));
-        return new BoundFrom(source, Names.of(tablesSoFar.getLast()));
+        return new BoundFrom(source, VisibleNames.of(tablesSoFar.getLast()));
     }
 }

@@ -4,7 +4,7 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.execution.Operator;
 import io.capstan.sql.execution.ProjectSet;
-import io.capstan.sql.execution.Scan;
+import io.capstan.sql.execution.SourceOperator;
 import io.capstan.sql.expression.Constant;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.SlotList;
@@ -27,12 +27,12 @@ record FromFunctionBinder(ExpressionBinder binder, FromItem.Function function, S
         results.forEach(result -> refuseNestedSets(result.value().operands()));
 
         SlotValue ordinality = state.newColumn(alias, "ordinality", SqlType.INT8);
-        Operator rows = new ProjectSet(Scan.oneRow(), sets, ordinality.slot());
+        Operator rows = new ProjectSet(SourceOperator.oneRow(), sets, ordinality.slot());
         if (sets.isEmpty()) {
             Operand result = results.getFirst();
             SlotValue value = state.newColumn(alias, alias, result.type());
             rows =
-                    new Scan.OfValues(
+                    new SourceOperator.OfValues(
                             List.of(List.of(result.value(), new Constant(1L, SqlType.INT8))),
                             SlotList.of(List.of(value, ordinality)));
             results = List.of(result.with(value));

@@ -4,7 +4,7 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.execution.Operator;
 import io.capstan.sql.execution.ProjectSet;
-import io.capstan.sql.execution.Scan;
+import io.capstan.sql.execution.SourceOperator;
 import io.capstan.sql.execution.Subplan;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.SlotList;
@@ -62,12 +62,12 @@ record InsertSourceBinder(
                 state.newColumns(
                         ValuesBinder.TABLE_NAME, targets.subList(0, rows.getFirst().size()));
         return new Subplan(
-                new Scan.OfValues(converted, SlotList.of(columns)), List.copyOf(columns));
+                new SourceOperator.OfValues(converted, SlotList.of(columns)), List.copyOf(columns));
     }
 
     /// A single row may call set-returning functions, like a select list.
     private Subplan singleRow(SelectCalls calls, List<Expression> values) {
-        Operator rows = Scan.oneRow();
+        Operator rows = SourceOperator.oneRow();
         for (List<ProjectSet.SetCall> level : calls.takeSetCalls(values)) {
             rows = new ProjectSet(rows, level, state.slots.allocate());
         }

@@ -4,7 +4,7 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.expression.Conditional;
 import io.capstan.sql.expression.Expression;
-import io.capstan.sql.expression.Logic;
+import io.capstan.sql.expression.LogicalExpression;
 import io.capstan.sql.expression.SlotValue;
 import io.capstan.sql.plan.Source;
 import io.capstan.sql.syntax.FromItem;
@@ -31,7 +31,7 @@ record JoinBinder(BindingState state, FromBinder from, FromItem.Join join) {
         if (leftNullable) {
             refuseLateralReferences(left, mark);
         }
-        Names both = left.names().and(right.names());
+        VisibleNames both = left.names().and(right.names());
         if (join.natural() || !join.using().isEmpty()) {
             return using(left, right, both);
         }
@@ -73,7 +73,7 @@ record JoinBinder(BindingState state, FromBinder from, FromItem.Join join) {
         };
     }
 
-    private BoundFrom using(BoundFrom left, BoundFrom right, Names both) {
+    private BoundFrom using(BoundFrom left, BoundFrom right, VisibleNames both) {
         List<String> names =
                 join.natural()
                         ? columnNames(left).stream()
@@ -98,8 +98,8 @@ record JoinBinder(BindingState state, FromBinder from, FromItem.Join join) {
                 .filter(column -> !names.contains(column.name()))
                 .forEach(columns::add);
         return new BoundFrom(
-                source(left.source(), right.source(), Logic.and(equalities)),
-                new Names(both.tables(), columns));
+                source(left.source(), right.source(), LogicalExpression.and(equalities)),
+                new VisibleNames(both.tables(), columns));
     }
 
     private NamedValue merge(NamedValue left, NamedValue right) {

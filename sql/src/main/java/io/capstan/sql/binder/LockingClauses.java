@@ -95,7 +95,7 @@ final class LockingClauses {
         }
     }
 
-    List<LogicalQuery.TableLock> finish(Names from) {
+    List<LogicalQuery.TableLock> finish(VisibleNames from) {
         for (Query.Locking clause : clauses) {
             for (QualifiedName name : clause.tables()) {
                 if (name.schema() != null) {

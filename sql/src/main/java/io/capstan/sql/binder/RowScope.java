@@ -21,10 +21,10 @@ import org.jspecify.annotations.Nullable;
 public final class RowScope {
     private final BindingState state;
     private final Scope outer;
-    private final Names names;
+    private final VisibleNames names;
     private final SlotList slots;
 
-    RowScope(BindingState state, Scope outer, Names names, SlotList slots) {
+    RowScope(BindingState state, Scope outer, VisibleNames names, SlotList slots) {
         this.state = state;
         this.outer = outer;
         this.names = names;
@@ -47,7 +47,7 @@ public final class RowScope {
                         null);
         BitSet all = slots.toSet();
         values.forEach(value -> all.set(value.slot()));
-        return new RowScope(state, outer, names.concat(Names.of(added)), SlotList.of(all));
+        return new RowScope(state, outer, names.concat(VisibleNames.of(added)), SlotList.of(all));
     }
 
     public RowExpression value(Expr expr, Clause clause) {

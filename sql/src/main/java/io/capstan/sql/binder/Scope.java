@@ -17,19 +17,19 @@ import org.jspecify.annotations.Nullable;
 record Scope(
         @Nullable Scope parent,
         Namespace namespace,
-        Names names,
+        VisibleNames names,
         List<ScopeTable> unreachable,
         List<CommonTable> commonTables) {
     static Scope root(Namespace namespace) {
-        return new Scope(null, namespace, Names.NONE, List.of(), List.of());
+        return new Scope(null, namespace, VisibleNames.NONE, List.of(), List.of());
     }
 
-    Scope nest(Names visible, List<ScopeTable> others) {
+    Scope nest(VisibleNames visible, List<ScopeTable> others) {
         return new Scope(this, namespace, visible, others, List.of());
     }
 
     Scope withCommonTables(List<CommonTable> tables) {
-        return new Scope(this, namespace, Names.NONE, List.of(), List.copyOf(tables));
+        return new Scope(this, namespace, VisibleNames.NONE, List.of(), List.copyOf(tables));
     }
 
     Optional<CommonTable> commonTable(String name) {

@@ -5,7 +5,7 @@ import io.capstan.sql.expression.Composite;
 import io.capstan.sql.expression.Conditional;
 import io.capstan.sql.expression.Constant;
 import io.capstan.sql.expression.Expression;
-import io.capstan.sql.expression.Logic;
+import io.capstan.sql.expression.LogicalExpression;
 import io.capstan.sql.relation.Column;
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.relation.Table;
@@ -99,7 +99,9 @@ record ScopeTable(
             case RECORD -> row;
             case RECORD_OR_NULL ->
                     new Conditional.Case(
-                            List.of(new Logic.Is(presence == null ? row : presence, null, false)),
+                            List.of(
+                                    new LogicalExpression.Is(
+                                            presence == null ? row : presence, null, false)),
                             List.of(new Constant(null, type)),
                             row,
                             type);

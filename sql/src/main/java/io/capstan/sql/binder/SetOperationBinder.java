@@ -9,7 +9,7 @@ import io.capstan.sql.execution.Operator;
 import io.capstan.sql.execution.RecursiveUnion;
 import io.capstan.sql.execution.Subplan;
 import io.capstan.sql.expression.SlotList;
-import io.capstan.sql.plan.Candidate;
+import io.capstan.sql.plan.CandidatePlan;
 import io.capstan.sql.syntax.Query;
 import io.capstan.sql.type.SqlType;
 import java.util.ArrayList;
@@ -65,8 +65,8 @@ final class SetOperationBinder {
         for (int i = 0; i < left.columns().size(); i++) {
             columns.add(column(left.columns().get(i), right.columns().get(i)));
         }
-        Candidate leftPlan = state.planner.plan(left.query());
-        Candidate rightPlan = state.planner.plan(right.query());
+        CandidatePlan leftPlan = state.planner.plan(left.query());
+        CandidatePlan rightPlan = state.planner.plan(right.query());
         return new Inputs(
                 convert(leftPlan, left, columns),
                 convert(rightPlan, right, columns),
@@ -86,7 +86,7 @@ final class SetOperationBinder {
         return comparesRows ? column.with(state.coercions.groupable(column.operand())) : column;
     }
 
-    private Subplan convert(Candidate plan, BoundQuery side, List<NamedValue> columns) {
+    private Subplan convert(CandidatePlan plan, BoundQuery side, List<NamedValue> columns) {
         return new Subplan(
                 plan.operator(),
                 ValuesBinder.convert(

@@ -78,7 +78,7 @@ public final class StatementBinder {
                 fromBinder.storedTable(
                         table,
                         new FromItem.Alias(alias == null ? table.name() : alias, List.of()),
-                        new FromBinder.Place(Names.NONE, false));
+                        new FromBinder.Place(VisibleNames.NONE, false));
         BoundFrom all = from.isEmpty() ? target : target.crossJoin(fromBinder.bind(from));
         Expression condition =
                 new ExpressionBinder(state, fromBinder.scopeOf(all.names()), Clause.WHERE)
@@ -100,7 +100,7 @@ public final class StatementBinder {
     }
 
     public RowScope emptyScope() {
-        return new RowScope(state, scope, Names.NONE, SlotList.of(List.of()));
+        return new RowScope(state, scope, VisibleNames.NONE, SlotList.of(List.of()));
     }
 
     public RowScope scope(String alias, Table table) {

@@ -6,7 +6,7 @@ import io.capstan.sql.execution.HashLookup;
 import io.capstan.sql.execution.HashMatch;
 import io.capstan.sql.execution.Operator;
 import io.capstan.sql.execution.Subquery;
-import io.capstan.sql.expression.Cached;
+import io.capstan.sql.expression.CachedExpression;
 import io.capstan.sql.expression.Constant;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.SlotValue;
@@ -172,6 +172,8 @@ final class SubqueryBinder {
                         operands,
                         volatility,
                         state.slots.allocate());
-        return operands.isEmpty() ? new Cached(subquery, state.slots.allocate()) : subquery;
+        return operands.isEmpty()
+                ? new CachedExpression(subquery, state.slots.allocate())
+                : subquery;
     }
 }

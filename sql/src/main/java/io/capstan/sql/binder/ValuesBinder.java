@@ -2,7 +2,7 @@ package io.capstan.sql.binder;
 
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
-import io.capstan.sql.execution.Scan;
+import io.capstan.sql.execution.SourceOperator;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.syntax.Exprs;
@@ -29,7 +29,7 @@ record ValuesBinder(BindingState state, Scope scope) {
         List<List<Expression>> converted =
                 rows.stream().map(row -> convert(state.coercions, row, columns)).toList();
         return BoundFrom.unnamed(
-                new Scan.OfValues(converted, NamedValue.slots(columns)),
+                new SourceOperator.OfValues(converted, NamedValue.slots(columns)),
                 rows.size(),
                 columns,
                 state.dependencies(mark));

@@ -3,12 +3,12 @@ package io.capstan.sql.binder;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.execution.CommonTableScan;
-import io.capstan.sql.execution.Scan;
+import io.capstan.sql.execution.SourceOperator;
 import io.capstan.sql.execution.StateCache;
 import io.capstan.sql.execution.Subplan;
 import io.capstan.sql.expression.Constant;
 import io.capstan.sql.expression.SlotValue;
-import io.capstan.sql.plan.Candidate;
+import io.capstan.sql.plan.CandidatePlan;
 import io.capstan.sql.plan.LogicalQuery;
 import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.syntax.Exprs;
@@ -133,7 +133,7 @@ final class WithBinder {
                     query,
                     outer.withCommonTables(bound));
         }
-        Candidate plan = state.planner.plan(body.query());
+        CandidatePlan plan = state.planner.plan(body.query());
         var rows = new Subplan(plan.operator(), NamedValue.values(body.columns()));
         StateCache cache = state.slots.newCache(state.dependencies(mark));
         return new CommonTable.Available(
@@ -203,7 +203,9 @@ final class WithBinder {
         return new CommonTable.Available(
                 table.name(),
                 rename(table, columns),
-                slots -> new Scan.OfHeldRows("WorkTable Scan on " + table.name(), slots, slot),
+                slots ->
+                        new SourceOperator.OfHeldRows(
+                                "WorkTable Scan on " + table.name(), slots, slot),
                 GUESSED_WORKING_ROWS,
                 List.of(rows));
     }
@@ -269,7 +271,7 @@ final class WithBinder {
         return new CommonTable.Available(
                 table.name(),
                 rename(table, columns),
-                slots -> new Scan.OfHeldRows("CTE Scan on " + table.name(), slots, slot),
+                slots -> new SourceOperator.OfHeldRows("CTE Scan on " + table.name(), slots, slot),
                 GUESSED_WORKING_ROWS,
                 List.of());
     }

@@ -5,7 +5,7 @@ import io.capstan.sql.binder.RowExpression;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
-import io.capstan.sql.expression.Rows;
+import io.capstan.sql.expression.RowMarkers;
 import io.capstan.sql.parser.Parser;
 import io.capstan.sql.schema.ColumnDefault;
 import io.capstan.sql.schema.SequenceDefinition;
@@ -41,7 +41,7 @@ record ColumnAlteration(SchemaEdit edit, TableDefinition table, TableColumn colu
         new StorageUpdate(
                         edit,
                         new StorageUpdate.Recomputation(
-                                table.oid(), column.number(), _ -> Rows.DEFAULT))
+                                table.oid(), column.number(), _ -> RowMarkers.DEFAULT))
                 .run();
     }
 
@@ -105,9 +105,9 @@ record ColumnAlteration(SchemaEdit edit, TableDefinition table, TableColumn colu
         }
         replace(column.withDefault(ColumnDefault.NONE));
         SequenceDefinition sequence = edit.catalog().sequence(identity.sequenceOid());
-        var removal = new Removal(edit);
+        var removal = new CascadingDrop(edit);
         removal.removeRelations(List.of(sequence));
-        removal.finish(false, Removal.describe(sequence));
+        removal.finish(false, CascadingDrop.describe(sequence));
     }
 
     private void refuseIdentity() {

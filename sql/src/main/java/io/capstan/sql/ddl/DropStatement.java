@@ -13,7 +13,7 @@ import java.util.Optional;
 /// Finds the objects that a DROP names, and has them removed.
 record DropStatement(SchemaEdit edit, Ddl.Drop drop) {
     void run() {
-        var removal = new Removal(edit);
+        var removal = new CascadingDrop(edit);
         List<QualifiedName> names = drop.names();
         switch (drop.kind()) {
             case TABLE, VIEW, SEQUENCE ->
@@ -44,7 +44,7 @@ record DropStatement(SchemaEdit edit, Ddl.Drop drop) {
         return found;
     }
 
-    private void dropIndex(QualifiedName name, Removal removal) {
+    private void dropIndex(QualifiedName name, CascadingDrop removal) {
         Catalog.TableIndex found = edit.context().names().findIndex(name).orElse(null);
         if (found == null) {
             if (edit.find(name).isPresent()) throw SchemaEdit.wrongKind(name, drop.kind());
@@ -52,8 +52,8 @@ record DropStatement(SchemaEdit edit, Ddl.Drop drop) {
             return;
         }
         if (found.index().isConstraint())
-            throw Removal.required(
-                    "index " + name, Removal.describeConstraint(found.table(), name.name()));
+            throw CascadingDrop.required(
+                    "index " + name, CascadingDrop.describeConstraint(found.table(), name.name()));
         removal.removeIndex(found.table().oid(), found.index());
     }
 

@@ -126,9 +126,9 @@ record TableAlteration(SchemaEdit edit, TableDefinition table) {
             edit.failUnless(drop.ifExists(), SchemaEdit.undefinedColumn(table, drop.column()));
             return;
         }
-        var removal = new Removal(edit);
+        var removal = new CascadingDrop(edit);
         removal.removeColumn(table, column.get());
-        removal.finish(drop.cascade(), Removal.describe(table, column.get()));
+        removal.finish(drop.cascade(), CascadingDrop.describe(table, column.get()));
     }
 
     private void dropConstraint(AlterAction.DropConstraint drop) {
@@ -137,14 +137,14 @@ record TableAlteration(SchemaEdit edit, TableDefinition table) {
             edit.failUnless(drop.ifExists(), Constraints.undefined(table, drop.name()));
             return;
         }
-        var removal = new Removal(edit);
+        var removal = new CascadingDrop(edit);
         table.indexes().stream()
                 .filter(index -> index.constraintOid() == oid)
                 .findFirst()
                 .ifPresentOrElse(
                         index -> removal.removeIndex(table.oid(), index),
                         () -> edit.put(table.without(oid)));
-        removal.finish(drop.cascade(), Removal.describeConstraint(table, drop.name()));
+        removal.finish(drop.cascade(), CascadingDrop.describeConstraint(table, drop.name()));
     }
 
     private void validateConstraint(String name) {

@@ -75,8 +75,8 @@ public record Aggregate(
     }
 
     @Override
-    public Description describe() {
-        return Description.of(keys.isEmpty() ? "Aggregate" : "HashAggregate", input)
+    public ExplainDescription describe() {
+        return ExplainDescription.of(keys.isEmpty() ? "Aggregate" : "HashAggregate", input)
                 .with("Group Key", Expressions.sql(keys, ", "))
                 .using(calls.stream().flatMap(call -> call.inputs().stream()).toList());
     }

@@ -20,7 +20,7 @@ public record Append(Subplan left, Subplan right, SlotList slots) implements Ope
     }
 
     @Override
-    public Description describe() {
-        return Description.of("Append", left.root(), right.root());
+    public ExplainDescription describe() {
+        return ExplainDescription.of("Append", left.root(), right.root());
     }
 }

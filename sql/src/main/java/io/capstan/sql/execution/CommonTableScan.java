@@ -49,7 +49,7 @@ public record CommonTableScan(String name, Subplan query, StateCache cache, Slot
     }
 
     @Override
-    public Description describe() {
-        return Description.of("CTE Scan on " + name, query.root());
+    public ExplainDescription describe() {
+        return ExplainDescription.of("CTE Scan on " + name, query.root());
     }
 }

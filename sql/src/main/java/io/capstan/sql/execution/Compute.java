@@ -33,7 +33,7 @@ public record Compute(Operator input, List<Output> outputs) implements Operator 
     }
 
     @Override
-    public Description describe() {
+    public ExplainDescription describe() {
         return input.describe().using(outputs.stream().map(Output::value).toList());
     }
 }

@@ -22,7 +22,7 @@ public record Distinct(Operator input, List<Expression> keys, int memorySlot) im
     }
 
     @Override
-    public Description describe() {
-        return Description.of("Unique", input).with("Key", Expressions.sql(keys, ", "));
+    public ExplainDescription describe() {
+        return ExplainDescription.of("Unique", input).with("Key", Expressions.sql(keys, ", "));
     }
 }

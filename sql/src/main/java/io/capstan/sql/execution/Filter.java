@@ -42,7 +42,7 @@ public record Filter(Operator input, List<Expression> conditions) implements Ope
     }
 
     @Override
-    public Description describe() {
+    public ExplainDescription describe() {
         return input.describe().withConditions("Filter", conditions);
     }
 }

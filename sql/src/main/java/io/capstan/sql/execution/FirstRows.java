@@ -20,7 +20,7 @@ public record FirstRows(List<Operator> inputs) implements Operator {
     }
 
     @Override
-    public Description describe() {
-        return Description.of("First Rows", inputs.toArray(new Operator[0]));
+    public ExplainDescription describe() {
+        return ExplainDescription.of("First Rows", inputs.toArray(new Operator[0]));
     }
 }

@@ -44,7 +44,7 @@ public record FullJoin(
     }
 
     @Override
-    public Description describe() {
-        return match.describe(Description.of("Hash Full Join", left, right));
+    public ExplainDescription describe() {
+        return match.describe(ExplainDescription.of("Hash Full Join", left, right));
     }
 }

@@ -33,8 +33,8 @@ public record HashLookup(
     }
 
     @Override
-    public Description describe() {
+    public ExplainDescription describe() {
         return match.describe(
-                Description.of(match.buildKeys().isEmpty() ? "Materialize" : "Hash", input));
+                ExplainDescription.of(match.buildKeys().isEmpty() ? "Materialize" : "Hash", input));
     }
 }

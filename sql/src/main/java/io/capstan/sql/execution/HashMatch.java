@@ -10,7 +10,7 @@ import java.util.stream.IntStream;
 /// `residual` conditions must hold. Without keys, every row is a candidate.
 public record HashMatch(
         List<Expression> buildKeys, List<Expression> probeKeys, List<Expression> residual) {
-    Description describe(Description operator) {
+    ExplainDescription describe(ExplainDescription operator) {
         String equalities =
                 IntStream.range(0, buildKeys.size())
                         .mapToObj(i ->

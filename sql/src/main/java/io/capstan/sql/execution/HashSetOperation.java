@@ -50,8 +50,8 @@ public record HashSetOperation(
     }
 
     @Override
-    public Description describe() {
-        return Description.of(
+    public ExplainDescription describe() {
+        return ExplainDescription.of(
                 "HashSetOp " + (intersect ? "Intersect" : "Except") + (all ? " All" : ""),
                 left.root(),
                 right.root());

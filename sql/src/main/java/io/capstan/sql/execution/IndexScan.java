@@ -75,8 +75,8 @@ public record IndexScan(
     }
 
     @Override
-    public Description describe() {
-        return Description.of(
+    public ExplainDescription describe() {
+        return ExplainDescription.of(
                         (index.backward() ? "Index Scan Backward using " : "Index Scan using ")
                                 + index.name()
                                 + " on "

@@ -69,8 +69,8 @@ public record KeyLookup(
     }
 
     @Override
-    public Description describe() {
-        return Description.of(
+    public ExplainDescription describe() {
+        return ExplainDescription.of(
                         (lock == null ? "" : "Locking ")
                                 + "Key Lookup using "
                                 + index.name()
@@ -124,7 +124,7 @@ public record KeyLookup(
 
         private boolean fetchBatch() {
             List<Object[]> batch = new ArrayList<>();
-            while (batch.size() < Batches.MAX_ROWS) {
+            while (batch.size() < ReadAheadBatches.MAX_ROWS) {
                 @Nullable Object[] key = keys.next();
                 if (key == null) {
                     break;

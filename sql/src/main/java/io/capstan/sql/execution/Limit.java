@@ -69,7 +69,8 @@ public record Limit(Operator input, Bounds bounds) implements Operator {
     }
 
     @Override
-    public Description describe() {
-        return Description.of("Limit", input).using(List.of(bounds.count(), bounds.offset()));
+    public ExplainDescription describe() {
+        return ExplainDescription.of("Limit", input)
+                .using(List.of(bounds.count(), bounds.offset()));
     }
 }

@@ -40,7 +40,7 @@ public record LockRows(
     @Override
     public Cursor newCursor(Execution execution, int demand) {
         var batch =
-                new Batches(
+                new ReadAheadBatches(
                         input.open(execution, Filter.withSpareRows(demand)),
                         slots,
                         memorySlot,
@@ -106,7 +106,7 @@ public record LockRows(
     }
 
     @Override
-    public Description describe() {
-        return Description.of("LockRows", input);
+    public ExplainDescription describe() {
+        return ExplainDescription.of("LockRows", input);
     }
 }

@@ -22,7 +22,8 @@ public record LookupJoin(
     public Cursor newCursor(Execution execution, int demand) {
         int firstBatchRows = outer ? demand : Filter.withSpareRows(demand);
         var batch =
-                new Batches(left.open(execution, firstBatchRows), leftSlots, memorySlot, execution);
+                new ReadAheadBatches(
+                        left.open(execution, firstBatchRows), leftSlots, memorySlot, execution);
         return new Cursor() {
             private List<@Nullable Object @Nullable []> found = new ArrayList<>();
             private int position;
@@ -55,14 +56,14 @@ public record LookupJoin(
     }
 
     @Override
-    public Description describe() {
+    public ExplainDescription describe() {
         String title =
                 (outer ? "Lookup Left Join" : "Lookup Join")
                         + " using "
                         + right.index().name()
                         + " on "
                         + right.table().label();
-        return Description.of(title, left)
+        return ExplainDescription.of(title, left)
                 .withConditions("Index Cond", right.conditions())
                 .withConditions("Join Filter", conditions);
     }

@@ -39,12 +39,12 @@ public record NestedLoop(Operator left, Operator right, @Nullable SlotList nullE
     }
 
     @Override
-    public Description describe() {
+    public ExplainDescription describe() {
         if (right instanceof HashLookup lookup && !lookup.match().buildKeys().isEmpty()) {
-            return Description.of(
+            return ExplainDescription.of(
                     nullExtended == null ? "Hash Join" : "Hash Left Join", left, right);
         }
-        return Description.of(
+        return ExplainDescription.of(
                 nullExtended == null ? "Nested Loop" : "Nested Loop Left Join", left, right);
     }
 }

@@ -12,7 +12,7 @@ public record OneTimeFilter(Operator input, List<Expression> conditions) impleme
     }
 
     @Override
-    public Description describe() {
-        return Description.of("Result", input).withConditions("One-Time Filter", conditions);
+    public ExplainDescription describe() {
+        return ExplainDescription.of("Result", input).withConditions("One-Time Filter", conditions);
     }
 }

@@ -1,7 +1,7 @@
 package io.capstan.sql.execution;
 
 import io.capstan.sql.expression.Execution;
-import io.capstan.sql.expression.Statistics;
+import io.capstan.sql.expression.ExecutionStatistics;
 
 /// One step of a plan.
 public interface Operator {
@@ -11,17 +11,17 @@ public interface Operator {
     /// Implements [#open], which callers use.
     Cursor newCursor(Execution execution, int demand);
 
-    Description describe();
+    ExplainDescription describe();
 
     /// Starts a pass over the rows. `demand` is how many the caller expects to read; it sizes reads
     /// and batches, and is no limit.
     default Cursor open(Execution execution, int demand) {
         Cursor cursor = newCursor(execution, demand);
-        Statistics statistics = execution.statistics();
+        ExecutionStatistics statistics = execution.statistics();
         if (statistics == null) {
             return cursor;
         }
-        Statistics.Counter counter = statistics.of(this);
+        ExecutionStatistics.Counter counter = statistics.of(this);
         counter.countLoop();
         return () -> {
             boolean found = cursor.next();

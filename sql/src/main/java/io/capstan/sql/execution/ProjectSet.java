@@ -63,12 +63,14 @@ public record ProjectSet(Operator input, List<SetCall> calls, int ordinalitySlot
     }
 
     @Override
-    public Description describe() {
-        boolean alone = input instanceof Scan.OfValues values && values.slots().size() == 0;
-        Description description =
+    public ExplainDescription describe() {
+        boolean alone =
+                input instanceof SourceOperator.OfValues values && values.slots().size() == 0;
+        ExplainDescription description =
                 alone
-                        ? Description.of("Function Scan on " + calls.getFirst().function().name())
-                        : Description.of("ProjectSet", input);
+                        ? ExplainDescription.of(
+                                "Function Scan on " + calls.getFirst().function().name())
+                        : ExplainDescription.of("ProjectSet", input);
         return description.using(
                 calls.stream().flatMap(call -> call.arguments().stream()).toList());
     }

@@ -49,7 +49,7 @@ public record RecursiveUnion(
     }
 
     @Override
-    public Description describe() {
-        return Description.of("Recursive Union", initial.root(), step.root());
+    public ExplainDescription describe() {
+        return ExplainDescription.of("Recursive Union", initial.root(), step.root());
     }
 }

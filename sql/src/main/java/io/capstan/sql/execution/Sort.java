@@ -49,8 +49,8 @@ public record Sort(
     }
 
     @Override
-    public Description describe() {
-        return Description.of(topOnly ? "Top-N Sort" : "Sort", input)
+    public ExplainDescription describe() {
+        return ExplainDescription.of(topOnly ? "Top-N Sort" : "Sort", input)
                 .with("Sort Key", Ordering.sql(order));
     }
 }

@@ -70,7 +70,7 @@ public record WindowAggregate(Sort sort, int partitionKeys, List<FramedCall> cal
     }
 
     @Override
-    public Description describe() {
+    public ExplainDescription describe() {
         return sort.describe().withTitle("WindowAgg");
     }
 }

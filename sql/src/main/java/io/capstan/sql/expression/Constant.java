@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 public record Constant(@Nullable Object value, SqlType type) implements Expression {
     public static final Constant TRUE = new Constant(true, SqlType.BOOL);
     public static final Constant NULL = new Constant(null, SqlType.UNKNOWN);
-    public static final Constant DEFAULT = new Constant(Rows.DEFAULT, SqlType.UNKNOWN);
+    public static final Constant DEFAULT = new Constant(RowMarkers.DEFAULT, SqlType.UNKNOWN);
 
     @Override
     public @Nullable Object evaluate(Execution execution) {
@@ -27,7 +27,7 @@ public record Constant(@Nullable Object value, SqlType type) implements Expressi
         if (value == null) {
             return "NULL" + cast;
         }
-        if (value instanceof Boolean || value instanceof Rows) {
+        if (value instanceof Boolean || value instanceof RowMarkers) {
             return value.toString();
         }
         String text = TextFormat.format(type, value, TypeContext.UTC);

@@ -14,7 +14,7 @@ public final class Execution {
     private final @Nullable Object[] parameters;
     private final @Nullable Object[] slots;
     private @Nullable MemoryBudget memory;
-    private @Nullable Statistics statistics;
+    private @Nullable ExecutionStatistics statistics;
     private int steps;
 
     public Execution(StatementContext context, @Nullable Object[] parameters, int slotCount) {
@@ -73,10 +73,10 @@ public final class Execution {
 
     /// Counts the rows of each operator from now on, for EXPLAIN ANALYZE.
     public void collectStatistics() {
-        statistics = new Statistics();
+        statistics = new ExecutionStatistics();
     }
 
-    public @Nullable Statistics statistics() {
+    public @Nullable ExecutionStatistics statistics() {
         return statistics;
     }
 }

@@ -21,7 +21,8 @@ final class DmlGrammar {
     private DmlGrammar() {}
 
     static Statement queryOrDml(Tokens in) {
-        return in.nesting().below(Nesting.QUERY_LEVELS, () -> afterWith(in, QueryGrammar.with(in)));
+        return in.nesting()
+                .below(NestingLimit.QUERY_LEVELS, () -> afterWith(in, QueryGrammar.with(in)));
     }
 
     private static Statement afterWith(Tokens in, @Nullable With with) {

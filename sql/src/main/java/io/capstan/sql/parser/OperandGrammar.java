@@ -19,7 +19,7 @@ final class OperandGrammar {
             case WORD ->
                     in.current().keyword() == null
                             ? named(in)
-                            : in.nesting().below(Nesting.CALL_LEVELS, () -> afterKeyword(in));
+                            : in.nesting().below(NestingLimit.CALL_LEVELS, () -> afterKeyword(in));
             case SYMBOL -> parenthesized(in);
             case BIT_STRING -> throw in.unsupported("type bit");
             case OPERATOR, INVALID, END -> throw in.syntaxError();
@@ -121,7 +121,7 @@ final class OperandGrammar {
         boolean callable = parts.size() > 1 || first.isTypeOrFunctionName();
         if (callable && (in.at("(") || in.at(Token.Kind.STRING))) {
             QualifiedName name = NameGrammar.fromParts(parts, first.position());
-            return in.nesting().below(Nesting.CALL_LEVELS, () -> callOrLiteral(in, name));
+            return in.nesting().below(NestingLimit.CALL_LEVELS, () -> callOrLiteral(in, name));
         }
         if (!first.isName()) {
             throw in.syntaxError();

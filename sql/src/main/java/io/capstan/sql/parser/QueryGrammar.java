@@ -17,7 +17,7 @@ final class QueryGrammar {
     }
 
     static Query query(Tokens in) {
-        return in.nesting().below(Nesting.QUERY_LEVELS, () -> afterWith(in, with(in)));
+        return in.nesting().below(NestingLimit.QUERY_LEVELS, () -> afterWith(in, with(in)));
     }
 
     static Query afterWith(Tokens in, @Nullable With with) {
@@ -77,7 +77,7 @@ final class QueryGrammar {
         boolean all = !in.accept("distinct") && in.accept("all");
         return Query.of(
                 new Query.SetOperation(
-                        operator, all, left, in.nesting().below(Nesting.QUERY_LEVELS, right)));
+                        operator, all, left, in.nesting().below(NestingLimit.QUERY_LEVELS, right)));
     }
 
     private static Query operand(Tokens in) {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class Tokens {
     private final String text;
     private final Lexer lexer;
-    private final Nesting nesting = new Nesting();
+    private final NestingLimit nesting = new NestingLimit();
     private Token current;
     private @Nullable Token following;
 
@@ -33,7 +33,7 @@ final class Tokens {
         this.current = lexer.next();
     }
 
-    Nesting nesting() {
+    NestingLimit nesting() {
         return nesting;
     }
 

@@ -6,7 +6,7 @@ import io.capstan.sql.expression.Constant;
 import io.capstan.sql.expression.Conversion;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.Expressions;
-import io.capstan.sql.expression.Logic;
+import io.capstan.sql.expression.LogicalExpression;
 import io.capstan.sql.expression.SlotValue;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -27,7 +27,7 @@ public final class Condition {
     }
 
     public static List<Condition> split(Expression expression) {
-        if (expression instanceof Logic.And and) {
+        if (expression instanceof LogicalExpression.And and) {
             return and.operands().stream().flatMap(operand -> split(operand).stream()).toList();
         }
         return Constant.TRUE.equals(expression) ? List.of() : List.of(new Condition(expression));

@@ -72,7 +72,7 @@ final class IndexMatch {
     }
 
     /// The way to read the table through the index, if the index is of any use.
-    Optional<Candidate> candidate(double tableRows, Goal goal) {
+    Optional<CandidatePlan> candidate(double tableRows, WantedOrder goal) {
         boolean sorted = provides(goal.order());
         if (index.backward() && !sorted) {
             return Optional.empty();
@@ -86,16 +86,16 @@ final class IndexMatch {
         return index.ordered() && useful ? Optional.of(scan(tableRows, sorted)) : Optional.empty();
     }
 
-    private Candidate lookup(boolean sorted) {
+    private CandidatePlan lookup(boolean sorted) {
         var lookup =
                 new KeyLookup(
                         table, index, prefix, Condition.expressions(List.copyOf(matched)), null);
         double cost = Costs.ROUND_TRIP + prefixCount * rowCost();
-        return new Candidate(lookup, prefixCount, cost, sorted || lookup.hasOneKey())
+        return new CandidatePlan(lookup, prefixCount, cost, sorted || lookup.hasOneKey())
                 .filter(conditionsWithout(exact));
     }
 
-    private Candidate scan(double tableRows, boolean sorted) {
+    private CandidatePlan scan(double tableRows, boolean sorted) {
         int bounds = (lower == null ? 0 : 1) + (upper == null ? 0 : 1);
         double selectivity =
                 StrictMath.pow(Costs.EQUALITY_SELECTIVITY, prefix.size())
@@ -109,7 +109,8 @@ final class IndexMatch {
                         lower,
                         upper,
                         Condition.expressions(List.copyOf(matched)));
-        return new Candidate(scan, rows, prefixCount * Costs.ROUND_TRIP + rows * rowCost(), sorted)
+        return new CandidatePlan(
+                        scan, rows, prefixCount * Costs.ROUND_TRIP + rows * rowCost(), sorted)
                 .filter(conditionsWithout(matched));
     }
 

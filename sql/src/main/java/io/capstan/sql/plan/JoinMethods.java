@@ -22,10 +22,10 @@ import org.jspecify.annotations.Nullable;
 /// unique key, again for each row (at best through an index), or once into a hash table.
 final class JoinMethods {
     private final Planner planner;
-    private final Slots slots;
+    private final SlotAllocator slots;
 
     /// A way to read a source repeatedly: `setupCost` is paid once, the cost of `pass` each time.
-    private record Access(Candidate pass, double setupCost) {
+    private record Access(CandidatePlan pass, double setupCost) {
         double cost(double passes) {
             return setupCost + passes * pass.cost();
         }
@@ -37,8 +37,8 @@ final class JoinMethods {
     }
 
     /// Plans the first member of a join. In a correlated subquery, even that is read repeatedly.
-    Candidate first(Source source, List<Condition> conditions, Goal goal) {
-        Candidate direct = planner.planSource(source, conditions, goal);
+    CandidatePlan first(Source source, List<Condition> conditions, WantedOrder goal) {
+        CandidatePlan direct = planner.planSource(source, conditions, goal);
         boolean correlated = conditions.stream().anyMatch(condition -> !isLocal(condition, source));
         if (!correlated || !source.dependencies().isEmpty() || !planner.comparesCandidates()) {
             return direct;
@@ -48,23 +48,23 @@ final class JoinMethods {
                 <= hashed.cost(Costs.UNKNOWN_COUNT)) {
             return direct;
         }
-        return new Candidate(hashed.pass().operator(), direct.rows(), hashed.cost(1), false);
+        return new CandidatePlan(hashed.pass().operator(), direct.rows(), hashed.cost(1), false);
     }
 
-    Candidate join(
-            Candidate left,
+    CandidatePlan join(
+            CandidatePlan left,
             BitSet leftSlots,
             JoinList.Member member,
             List<Condition> conditions,
-            Goal goal) {
+            WantedOrder goal) {
         Source source = member.source();
         boolean lateral = source.dependencies().intersects(leftSlots);
         boolean compare = source instanceof Source.Stored || planner.comparesCandidates();
         if (!lateral && !(compare && isRepeatable(source))) {
             return loop(left, member, hashed(source, conditions, null));
         }
-        var direct = new Access(planner.planSource(source, conditions, Goal.ALL_ROWS), 0);
-        Optional<Candidate> batched =
+        var direct = new Access(planner.planSource(source, conditions, WantedOrder.ALL_ROWS), 0);
+        Optional<CandidatePlan> batched =
                 lookupJoin(left, leftSlots, direct.pass().operator(), member.outer());
         if (lateral || batched.isPresent()) {
             return batched.orElseGet(() -> loop(left, member, direct));
@@ -96,8 +96,8 @@ final class JoinMethods {
         };
     }
 
-    private Optional<Candidate> lookupJoin(
-            Candidate left, BitSet leftSlots, Operator right, boolean outer) {
+    private Optional<CandidatePlan> lookupJoin(
+            CandidatePlan left, BitSet leftSlots, Operator right, boolean outer) {
         Operator unfiltered = right instanceof Filter filter ? filter.input() : right;
         if (!(unfiltered instanceof KeyLookup lookup)
                 || !lookup.hasOneKey()
@@ -115,13 +115,13 @@ final class JoinMethods {
                         outer,
                         slots.allocate());
         double cost = left.cost() + Costs.ROUND_TRIP + left.rows() * Costs.FETCHED_ROW;
-        return Optional.of(new Candidate(join, left.rows(), cost, left.sorted()));
+        return Optional.of(new CandidatePlan(join, left.rows(), cost, left.sorted()));
     }
 
-    private Candidate loop(Candidate left, JoinList.Member member, Access right) {
+    private CandidatePlan loop(CandidatePlan left, JoinList.Member member, Access right) {
         SlotList nullExtended = member.outer() ? slots.usedAmong(member.source().slots()) : null;
         var join = new NestedLoop(left.operator(), right.pass().operator(), nullExtended);
-        return new Candidate(
+        return new CandidatePlan(
                 join,
                 left.rows() * right.pass().rows(),
                 left.cost() + right.cost(left.rows()),
@@ -130,11 +130,11 @@ final class JoinMethods {
 
     private Access hashed(Source source, List<Condition> conditions, @Nullable Operator fallback) {
         List<Condition> joining = new ArrayList<>(conditions);
-        Candidate input =
+        CandidatePlan input =
                 planner.planSource(
                         source,
                         Condition.take(joining, condition -> isLocal(condition, source)),
-                        Goal.ALL_ROWS);
+                        WantedOrder.ALL_ROWS);
         HashMatch match = match(source.slots(), Condition.expressions(joining));
         var lookup =
                 new HashLookup(
@@ -146,13 +146,13 @@ final class JoinMethods {
         double rows = Costs.rowsAfter(input.rows(), joining);
         double compared = match.buildKeys().isEmpty() ? input.rows() : rows;
         return new Access(
-                new Candidate(lookup, rows, compared * Costs.COMPARED_ROW, false),
+                new CandidatePlan(lookup, rows, compared * Costs.COMPARED_ROW, false),
                 input.cost() + input.rows() * Costs.HELD_ROW);
     }
 
-    Candidate fullJoin(Source.Join join) {
-        Candidate left = planner.planSource(join.left(), List.of(), Goal.ALL_ROWS);
-        Candidate right = planner.planSource(join.right(), List.of(), Goal.ALL_ROWS);
+    CandidatePlan fullJoin(Source.Join join) {
+        CandidatePlan left = planner.planSource(join.left(), List.of(), WantedOrder.ALL_ROWS);
+        CandidatePlan right = planner.planSource(join.right(), List.of(), WantedOrder.ALL_ROWS);
         HashMatch match = match(join.right().slots(), Condition.expressions(join.conditions()));
         var operator =
                 new FullJoin(
@@ -162,7 +162,7 @@ final class JoinMethods {
                         slots.usedAmong(join.right().slots()),
                         match,
                         slots.allocate());
-        return new Candidate(
+        return new CandidatePlan(
                 operator,
                 left.rows() + right.rows(),
                 left.cost() + right.cost() + right.rows() * Costs.HELD_ROW,

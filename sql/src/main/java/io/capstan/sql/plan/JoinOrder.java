@@ -15,13 +15,13 @@ final class JoinOrder {
     private final Planner planner;
     private final JoinMethods methods;
     private final JoinList list;
-    private final Goal goal;
+    private final WantedOrder goal;
 
     /// Some members joined, and what is left to do.
     ///
     /// @param missing the slots of the remaining members
     private record Partial(
-            Candidate joined,
+            CandidatePlan joined,
             List<JoinList.Member> remaining,
             BitSet missing,
             List<Condition> unchecked) {
@@ -31,27 +31,27 @@ final class JoinOrder {
         }
     }
 
-    JoinOrder(Planner planner, JoinList list, Goal goal) {
+    JoinOrder(Planner planner, JoinList list, WantedOrder goal) {
         this.planner = planner;
         this.methods = new JoinMethods(planner);
         this.list = list;
         this.goal = goal;
     }
 
-    Candidate plan() {
+    CandidatePlan plan() {
         List<Condition> conditions = new ArrayList<>(list.conditions());
         List<Condition> last = Condition.take(conditions, Condition::isVolatile);
         List<Condition> once =
                 Condition.take(
                         conditions, condition -> !condition.slots().intersects(list.slots()));
-        Candidate best = bestOrder(conditions).filter(last);
+        CandidatePlan best = bestOrder(conditions).filter(last);
         return once.isEmpty()
                 ? best
                 : best.with(new OneTimeFilter(best.operator(), Condition.expressions(once)));
     }
 
-    private Candidate bestOrder(List<Condition> conditions) {
-        Candidate best = complete(start(0, conditions));
+    private CandidatePlan bestOrder(List<Condition> conditions) {
+        CandidatePlan best = complete(start(0, conditions));
         for (int i = 1; i < Math.min(list.members().size(), MAX_FIRST_MEMBERS); i++) {
             JoinList.Member member = list.members().get(i);
             if (!member.outer() && member.needs().isEmpty() && planner.comparesCandidates()) {
@@ -72,16 +72,16 @@ final class JoinOrder {
                 goal.order().stream()
                         .allMatch(key ->
                                 SlotSets.isSubset(Expressions.slots(key.value()), source.slots()));
-        Candidate first = methods.first(source, ready, canSort ? goal : Goal.ALL_ROWS);
+        CandidatePlan first = methods.first(source, ready, canSort ? goal : WantedOrder.ALL_ROWS);
         return new Partial(
-                new Candidate(
+                new CandidatePlan(
                         first.operator(), first.rows(), first.cost(), canSort && first.sorted()),
                 remaining,
                 missing,
                 unchecked);
     }
 
-    private Candidate complete(Partial start) {
+    private CandidatePlan complete(Partial start) {
         Partial partial = start;
         while (!partial.remaining().isEmpty()) {
             partial = cheapestExtension(partial);
@@ -109,7 +109,7 @@ final class JoinOrder {
         List<Condition> ready =
                 Condition.take(unchecked, condition -> !condition.slots().intersects(missing));
         BitSet leftSlots = SlotSets.difference(list.slots(), partial.missing());
-        Candidate joined =
+        CandidatePlan joined =
                 methods.join(
                         partial.joined(),
                         leftSlots,

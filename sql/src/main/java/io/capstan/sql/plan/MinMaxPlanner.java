@@ -6,7 +6,7 @@ import io.capstan.sql.execution.FirstRows;
 import io.capstan.sql.execution.Operator;
 import io.capstan.sql.execution.Ordering;
 import io.capstan.sql.expression.Constant;
-import io.capstan.sql.expression.Logic;
+import io.capstan.sql.expression.LogicalExpression;
 import io.capstan.sql.expression.SlotValue;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,7 +16,7 @@ import java.util.Optional;
 /// needs just one row from an end of its index, and the rows of the others do not change its
 /// result.
 record MinMaxPlanner(Planner planner, LogicalQuery query, List<Condition> where) {
-    Optional<Candidate> plan() {
+    Optional<CandidatePlan> plan() {
         LogicalQuery.Grouping grouping = query.grouping();
         if (grouping == null
                 || !grouping.keys().isEmpty()
@@ -33,7 +33,7 @@ record MinMaxPlanner(Planner planner, LogicalQuery query, List<Condition> where)
             ends.add(end.get());
         }
         return Optional.of(
-                new Candidate(
+                new CandidatePlan(
                         new FirstRows(ends),
                         Costs.FEW_ROWS,
                         ends.size() * Costs.ROUND_TRIP,
@@ -47,13 +47,16 @@ record MinMaxPlanner(Planner planner, LogicalQuery query, List<Condition> where)
                 || !(call.arguments().getFirst() instanceof SlotValue column)) {
             return Optional.empty();
         }
-        Candidate rows =
+        CandidatePlan rows =
                 planner.planFrom(
                         query.from(),
                         where,
-                        new Goal(List.of(new Ordering(column, isMax, isMax)), 1));
+                        new WantedOrder(List.of(new Ordering(column, isMax, isMax)), 1));
         return rows.sorted()
-                ? Optional.of(Filter.of(rows.operator(), List.of(new Logic.Is(column, null, true))))
+                ? Optional.of(
+                        Filter.of(
+                                rows.operator(),
+                                List.of(new LogicalExpression.Is(column, null, true))))
                 : Optional.empty();
     }
 }

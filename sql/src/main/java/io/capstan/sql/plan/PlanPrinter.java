@@ -1,12 +1,12 @@
 package io.capstan.sql.plan;
 
-import io.capstan.sql.execution.Description;
+import io.capstan.sql.execution.ExplainDescription;
 import io.capstan.sql.execution.Operator;
 import io.capstan.sql.execution.Subquery;
 import io.capstan.sql.expression.Execution;
+import io.capstan.sql.expression.ExecutionStatistics;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.Expressions;
-import io.capstan.sql.expression.Statistics;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -17,9 +17,9 @@ public final class PlanPrinter {
 
     private final List<String> lines = new ArrayList<>();
     private final List<Operator> printed = new ArrayList<>();
-    private final @Nullable Statistics statistics;
+    private final @Nullable ExecutionStatistics statistics;
 
-    private PlanPrinter(@Nullable Statistics statistics) {
+    private PlanPrinter(@Nullable ExecutionStatistics statistics) {
         this.statistics = statistics;
     }
 
@@ -31,7 +31,7 @@ public final class PlanPrinter {
 
     private void printOperator(Operator operator, String prefix) {
         printed.add(operator);
-        Description description = operator.describe();
+        ExplainDescription description = operator.describe();
         lines.add(
                 prefix
                         + description.title()

@@ -2,7 +2,7 @@ package io.capstan.sql.plan;
 
 import io.capstan.sql.execution.Distinct;
 import io.capstan.sql.execution.Operator;
-import io.capstan.sql.execution.Scan;
+import io.capstan.sql.execution.SourceOperator;
 import io.capstan.sql.execution.TableColumns;
 import io.capstan.sql.expression.SlotList;
 import io.capstan.sql.relation.Index;
@@ -21,17 +21,17 @@ public final class Planner {
     /// grows exponentially with nested views, and takes the first that works.
     private static final int MAX_COMPARED_CANDIDATES = 5_000;
 
-    private final Slots slots;
+    private final SlotAllocator slots;
     private final Runnable interruptCheck;
     private int candidates;
 
-    public Planner(Slots slots, Runnable interruptCheck) {
+    public Planner(SlotAllocator slots, Runnable interruptCheck) {
         this.slots = slots;
         this.interruptCheck = interruptCheck;
     }
 
-    public Candidate plan(LogicalQuery query) {
-        return new SelectPlanner(this, query).plan(List.of(), Goal.ALL_ROWS);
+    public CandidatePlan plan(LogicalQuery query) {
+        return new SelectPlanner(this, query).plan(List.of(), WantedOrder.ALL_ROWS);
     }
 
     /// Plans the rows that UPDATE or DELETE changes in `target`, which is part of `from`.
@@ -42,13 +42,13 @@ public final class Planner {
                         from,
                         where,
                         List.of(new LogicalQuery.TableLock(target, RowLock.FOR_WRITE)));
-        Operator locked = locking.forWrite(planFrom(from, where, Goal.ALL_ROWS).operator());
+        Operator locked = locking.forWrite(planFrom(from, where, WantedOrder.ALL_ROWS).operator());
         return from instanceof Source.Stored
                 ? locked
                 : new Distinct(locked, target.primaryKey(), slots.allocate());
     }
 
-    Slots slots() {
+    SlotAllocator slots() {
         return slots;
     }
 
@@ -56,13 +56,13 @@ public final class Planner {
         return candidates < MAX_COMPARED_CANDIDATES;
     }
 
-    Candidate planFrom(Source from, List<Condition> conditions, Goal goal) {
+    CandidatePlan planFrom(Source from, List<Condition> conditions, WantedOrder goal) {
         return new JoinOrder(this, JoinList.of(from, conditions), goal).plan();
     }
 
     /// Plans one pass over the rows of `source` for which `conditions` hold. They may read slots
     /// outside the source, which stay the same during the pass.
-    Candidate planSource(Source source, List<Condition> conditions, Goal goal) {
+    CandidatePlan planSource(Source source, List<Condition> conditions, WantedOrder goal) {
         if (candidates++ > 0) {
             interruptCheck.run();
         }
@@ -70,7 +70,7 @@ public final class Planner {
             case Source.Stored stored -> planTable(stored, conditions, goal);
             case Source.Derived derived -> planDerived(derived, conditions, goal);
             case Source.Fixed fixed ->
-                    new Candidate(fixed.operator(), fixed.rows(), fixed.rows(), false)
+                    new CandidatePlan(fixed.operator(), fixed.rows(), fixed.rows(), false)
                             .filter(conditions);
             case Source.Join join when join.kind() == Source.JoinKind.FULL ->
                     new JoinMethods(this).fullJoin(join).filter(conditions);
@@ -78,14 +78,15 @@ public final class Planner {
         };
     }
 
-    private Candidate planTable(Source.Stored source, List<Condition> conditions, Goal goal) {
+    private CandidatePlan planTable(
+            Source.Stored source, List<Condition> conditions, WantedOrder goal) {
         TableColumns table = columnsOf(source);
         // A cached plan outlives the time when a table was small.
         double rows =
                 (double) Math.max(source.table().estimatedRows(), Table.DEFAULT_ESTIMATED_ROWS);
-        Candidate best = null;
+        CandidatePlan best = null;
         for (Index index : indexesFor(source.table(), goal)) {
-            Optional<Candidate> candidate =
+            Optional<CandidatePlan> candidate =
                     new IndexMatch(source, table, index, conditions).candidate(rows, goal);
             if (candidate.isPresent()) {
                 best = goal.cheaper(best, candidate.get());
@@ -93,12 +94,16 @@ public final class Planner {
         }
         return best != null
                 ? best
-                : new Candidate(new Scan.OfTable(table), rows, Costs.ROUND_TRIP + rows, false)
+                : new CandidatePlan(
+                                new SourceOperator.OfTable(table),
+                                rows,
+                                Costs.ROUND_TRIP + rows,
+                                false)
                         .filter(conditions);
     }
 
     /// Reading backwards takes more round trips, so it pays only for a query that stops early.
-    private static List<Index> indexesFor(Table table, Goal goal) {
+    private static List<Index> indexesFor(Table table, WantedOrder goal) {
         if (goal.order().isEmpty() || Double.isInfinite(goal.rows())) {
             return table.indexes();
         }
@@ -116,7 +121,8 @@ public final class Planner {
                 source.table(), source.alias(), SlotList.of(source.columns()), used);
     }
 
-    private Candidate planDerived(Source.Derived source, List<Condition> conditions, Goal goal) {
+    private CandidatePlan planDerived(
+            Source.Derived source, List<Condition> conditions, WantedOrder goal) {
         LogicalQuery query = source.query();
         BitSet computed = SlotSets.difference(source.slots(), query.from().slots());
         List<Condition> outside = new ArrayList<>(conditions);

@@ -9,7 +9,7 @@ import io.capstan.sql.expression.Constant;
 import io.capstan.sql.expression.Conversion;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.Expressions;
-import io.capstan.sql.expression.Logic;
+import io.capstan.sql.expression.LogicalExpression;
 import io.capstan.sql.expression.SlotValue;
 import io.capstan.sql.type.SqlType;
 import java.util.ArrayList;
@@ -68,12 +68,12 @@ final class Restrictions {
             addComparison(comparison, condition);
         } else if (expression instanceof ArrayComparison any && isMembership(any)) {
             addEquality(new KeyValues.AnyOf(any.array()), condition, true);
-        } else if (expression instanceof Logic.Is test
+        } else if (expression instanceof LogicalExpression.Is test
                 && test.expected() == null
                 && !test.negated()
                 && isColumn(test.operand())) {
             addEquality(new KeyValues.Null(), condition, true);
-        } else if (expression instanceof Logic.Or or) {
+        } else if (expression instanceof LogicalExpression.Or or) {
             addAlternatives(or, condition);
         } else if (expression instanceof Call like
                 && like.isInfix("~~")
@@ -103,7 +103,7 @@ final class Restrictions {
     }
 
     /// Finds the values of `a` in `a = 1 OR (a = 2 AND b = 3)`.
-    private void addAlternatives(Logic.Or or, Condition condition) {
+    private void addAlternatives(LogicalExpression.Or or, Condition condition) {
         List<Expression> values = new ArrayList<>();
         for (Expression alternative : or.operands()) {
             Expression value = requiredValue(alternative);
@@ -120,7 +120,9 @@ final class Restrictions {
 
     private @Nullable Expression requiredValue(Expression alternative) {
         for (Expression part :
-                alternative instanceof Logic.And ? alternative.operands() : List.of(alternative)) {
+                alternative instanceof LogicalExpression.And
+                        ? alternative.operands()
+                        : List.of(alternative)) {
             Comparison comparison = comparison(part);
             if (comparison != null && comparison.operator().equals("=")) {
                 return comparison.value();
@@ -149,7 +151,7 @@ final class Restrictions {
         if (isColumn(expression)) {
             return new Comparison("=", Constant.TRUE);
         }
-        if (expression instanceof Logic.Not not && isColumn(not.operand())) {
+        if (expression instanceof LogicalExpression.Not not && isColumn(not.operand())) {
             return new Comparison("=", new Constant(false, SqlType.BOOL));
         }
         if (!(expression instanceof Call call) || !COMPARISONS.contains(call.function().name())) {

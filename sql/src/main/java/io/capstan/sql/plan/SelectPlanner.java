@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 /// functions, sorting, locks, the select list and the limit.
 final class SelectPlanner {
     private final Planner planner;
-    private final Slots slots;
+    private final SlotAllocator slots;
     private final LogicalQuery query;
 
     /// The slots that the operators so far write.
@@ -38,15 +38,16 @@ final class SelectPlanner {
     }
 
     /// Plans the query with further conditions and a goal, both from the query around it.
-    Candidate plan(List<Condition> pushedDown, Goal outerGoal) {
+    CandidatePlan plan(List<Condition> pushedDown, WantedOrder outerGoal) {
         List<Condition> where = new ArrayList<>(query.where());
         where.addAll(pushedDown);
         boolean keepsOrder =
                 query.grouping() == null && query.windows().isEmpty() && query.setCalls().isEmpty();
         boolean servesOuterGoal =
                 keepsOrder && query.order().isEmpty() && query.acceptsConditions();
-        Goal ownGoal = keepsOrder ? new Goal(query.order(), limitRows()) : Goal.ALL_ROWS;
-        Candidate from =
+        WantedOrder ownGoal =
+                keepsOrder ? new WantedOrder(query.order(), limitRows()) : WantedOrder.ALL_ROWS;
+        CandidatePlan from =
                 new MinMaxPlanner(planner, query, where)
                         .plan()
                         .orElseGet(() ->
@@ -66,7 +67,7 @@ final class SelectPlanner {
             rows = new Limit(rows, query.limit());
         }
         double cost = from.cost() * ownGoal.fractionOf(from);
-        return new Candidate(rows, resultRows(from), cost, servesOuterGoal && from.sorted());
+        return new CandidatePlan(rows, resultRows(from), cost, servesOuterGoal && from.sorted());
     }
 
     private double limitRows() {
@@ -79,7 +80,7 @@ final class SelectPlanner {
                 : Costs.UNKNOWN_COUNT;
     }
 
-    private double resultRows(Candidate from) {
+    private double resultRows(CandidatePlan from) {
         double rows =
                 query.grouping() != null && query.grouping().keys().isEmpty() ? 1 : from.rows();
         return Math.min(

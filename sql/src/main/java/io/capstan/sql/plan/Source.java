@@ -2,7 +2,7 @@ package io.capstan.sql.plan;
 
 import io.capstan.sql.execution.Compute;
 import io.capstan.sql.execution.Operator;
-import io.capstan.sql.execution.Scan;
+import io.capstan.sql.execution.SourceOperator;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.SlotValue;
 import io.capstan.sql.relation.Table;
@@ -66,7 +66,7 @@ public sealed interface Source {
     }
 
     static Source oneRow() {
-        return new Fixed(Scan.oneRow(), 1, new BitSet(), new BitSet());
+        return new Fixed(SourceOperator.oneRow(), 1, new BitSet(), new BitSet());
     }
 
     static Source join(JoinKind kind, Source left, Source right, Expression condition) {

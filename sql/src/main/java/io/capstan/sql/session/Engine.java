@@ -1,7 +1,7 @@
 package io.capstan.sql.session;
 
 import io.capstan.sql.access.AccessPolicy;
-import io.capstan.sql.api.SessionRequest;
+import io.capstan.sql.api.OpenSessionRequest;
 import io.capstan.sql.api.SqlClient;
 import io.capstan.sql.api.SqlSession;
 import io.capstan.sql.error.SqlErrors;
@@ -26,14 +26,14 @@ public final class Engine {
     }
 
     /// Opens a session that reaches its data through `store`.
-    public SqlSession open(KvDatabase store, SessionRequest request, SqlClient client) {
+    public SqlSession open(KvDatabase store, OpenSessionRequest request, SqlClient client) {
         return open(store, request, client, Optional.empty());
     }
 
     /// With a `policy`, the session can do only what that allows.
     public SqlSession open(
             KvDatabase store,
-            SessionRequest request,
+            OpenSessionRequest request,
             SqlClient client,
             Optional<AccessPolicy> policy) {
         StoreErrors.run(() -> requireDatabase(store, request.database()));

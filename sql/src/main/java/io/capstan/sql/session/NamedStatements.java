@@ -40,7 +40,7 @@ record NamedStatements(Session session) {
                 prepare.parameterTypes().stream()
                         .map(type -> TypeResolver.resolve(type).withoutTypmod())
                         .toList();
-        Prepared prepared = Prepared.of(session, prepare.statement(), types);
+        PlannedStatement prepared = PlannedStatement.of(session, prepare.statement(), types);
         var _ = prepared.columns(); // fixes the result type
         statements.put(prepare.name(), prepared);
     }
@@ -55,7 +55,7 @@ record NamedStatements(Session session) {
     Plan plan(Command.Execute execute, Function<RowPlan, Plan> use) {
         PreparedStatement found = session.preparedStatements().get(execute.name());
         if (found == null) throw undefined(execute.name());
-        if (!(found instanceof Prepared prepared
+        if (!(found instanceof PlannedStatement prepared
                 && prepared.currentPlan() instanceof RowPlan named))
             throw SqlException.unsupported("EXECUTE of a utility statement");
         Plan plan = use.apply(named);

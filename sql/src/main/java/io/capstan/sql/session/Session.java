@@ -94,13 +94,13 @@ final class Session implements SqlSession {
     private record Parsed(Session session, Statement statement) implements ParsedStatement {
         @Override
         public PreparedStatement prepare(List<Integer> parameterOids) {
-            return Prepared.of(
+            return PlannedStatement.of(
                     session, statement, parameterOids.stream().map(Parsed::type).toList());
         }
 
         @Override
         public PreparedStatement prepareOnce() {
-            return Prepared.of(session, statement, null);
+            return PlannedStatement.of(session, statement, null);
         }
 
         private static SqlType type(int oid) {

@@ -4,7 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.access.Privilege;
 import io.capstan.sql.access.AccessPolicy;
 import io.capstan.sql.access.SessionAccess;
-import io.capstan.sql.api.SessionRequest;
+import io.capstan.sql.api.OpenSessionRequest;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.function.FunctionCatalog;
@@ -52,7 +52,7 @@ final class SessionContext implements WriteContext {
     private boolean restartable;
 
     SessionContext(
-            SessionRequest request,
+            OpenSessionRequest request,
             Environment environment,
             Database database,
             Settings settings,

@@ -2,7 +2,7 @@ package io.capstan.sql.session;
 
 import io.capstan.core.access.Privilege;
 import io.capstan.core.access.Roles;
-import io.capstan.sql.api.SessionRequest;
+import io.capstan.sql.api.OpenSessionRequest;
 import io.capstan.sql.function.FunctionCatalog;
 import io.capstan.sql.function.FunctionContext;
 import io.capstan.sql.schema.Catalog;
@@ -21,10 +21,10 @@ import java.util.TreeSet;
 /// The session as functions, casts and system tables see it.
 final class SessionValues implements FunctionContext, SystemSession {
     private final SessionContext context;
-    private final SessionRequest request;
+    private final OpenSessionRequest request;
     private final Environment environment;
 
-    SessionValues(SessionContext context, SessionRequest request, Environment environment) {
+    SessionValues(SessionContext context, OpenSessionRequest request, Environment environment) {
         this.context = context;
         this.request = request;
         this.environment = environment;

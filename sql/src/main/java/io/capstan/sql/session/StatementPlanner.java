@@ -67,9 +67,9 @@ record StatementPlanner(Session session, @Nullable List<SqlType> parameterTypes)
             case Command.CopyTo copy ->
                     new CopyCommands(session).planCopyOut(rowPlan(copy.source()), copy.options());
             case Command.Vacuum vacuum ->
-                    action("VACUUM", () -> new Maintenance(context).vacuum(vacuum));
+                    action("VACUUM", () -> new VacuumCommands(context).vacuum(vacuum));
             case Command.Analyze analyze ->
-                    action("ANALYZE", () -> new Maintenance(context).analyze(analyze));
+                    action("ANALYZE", () -> new VacuumCommands(context).analyze(analyze));
             case Command.DeclareCursor declare -> declare(declare, rowPlan(declare.query()));
             case Command.Fetch fetch ->
                     new Plan.Described(
@@ -131,7 +131,7 @@ record StatementPlanner(Session session, @Nullable List<SqlType> parameterTypes)
     }
 
     private Plan explain(Command.Explain explain) {
-        var explanation = new Explanation(session.context(), explain.options());
+        var explanation = new ExplainCommand(session.context(), explain.options());
         Statement statement = explain.statement();
         if (statement instanceof Command.Execute execute)
             return new NamedStatements(session).plan(execute, explanation::of);

@@ -8,13 +8,14 @@ import org.jspecify.annotations.Nullable;
 
 /// One run of a prepared statement.
 final class StatementPortal implements Portal {
-    private final Prepared statement;
+    private final PlannedStatement statement;
     private final @Nullable Object[] parameters;
     private final SessionContext context;
     private @Nullable StatementResult result;
     private boolean lastBeforeSync;
 
-    StatementPortal(Prepared statement, @Nullable Object[] parameters, SessionContext context) {
+    StatementPortal(
+            PlannedStatement statement, @Nullable Object[] parameters, SessionContext context) {
         this.statement = statement;
         this.parameters = parameters;
         this.context = context;

@@ -1,8 +1,8 @@
 /// A client's session: its transactions, prepared statements, portals and settings. It implements
 /// `sql.api` over the port `sql.store`. Start with [io.capstan.sql.session.Engine].
 ///
-/// A statement goes from `Prepared`, which caches its `Plan`, through `StatementRunner`, which
-/// gives it a transaction and repeats it after a conflict, to a `StatementResult`.
+/// A statement goes from `PlannedStatement`, which caches its `Plan`, through `StatementRunner`,
+/// which gives it a transaction and repeats it after a conflict, to a `StatementResult`.
 @NullMarked
 package io.capstan.sql.session;
 

@@ -1,10 +1,10 @@
 package io.capstan.sql.session;
 
+import io.capstan.sql.api.OpenSessionRequest;
 import io.capstan.sql.api.ParsedStatement;
 import io.capstan.sql.api.Portal;
 import io.capstan.sql.api.PreparedStatement;
 import io.capstan.sql.api.ResultColumn;
-import io.capstan.sql.api.SessionRequest;
 import io.capstan.sql.api.SqlEngine;
 import io.capstan.sql.api.SqlSession;
 import io.capstan.sql.error.Notice;
@@ -76,7 +76,8 @@ public final class TestDatabase {
         this.environment = environment;
         this.engine = new Engine(environment);
         this.session =
-                engine.open(store, new SessionRequest("capstan", database, Map.of(), 1), client);
+                engine.open(
+                        store, new OpenSessionRequest("capstan", database, Map.of(), 1), client);
     }
 
     /// Another session on the same data. As on another node, it shares no cached catalog.

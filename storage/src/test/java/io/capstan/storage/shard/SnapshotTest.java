@@ -28,7 +28,7 @@ final class SnapshotTest {
     private final MemoryStore from = new MemoryStore();
     private final MemoryStore to = new MemoryStore();
     private final ShardStore leader = ShardFixtures.create(from, Partitioning.HASH);
-    private final SnapshotReader source = new SnapshotReader(from, OPTIONS);
+    private final SnapshotChunkReader source = new SnapshotChunkReader(from, OPTIONS);
 
     private void fill(int rows) {
         long first = leader.appliedIndex() + 1;

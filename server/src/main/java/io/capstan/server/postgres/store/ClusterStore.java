@@ -120,10 +120,10 @@ public final class ClusterStore implements KvDatabase {
                                 .page(
                                         scan.from(),
                                         scan.to(),
-                                        Pages.limit(scan),
-                                        Pages.start(scan),
+                                        ScanConversions.limit(scan),
+                                        ScanConversions.start(scan),
                                         at(level)));
-        return Pages.of(page.rows(), page.more());
+        return ScanConversions.of(page.rows(), page.more());
     }
 
     @Override

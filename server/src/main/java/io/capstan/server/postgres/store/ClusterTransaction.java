@@ -27,7 +27,7 @@ final class ClusterTransaction implements KvTransaction {
     private final Transaction transaction;
     private final Keyspaces keyspaces;
     private final StepWaiter waiter;
-    private final Expectations expectations;
+    private final ExpectedRowChecks expectations;
     private final List<Savepoint> savepoints = new ArrayList<>();
     private final Runnable onWrite;
     private boolean needsNewSavepoint = true;
@@ -43,7 +43,7 @@ final class ClusterTransaction implements KvTransaction {
         this.transaction = transaction;
         this.keyspaces = keyspaces;
         waiter = new StepWaiter(transaction, limit);
-        expectations = new Expectations(transaction, isolation, keyspaces, waiter);
+        expectations = new ExpectedRowChecks(transaction, isolation, keyspaces, waiter);
         // Otherwise each read under READ COMMITTED would have a snapshot of its own.
         transaction.beginStatement();
     }
@@ -74,9 +74,9 @@ final class ClusterTransaction implements KvTransaction {
                                                 table,
                                                 scan.from(),
                                                 scan.to(),
-                                                Pages.limit(scan),
-                                                Pages.start(scan))));
-        return Pages.of(page.rows(), page.more());
+                                                ScanConversions.limit(scan),
+                                                ScanConversions.start(scan))));
+        return ScanConversions.of(page.rows(), page.more());
     }
 
     @Override
@@ -89,9 +89,9 @@ final class ClusterTransaction implements KvTransaction {
                                         table,
                                         scan.from(),
                                         scan.to(),
-                                        Pages.limit(scan),
-                                        Pages.start(scan)));
-        return Pages.of(page.rows(), page.more());
+                                        ScanConversions.limit(scan),
+                                        ScanConversions.start(scan)));
+        return ScanConversions.of(page.rows(), page.more());
     }
 
     @Override

@@ -46,37 +46,48 @@ public final class Aggregates {
                         "timestamptz",
                         "interval",
                         "anyarray");
-        ordered.aggregate("min(T) T", Fold.of(Object.class, (min, a) -> extreme(min, a, -1)));
-        ordered.aggregate("max(T) T", Fold.of(Object.class, (max, a) -> extreme(max, a, 1)));
+        ordered.aggregate(
+                "min(T) T", FoldingAggregate.of(Object.class, (min, a) -> extreme(min, a, -1)));
+        ordered.aggregate(
+                "max(T) T", FoldingAggregate.of(Object.class, (max, a) -> extreme(max, a, 1)));
         registry.aggregate(
-                "bool_and(bool) bool", Fold.of(Boolean.class, (all, a) -> all && a.bool(0)));
+                "bool_and(bool) bool",
+                FoldingAggregate.of(Boolean.class, (all, a) -> all && a.bool(0)));
         registry.aggregate(
-                "bool_or(bool) bool", Fold.of(Boolean.class, (any, a) -> any || a.bool(0)));
+                "bool_or(bool) bool",
+                FoldingAggregate.of(Boolean.class, (any, a) -> any || a.bool(0)));
         registry.alias("every", "bool_and");
         FunctionRegistry integers = registry.forTypes("int2", "int4", "int8");
-        integers.aggregate("bit_and(T) T", Fold.of(Long.class, (bits, a) -> bits & a.int8(0)));
-        integers.aggregate("bit_or(T) T", Fold.of(Long.class, (bits, a) -> bits | a.int8(0)));
-        integers.aggregate("bit_xor(T) T", Fold.of(Long.class, (bits, a) -> bits ^ a.int8(0)));
+        integers.aggregate(
+                "bit_and(T) T", FoldingAggregate.of(Long.class, (bits, a) -> bits & a.int8(0)));
+        integers.aggregate(
+                "bit_or(T) T", FoldingAggregate.of(Long.class, (bits, a) -> bits | a.int8(0)));
+        integers.aggregate(
+                "bit_xor(T) T", FoldingAggregate.of(Long.class, (bits, a) -> bits ^ a.int8(0)));
         registerSums(registry);
         Variances.register(registry);
         CollectingAggregates.register(registry.acceptingNulls());
     }
 
     private static void registerSums(FunctionRegistry registry) {
-        Fold<Number> exact =
-                Fold.of(
+        FoldingAggregate<Number> exact =
+                FoldingAggregate.of(
                         Number.class,
                         (sum, a) -> Numerics.add(Numerics.of(sum), Numerics.of(a.number(0))));
-        Fold<Number> floats =
-                Fold.of(Number.class, (sum, a) -> Floats.add(sum.doubleValue(), a.float8(0)));
-        Fold<Interval> intervals = Fold.of(Interval.class, (sum, a) -> sum.plus(a.interval(0)));
+        FoldingAggregate<Number> floats =
+                FoldingAggregate.of(
+                        Number.class, (sum, a) -> Floats.add(sum.doubleValue(), a.float8(0)));
+        FoldingAggregate<Interval> intervals =
+                FoldingAggregate.of(Interval.class, (sum, a) -> sum.plus(a.interval(0)));
         registry.forTypes("int2", "int4")
-                .aggregate("sum(T) int8", Fold.of(Long.class, (sum, a) -> sum + a.int8(0)));
+                .aggregate(
+                        "sum(T) int8",
+                        FoldingAggregate.of(Long.class, (sum, a) -> sum + a.int8(0)));
         registry.forTypes("int8", "numeric")
                 .aggregate("sum(T) numeric", exact.finishedBy((sum, _) -> Numerics.of(sum)));
         registry.aggregate(
                 "sum(float4) float4",
-                Fold.of(Float.class, (sum, a) -> Floats.toFloat(sum + a.float8(0))));
+                FoldingAggregate.of(Float.class, (sum, a) -> Floats.toFloat(sum + a.float8(0))));
         registry.aggregate("sum(float8) float8", floats);
         registry.aggregate("sum(interval) interval", intervals);
         registry.forTypes("int2", "int4", "int8", "numeric")

@@ -6,7 +6,7 @@ import io.capstan.sql.function.aggregate.Aggregates;
 import io.capstan.sql.function.aggregate.WindowFunctions;
 import io.capstan.sql.function.array.ArrayEditing;
 import io.capstan.sql.function.array.ArrayFunctions;
-import io.capstan.sql.function.array.Series;
+import io.capstan.sql.function.array.GenerateSeries;
 import io.capstan.sql.function.datetime.DateTimeFunctions;
 import io.capstan.sql.function.datetime.DateTimeOperators;
 import io.capstan.sql.function.json.JsonAccess;
@@ -49,7 +49,7 @@ public final class BuiltIns {
         JsonEditing.register(registry);
         ArrayFunctions.register(registry);
         ArrayEditing.register(registry);
-        Series.register(registry);
+        GenerateSeries.register(registry);
         Aggregates.register(registry);
         WindowFunctions.register(registry);
     }

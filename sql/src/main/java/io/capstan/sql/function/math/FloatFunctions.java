@@ -34,7 +34,7 @@ public final class FloatFunctions {
     }
 
     private static void registerPowers(FunctionRegistry registry) {
-        unary(registry, "sqrt", x -> Math.sqrt(Domains.ofRoot(x)));
+        unary(registry, "sqrt", x -> Math.sqrt(DomainChecks.ofRoot(x)));
         unary(registry, "cbrt", StrictMath::cbrt);
         registry.alias("|/", "sqrt");
         registry.alias("||/", "cbrt");
@@ -49,8 +49,8 @@ public final class FloatFunctions {
                                         StrictMath.exp(x),
                                         Double.isInfinite(x),
                                         Double.isInfinite(x)));
-        unary(registry, "ln", x -> StrictMath.log(Domains.ofLogarithm(x)));
-        unary(registry, "log10", x -> StrictMath.log10(Domains.ofLogarithm(x)));
+        unary(registry, "ln", x -> StrictMath.log(DomainChecks.ofLogarithm(x)));
+        unary(registry, "log10", x -> StrictMath.log10(DomainChecks.ofLogarithm(x)));
         registry.scalar("power(float8, float8) float8", a -> power(a.float8(0), a.float8(1)));
     }
 
@@ -73,7 +73,7 @@ public final class FloatFunctions {
     }
 
     static double power(double base, double exponent) {
-        Domains.checkPower(base, exponent, exponent == Math.rint(exponent));
+        DomainChecks.checkPower(base, exponent, exponent == Math.rint(exponent));
         if (base == 1 || (base == -1 && Double.isInfinite(exponent))) return 1;
         boolean infinite = Double.isInfinite(base) || Double.isInfinite(exponent);
         return Floats.check(StrictMath.pow(base, exponent), infinite, infinite || base == 0);

@@ -77,7 +77,7 @@ public final class NumericFunctions {
     }
 
     private static void registerPowers(FunctionRegistry registry) {
-        unary(registry, "sqrt", x -> ifFinite(Domains.ofRoot(x), Powers::sqrt));
+        unary(registry, "sqrt", x -> ifFinite(DomainChecks.ofRoot(x), Powers::sqrt));
         unary(
                 registry,
                 "exp",
@@ -85,7 +85,7 @@ public final class NumericFunctions {
                         x.equals(Double.NEGATIVE_INFINITY)
                                 ? BigDecimal.ZERO
                                 : ifFinite(x, Powers::exp));
-        unary(registry, "ln", x -> ifFinite(Domains.ofLogarithm(x), Powers::ln));
+        unary(registry, "ln", x -> ifFinite(DomainChecks.ofLogarithm(x), Powers::ln));
         unary(registry, "log10", x -> log(BigDecimal.TEN, x));
         binary(registry, "log", NumericFunctions::log);
         binary(registry, "power", NumericFunctions::power);
@@ -96,8 +96,8 @@ public final class NumericFunctions {
 
     private static Number log(Number base, Number x) {
         if (Numerics.isNaN(base) || Numerics.isNaN(x)) return Double.NaN;
-        Domains.ofLogarithm(base);
-        if (Domains.ofLogarithm(x) instanceof BigDecimal finite)
+        DomainChecks.ofLogarithm(base);
+        if (DomainChecks.ofLogarithm(x) instanceof BigDecimal finite)
             return base instanceof BigDecimal finiteBase
                     ? Powers.log(finiteBase, finite)
                     : BigDecimal.ZERO;
@@ -107,7 +107,7 @@ public final class NumericFunctions {
     private static Number power(Number base, Number exponent) {
         if (!(base instanceof BigDecimal x && exponent instanceof BigDecimal y))
             return Numerics.of(FloatFunctions.power(base.doubleValue(), exponent.doubleValue()));
-        Domains.checkPower(x, y, Powers.isInteger(y));
+        DomainChecks.checkPower(x, y, Powers.isInteger(y));
         return Powers.power(x, y);
     }
 

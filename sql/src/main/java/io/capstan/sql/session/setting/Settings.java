@@ -1,6 +1,6 @@
 package io.capstan.sql.session.setting;
 
-import io.capstan.sql.api.SessionRequest;
+import io.capstan.sql.api.OpenSessionRequest;
 import io.capstan.sql.api.SqlClient;
 import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlErrors;
@@ -35,7 +35,7 @@ public final class Settings {
     private Snapshot current;
     private boolean modesFixed;
 
-    public Settings(SessionRequest request, SqlClient client) {
+    public Settings(OpenSessionRequest request, SqlClient client) {
         this.client = client;
         Map<String, String> values = new TreeMap<>();
         request.settings()

@@ -1,7 +1,7 @@
 package io.capstan.sql.table.write;
 
 import io.capstan.core.Bytes;
-import io.capstan.sql.expression.Rows;
+import io.capstan.sql.expression.RowMarkers;
 import io.capstan.sql.schema.ForeignKey;
 import io.capstan.sql.store.KvCursor;
 import io.capstan.sql.store.KvPage;
@@ -68,7 +68,7 @@ record ReferentialAction(
 
     private @Nullable Object newValue(int part, TypeContext types) {
         if (action == ForeignKey.Action.SET_NULL) return null;
-        if (action == ForeignKey.Action.SET_DEFAULT) return Rows.DEFAULT;
+        if (action == ForeignKey.Action.SET_DEFAULT) return RowMarkers.DEFAULT;
         SqlType from = link.parent().column(link.key().parentColumns().get(part)).type();
         SqlType to = link.child().column(link.key().columns().get(part)).type();
         return Casts.find(from, to, CastContext.ASSIGNMENT)

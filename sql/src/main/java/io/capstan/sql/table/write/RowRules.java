@@ -6,7 +6,7 @@ import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.expression.Execution;
-import io.capstan.sql.expression.Rows;
+import io.capstan.sql.expression.RowMarkers;
 import io.capstan.sql.schema.ColumnDefault;
 import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.TableColumn;
@@ -34,17 +34,17 @@ public final class RowRules {
         this.execution = table.start(context);
     }
 
-    /// A row in which every value is [Rows#DEFAULT].
+    /// A row in which every value is [RowMarkers#DEFAULT].
     public @Nullable Object[] newRow() {
         @Nullable Object[] row = new Object[table.stored().width()];
-        Arrays.fill(row, Rows.DEFAULT);
+        Arrays.fill(row, RowMarkers.DEFAULT);
         return row;
     }
 
-    /// Replaces every [Rows#DEFAULT] in the row, and computes its generated columns.
+    /// Replaces every [RowMarkers#DEFAULT] in the row, and computes its generated columns.
     public void complete(@Nullable Object[] row) {
         for (int i = 0; i < row.length; i++) {
-            if (Rows.DEFAULT.equals(row[i]))
+            if (RowMarkers.DEFAULT.equals(row[i]))
                 row[i] = i < columns.size() ? defaultValue(i, row) : context.newRowId();
         }
         for (int i = 0; i < columns.size(); i++) {
@@ -132,8 +132,8 @@ public final class RowRules {
         return violations().describe(index.parts(), bound.types(), bound.values(execution, row));
     }
 
-    Violations violations() {
-        return new Violations(table.stored(), context.functions());
+    ConstraintErrors violations() {
+        return new ConstraintErrors(table.stored(), context.functions());
     }
 
     private static SqlException keyTooLong(Bytes key, IndexDefinition index) {

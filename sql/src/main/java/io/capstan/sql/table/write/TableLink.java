@@ -119,8 +119,8 @@ final class TableLink {
         return values;
     }
 
-    private static Violations violations(TableDefinition table, WriteContext context) {
-        return new Violations(
+    private static ConstraintErrors violations(TableDefinition table, WriteContext context) {
+        return new ConstraintErrors(
                 new StoredTable(context.names().catalog().schema(table.schemaOid()).name(), table),
                 context.functions());
     }

@@ -1,0 +1,22 @@
+package io.capstan.backup.store;
+
+import java.util.List;
+import java.util.Optional;
+
+/// Stores files named `FOLDER/FILE`, each small enough for memory. Failures are thrown as
+/// `BackupException`, and `toString` is the location as users write it.
+public interface BackupLocation extends AutoCloseable {
+    /// Stores the file durably. Readers see all of it or nothing.
+    void write(String name, byte[] content);
+
+    /// At most the first `maxBytes` of the file; empty if it does not exist.
+    Optional<byte[]> read(String name, int maxBytes);
+
+    /// Deletes the file if it exists. A folder ends with its last file.
+    void delete(String name);
+
+    List<String> folders();
+
+    @Override
+    default void close() {}
+}

@@ -1,0 +1,117 @@
+package io.capstan.backup.store;
+
+import io.capstan.backup.BackupException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// A directory of this machine. Only their owner can read the files that it creates.
+public record DirectoryLocation(Path root) implements BackupLocation {
+    public DirectoryLocation {
+        root = root.toAbsolutePath();
+    }
+
+    @Override
+    public void write(String name, byte[] content) {
+        Path file = root.resolve(name);
+        Path folder = parent(file);
+        try {
+            createFolder(folder);
+            Path partial = Files.createTempFile(folder, "", ".partial");
+            try {
+                sync(Files.write(partial, content));
+                Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
+            } finally {
+                Files.deleteIfExists(partial);
+            }
+            sync(folder);
+        } catch (IOException e) {
+            throw failure("write", file, e);
+        }
+    }
+
+    private static void createFolder(Path folder) throws IOException {
+        if (Files.isDirectory(folder)) return;
+        createFolder(parent(folder));
+        Files.createDirectories(folder);
+        sync(parent(folder));
+    }
+
+    private static void sync(Path path) throws IOException {
+        try (FileChannel channel = FileChannel.open(path)) {
+            channel.force(true);
+        }
+    }
+
+    @Override
+    public Optional<byte[]> read(String name, int maxBytes) {
+        try (InputStream in = Files.newInputStream(root.resolve(name))) {
+            return Optional.of(in.readNBytes(maxBytes));
+        } catch (NoSuchFileException _) {
+            return Optional.empty();
+        } catch (IOException e) {
+            throw failure("read", root.resolve(name), e);
+        }
+    }
+
+    @Override
+    public void delete(String name) {
+        Path file = root.resolve(name);
+        try {
+            Files.deleteIfExists(file);
+            Files.deleteIfExists(parent(file));
+        } catch (DirectoryNotEmptyException _) {
+            // The folder stays for its other files.
+        } catch (IOException e) {
+            throw failure("delete", file, e);
+        }
+    }
+
+    @Override
+    public List<String> folders() {
+        if (Files.notExists(root)) return List.of();
+        try (Stream<Path> entries = Files.list(root)) {
+            return entries.filter(Files::isDirectory)
+                    .map(path -> root.relativize(path).toString())
+                    .toList();
+        } catch (IOException e) {
+            throw failure("list", root, e);
+        }
+    }
+
+    private static Path parent(Path path) {
+        return Objects.requireNonNull(path.getParent());
+    }
+
+    private static BackupException failure(String action, Path path, IOException cause) {
+        String advice =
+                switch (cause) {
+                    case AccessDeniedException _ ->
+                            "permission denied; give this user access, or name another directory";
+                    case FileAlreadyExistsException _, NotDirectoryException _ ->
+                            cause.getMessage() + " is a file; name a directory";
+                    default ->
+                            cause.getMessage()
+                                    + "; make sure that the file system works and has free space,"
+                                    + " or name another target";
+                };
+        return new BackupException("cannot %s %s: %s", action, path, advice);
+    }
+
+    @Override
+    public String toString() {
+        return root.toString();
+    }
+}

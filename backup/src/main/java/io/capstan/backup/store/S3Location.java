@@ -1,0 +1,202 @@
+package io.capstan.backup.store;
+
+import io.capstan.backup.BackupException;
+import io.capstan.core.consistency.Durations;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.net.SocketTimeoutException;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
+import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
+import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
+import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
+import software.amazon.awssdk.core.exception.ApiCallAttemptTimeoutException;
+import software.amazon.awssdk.core.exception.RetryableException;
+import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
+import software.amazon.awssdk.profiles.ProfileFile;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
+import software.amazon.awssdk.services.s3.model.S3Exception;
+import software.amazon.awssdk.utils.Md5Utils;
+
+/// The objects below a prefix in a bucket: `s3://BUCKET/PREFIX`.
+public final class S3Location implements BackupLocation {
+    public static final String SCHEME = "s3://";
+
+    /// A request that fails so often, with growing pauses, ends the command.
+    private static final int MAX_ATTEMPTS = 8;
+
+    private final S3Settings settings;
+    private final String bucket;
+    private final String prefix;
+    private final S3Client s3;
+
+    public S3Location(String location, S3Settings settings) {
+        this(location, settings, MAX_ATTEMPTS);
+    }
+
+    S3Location(String location, S3Settings settings, int attempts) {
+        String[] parts = location.substring(SCHEME.length()).replaceFirst("/*$", "/").split("/", 2);
+        if (!parts[0].matches("\\w[\\w.-]*"))
+            throw new BackupException("%s names no bucket; write s3://BUCKET/PREFIX", location);
+        this.settings = settings;
+        bucket = parts[0];
+        prefix = parts[1];
+        s3 = connect(settings, attempts);
+    }
+
+    private static S3Client connect(S3Settings settings, int attempts) {
+        return S3Client.builder()
+                .endpointOverride(settings.endpoint())
+                .region(Region.of(settings.region()))
+                .credentialsProvider(StaticCredentialsProvider.create(settings.credentials()))
+                // The environment could choose the mode `auto`, which asks for instance metadata.
+                .defaultsMode(DefaultsMode.STANDARD)
+                // Many servers other than AWS's support only these forms of requests.
+                .serviceConfiguration(service ->
+                        service.pathStyleAccessEnabled(true).chunkedEncodingEnabled(false))
+                .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
+                .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
+                .httpClientBuilder(
+                        UrlConnectionHttpClient.builder().socketTimeout(settings.timeout()))
+                .overrideConfiguration(client ->
+                        client.defaultProfileFile(ProfileFile.aggregator().build())
+                                .apiCallAttemptTimeout(settings.timeout())
+                                .retryStrategy(retries -> retries.maxAttempts(attempts)))
+                .build();
+    }
+
+    @Override
+    public void write(String name, byte[] content) {
+        long stored =
+                call(
+                        "write",
+                        name,
+                        () -> {
+                            s3.putObject(
+                                    put ->
+                                            put.bucket(bucket)
+                                                    .key(prefix + name)
+                                                    .contentMD5(Md5Utils.md5AsBase64(content)),
+                                    RequestBody.fromBytes(content));
+                            return s3.headObject(head -> head.bucket(bucket).key(prefix + name))
+                                    .contentLength();
+                        });
+        if (stored != content.length)
+            throw new BackupException(
+                    "%s%s was truncated to %d of %d bytes; check the server and any proxy before"
+                            + " it",
+                    this, name, stored, content.length);
+    }
+
+    @Override
+    public Optional<byte[]> read(String name, int maxBytes) {
+        return call(
+                "read",
+                name,
+                () -> {
+                    try {
+                        return Optional.of(
+                                s3.getObject(
+                                        get -> get.bucket(bucket).key(prefix + name),
+                                        (response, in) ->
+                                                body(in, response.contentLength(), maxBytes)));
+                    } catch (NoSuchKeyException _) {
+                        return Optional.empty();
+                    }
+                });
+    }
+
+    /// A download that breaks off is repeated; it does not mean that the file is damaged.
+    private static byte[] body(InputStream in, @Nullable Long length, int maxBytes) {
+        try {
+            byte[] content = in.readNBytes(maxBytes);
+            if (length == null || content.length == Math.min(length, maxBytes)) return content;
+            throw RetryableException.create("the answer was truncated");
+        } catch (IOException e) {
+            throw RetryableException.create("the answer was truncated", e);
+        }
+    }
+
+    @Override
+    public void delete(String name) {
+        var _ =
+                call(
+                        "delete",
+                        name,
+                        () -> s3.deleteObject(delete -> delete.bucket(bucket).key(prefix + name)));
+    }
+
+    @Override
+    public List<String> folders() {
+        return call(
+                "list",
+                "",
+                () ->
+                        s3
+                                .listObjectsV2Paginator(
+                                        list -> list.bucket(bucket).prefix(prefix).delimiter("/"))
+                                .commonPrefixes()
+                                .stream()
+                                .map(folder ->
+                                        folder.prefix().substring(prefix.length()).replace("/", ""))
+                                .toList());
+    }
+
+    private <T> T call(String action, String name, Supplier<T> request) {
+        try {
+            return request.get();
+        } catch (SdkException | UncheckedIOException e) {
+            throw new BackupException(
+                    "cannot %s %s%s at %s: %s",
+                    action, this, name, settings.endpoint(), explain(e));
+        }
+    }
+
+    private String explain(RuntimeException failure) {
+        if (failure instanceof S3Exception refusal) {
+            String code = Objects.toString(refusal.awsErrorDetails().errorCode(), "");
+            return ("the server answers " + refusal.statusCode() + " " + code).strip()
+                    + "; "
+                    + remedy(refusal.statusCode(), code);
+        }
+        for (Throwable cause = failure; cause != null; cause = cause.getCause())
+            if (cause instanceof ApiCallAttemptTimeoutException
+                    || cause instanceof SocketTimeoutException)
+                return "no complete answer within "
+                        + Durations.format(settings.timeout())
+                        + "; check the server, or raise --s3-timeout";
+        return failure.getMessage() + "; check AWS_ENDPOINT_URL, the server and the network";
+    }
+
+    private static String remedy(int status, String code) {
+        if (status == 507 || code.contains("Quota"))
+            return "it is full: free space or raise the quota";
+        if (status >= 500 || status == 429)
+            return "it is overloaded or failing: try again later, or with a lower --rate";
+        return switch (status) {
+            case 401, 403 ->
+                    "check AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and their rights on the bucket";
+            case 404 -> "create the bucket, or correct its name";
+            default -> "check AWS_REGION and AWS_ENDPOINT_URL";
+        };
+    }
+
+    @Override
+    public void close() {
+        s3.close();
+    }
+
+    @Override
+    public String toString() {
+        return SCHEME + bucket + "/" + prefix;
+    }
+}

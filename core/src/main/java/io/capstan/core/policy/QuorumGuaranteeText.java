@@ -1,0 +1,132 @@
+package io.capstan.core.policy;
+
+import io.capstan.core.consistency.QuorumPolicy;
+import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.version.ConflictRule;
+import java.util.Locale;
+
+/// The guarantee card of a table with `replication=quorum`.
+final class QuorumGuaranteeText {
+    private final String table;
+    private final Guarantees guarantees;
+    private final QuorumPolicy quorum;
+    private final int replicas;
+    private final int read;
+    private final int write;
+
+    /// How many of the nodes that hold a write may be spares.
+    private final int spares;
+
+    QuorumGuaranteeText(String table, Guarantees guarantees, QuorumPolicy quorum) {
+        this.table = table;
+        this.guarantees = guarantees;
+        this.quorum = quorum;
+        replicas = guarantees.policy().replicas();
+        read = guarantees.readQuorum();
+        write = guarantees.writeQuorum();
+        spares = write - new QuorumSizes(guarantees.policy()).guaranteedHolders();
+    }
+
+    String text() {
+        return GuaranteeCard.lines(
+                headLine(),
+                readsLine(),
+                survivesLine(),
+                partitionLine(),
+                elseLine(),
+                GuaranteeCard.NO_TRANSACTIONS);
+    }
+
+    private String headLine() {
+        TablePolicy policy = guarantees.policy();
+        return String.format(
+                Locale.ROOT,
+                "%s: quorum N=%d R=%d W=%d%s, %s; %s",
+                table,
+                replicas,
+                read,
+                write,
+                quorum.sloppy() ? " sloppy" : "",
+                quorum.conflict() == ConflictRule.LWW ? "last writer wins" : "siblings",
+                GuaranteeCard.shardLayout(policy));
+    }
+
+    private String readsLine() {
+        TablePolicy policy = guarantees.policy();
+        String seen =
+                guarantees.readsMeetWrites()
+                        ? " sees every acknowledged write (R+W>N)"
+                        : spares > 0
+                                ? " may miss acknowledged writes (sloppy: spares may have them)"
+                                : " may miss acknowledged writes (R+W<=N)";
+        return policy.consistency()
+                + seen
+                + "; a request may ask for any level but linearizable"
+                + policy.floor().map(least -> ", never below " + least).orElse("");
+    }
+
+    private String survivesLine() {
+        if (replicas == 1) return "no replica failure: there is only one copy";
+        if (spares > 0)
+            return String.format(
+                    Locale.ROOT,
+                    "%d of %d replicas down for writes, with %s in their place; %d down for reads",
+                    guarantees.writeFaultTolerance(),
+                    replicas,
+                    spareNodes(),
+                    guarantees.readFaultTolerance());
+        if (guarantees.writeFaultTolerance() == guarantees.readFaultTolerance())
+            return String.format(
+                    Locale.ROOT,
+                    "%d of %d replicas down, for reads and writes",
+                    guarantees.writeFaultTolerance(),
+                    replicas);
+        return String.format(
+                Locale.ROOT,
+                "%d of %d replicas down for writes, %d down for reads",
+                guarantees.writeFaultTolerance(),
+                replicas,
+                guarantees.readFaultTolerance());
+    }
+
+    private String partitionLine() {
+        if (replicas == 1) return "answers only on the side that has the one copy";
+        return sides()
+                + (quorum.conflict() == ConflictRule.LWW
+                        ? "; of two concurrent writes to one row one is LOST"
+                        : "; concurrent writes to one row are both kept");
+    }
+
+    private String sides() {
+        if (read == 1 && write == 1) return "answers on every side that holds a replica";
+        return spares == 0
+                ? String.format(
+                        Locale.ROOT,
+                        "a side reads with %d and writes with %d of %d replicas",
+                        read,
+                        write,
+                        replicas)
+                : String.format(
+                        Locale.ROOT,
+                        "a side reads with %d of %d replicas, and writes with %d and %s",
+                        read,
+                        replicas,
+                        write - spares,
+                        spareNodes());
+    }
+
+    private String spareNodes() {
+        return spares == 1 ? "another node" : spares + " other nodes";
+    }
+
+    private String elseLine() {
+        return String.format(
+                Locale.ROOT,
+                "a write waits for %d of %d replicas, a read for %d%s (%s)",
+                write,
+                replicas,
+                read,
+                guarantees.readsMeetWrites() ? "" : ": low latency, stale reads possible",
+                guarantees.pacelc());
+    }
+}

@@ -1,0 +1,28 @@
+package io.capstan.server.postgres.store;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.request.Query;
+import io.capstan.core.request.Row;
+import io.capstan.sql.store.KvPage;
+import io.capstan.sql.store.KvScan;
+import java.util.List;
+import java.util.Objects;
+
+/// Converts scans and their pages between the engine's form and the client's.
+final class ScanConversions {
+    private ScanConversions() {}
+
+    static int limit(KvScan scan) {
+        return Math.min(scan.limit(), Query.MAX_ROWS);
+    }
+
+    static Bytes start(KvScan scan) {
+        return Objects.requireNonNullElse(scan.continuation(), Bytes.EMPTY);
+    }
+
+    static KvPage of(List<Row> rows, Bytes more) {
+        return new KvPage(
+                rows.stream().map(row -> new KvPage.Entry(row.key(), row.value())).toList(),
+                more.isEmpty() ? null : more);
+    }
+}

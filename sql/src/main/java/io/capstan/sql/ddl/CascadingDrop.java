@@ -1,0 +1,187 @@
+package io.capstan.sql.ddl;
+
+import io.capstan.sql.error.Notice;
+import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.parser.Identifiers;
+import io.capstan.sql.schema.Catalog;
+import io.capstan.sql.schema.CheckConstraint;
+import io.capstan.sql.schema.ColumnDefault;
+import io.capstan.sql.schema.ForeignKey;
+import io.capstan.sql.schema.IndexDefinition;
+import io.capstan.sql.schema.RelationDefinition;
+import io.capstan.sql.schema.SchemaDefinition;
+import io.capstan.sql.schema.SequenceDefinition;
+import io.capstan.sql.schema.TableColumn;
+import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.schema.ViewDefinition;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// Removes objects together with everything that depends on them. At the end it fails the statement
+/// if there were such dependents and CASCADE was not given.
+final class CascadingDrop {
+    private record Dependent(String object, String dependsOn) {}
+
+    private final SchemaEdit edit;
+    private final List<Dependent> dependents = new ArrayList<>();
+
+    CascadingDrop(SchemaEdit edit) {
+        this.edit = edit;
+    }
+
+    /// `target` describes what the statement names; null if it names several objects.
+    void finish(boolean cascade, @Nullable String target) {
+        if (dependents.isEmpty()) return;
+        if (!cascade) {
+            String message =
+                    target == null
+                            ? "cannot drop desired object(s) because other objects depend on them"
+                            : "cannot drop " + target + " because other objects depend on it";
+            throw new SqlException(SqlState.DEPENDENT_OBJECTS_STILL_EXIST, message)
+                    .withDetail(lines(found -> found.object() + " depends on " + found.dependsOn()))
+                    .withHint("Use DROP ... CASCADE to drop the dependent objects too.");
+        }
+        String dropped = lines(found -> "drop cascades to " + found.object());
+        edit.notice(
+                dependents.size() == 1
+                        ? Notice.of(dropped)
+                        : Notice.of("drop cascades to " + dependents.size() + " other objects")
+                                .withDetail(dropped));
+    }
+
+    private String lines(Function<Dependent, String> line) {
+        return dependents.stream().map(line).collect(Collectors.joining("\n"));
+    }
+
+    void removeSchema(SchemaDefinition schema) {
+        List<RelationDefinition> content =
+                edit.catalog().relations().stream()
+                        .filter(relation -> relation.schemaOid() == schema.oid())
+                        .filter(relation ->
+                                !(relation instanceof SequenceDefinition sequence
+                                        && sequence.owner() != null))
+                        .toList();
+        content.forEach(relation ->
+                dependents.add(new Dependent(describe(relation), "schema " + schema.name())));
+        removeRelations(content);
+        edit.remove(schema.oid());
+    }
+
+    /// Removes all of them first, so that they do not count as dependents of each other.
+    void removeRelations(List<? extends RelationDefinition> relations) {
+        relations.forEach(relation -> edit.remove(relation.oid()));
+        for (RelationDefinition relation : relations) {
+            switch (relation) {
+                case TableDefinition table -> {
+                    edit.requireNoDeferredChecks(table, "DROP TABLE");
+                    removeReferences(table.oid(), _ -> true, describe(table));
+                    removeRelations(edit.catalog().sequencesOf(table.oid()));
+                }
+                case SequenceDefinition sequence ->
+                        edit.catalog().tables().forEach(table -> removeDefaults(table, sequence));
+                case ViewDefinition _ -> {}
+            }
+            removeViews(new Views(edit).reading(relation.oid()), describe(relation));
+        }
+    }
+
+    void removeIndex(int tableOid, IndexDefinition index) {
+        TableDefinition rest = edit.table(tableOid).without(index.oid());
+        if (index.isPrimary())
+            removeViews(new Views(edit).brokenBy(rest), describeConstraint(rest, index.name()));
+        edit.put(rest);
+        removeReferences(
+                tableOid, key -> key.parentIndexOid() == index.oid(), "index " + index.name());
+    }
+
+    void removeColumn(TableDefinition table, TableColumn column) {
+        int number = column.number();
+        removeViews(new Views(edit).using(table, column), describe(table, column));
+        for (TableColumn generated : table.columnsGeneratedFrom(number)) {
+            dependents.add(new Dependent(describe(table, generated), describe(table, column)));
+            removeColumn(edit.table(table.oid()), generated);
+        }
+        edit.put(withoutColumn(edit.table(table.oid()), number));
+        removeReferences(
+                table.oid(), key -> key.parentColumns().contains(number), describe(table, column));
+        var owner = new SequenceDefinition.Owner(table.oid(), number);
+        removeRelations(
+                edit.catalog().sequences().stream()
+                        .filter(sequence -> owner.equals(sequence.owner()))
+                        .toList());
+    }
+
+    private static TableDefinition withoutColumn(TableDefinition table, int number) {
+        TableDefinition rest = table.withoutColumn(number);
+        for (IndexDefinition index : table.allIndexes()) {
+            if (index.uses(number)) rest = rest.without(index.oid());
+        }
+        for (CheckConstraint check : table.checks()) {
+            if (check.condition().columns().contains(number)) rest = rest.without(check.oid());
+        }
+        for (ForeignKey key : table.foreignKeys()) {
+            if (key.columns().contains(number)) rest = rest.without(key.oid());
+        }
+        return rest;
+    }
+
+    private void removeViews(List<ViewDefinition> views, String cause) {
+        views.forEach(view -> dependents.add(new Dependent(describe(view), cause)));
+        removeRelations(views);
+    }
+
+    private void removeReferences(int parentOid, Predicate<ForeignKey> affected, String cause) {
+        for (Catalog.Reference reference : edit.catalog().referencesTo(parentOid)) {
+            if (!affected.test(reference.key())) continue;
+            edit.requireNoDeferredChecks(reference.child(), "ALTER TABLE");
+            dependents.add(
+                    new Dependent(
+                            describeConstraint(reference.child(), reference.key().name()), cause));
+            edit.put(edit.table(reference.child().oid()).without(reference.key().oid()));
+        }
+    }
+
+    private void removeDefaults(TableDefinition table, SequenceDefinition sequence) {
+        for (TableColumn column : table.columns()) {
+            if (column.defaultValue() instanceof ColumnDefault.Identity identity
+                    && identity.sequenceOid() == sequence.oid())
+                throw required(describe(sequence), describe(table, column));
+            if (column.defaultValue() instanceof ColumnDefault.Value value
+                    && new SequenceCalls(edit).calls(value, sequence)) {
+                dependents.add(
+                        new Dependent(
+                                "default value for " + describe(table, column),
+                                describe(sequence)));
+                edit.put(edit.table(table.oid()).with(column.withDefault(ColumnDefault.NONE)));
+            }
+        }
+    }
+
+    /// For an object that is part of another one, so that even CASCADE cannot drop it.
+    static SqlException required(String part, String whole) {
+        return SqlErrors.of(
+                        SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
+                        "cannot drop %s because %s requires it",
+                        part,
+                        whole)
+                .withHint("You can drop " + whole + " instead.");
+    }
+
+    static String describe(RelationDefinition relation) {
+        return relation.kindName() + " " + Identifiers.quote(relation.name());
+    }
+
+    static String describe(TableDefinition table, TableColumn column) {
+        return "column " + column.name() + " of " + describe(table);
+    }
+
+    static String describeConstraint(TableDefinition table, String name) {
+        return "constraint " + name + " on " + describe(table);
+    }
+}

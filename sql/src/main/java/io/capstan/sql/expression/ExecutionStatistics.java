@@ -1,0 +1,46 @@
+package io.capstan.sql.expression;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/// What the operators of one execution did, for EXPLAIN ANALYZE.
+public final class ExecutionStatistics {
+    private final List<Counter> counters = new ArrayList<>();
+
+    /// How often one operator started, and how many rows it returned in total.
+    public static final class Counter {
+        private final Object operator;
+        private long loops;
+        private long rows;
+
+        private Counter(Object operator) {
+            this.operator = operator;
+        }
+
+        public void countLoop() {
+            loops++;
+        }
+
+        public void countRow() {
+            rows++;
+        }
+
+        /// As in PostgreSQL, the rows are an average per loop.
+        public String summary() {
+            return loops == 0
+                    ? "(never executed)"
+                    : "(actual rows=" + Math.round((double) rows / loops) + " loops=" + loops + ")";
+        }
+    }
+
+    @SuppressWarnings("ReferenceEquality") // Equal operators in two places are counted apart.
+    public Counter of(Object operator) {
+        for (Counter counter : counters) {
+            if (counter.operator == operator) {
+                return counter;
+            }
+        }
+        counters.add(new Counter(operator));
+        return counters.getLast();
+    }
+}

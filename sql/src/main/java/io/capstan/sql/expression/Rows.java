@@ -1,7 +1,0 @@
-package io.capstan.sql.expression;
-
-/// Markers that stand in a row in place of a value.
-public enum Rows {
-    /// The keyword DEFAULT in the values of INSERT or UPDATE.
-    DEFAULT
-}

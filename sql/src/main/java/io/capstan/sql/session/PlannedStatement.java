@@ -1,0 +1,181 @@
+package io.capstan.sql.session;
+
+import io.capstan.core.wire.MalformedDataException;
+import io.capstan.sql.api.Portal;
+import io.capstan.sql.api.PreparedStatement;
+import io.capstan.sql.api.ResultColumn;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.store.KvException;
+import io.capstan.sql.syntax.Command;
+import io.capstan.sql.syntax.Ddl;
+import io.capstan.sql.syntax.Statement;
+import io.capstan.sql.syntax.TransactionControl;
+import io.capstan.sql.table.CatalogNamespace;
+import io.capstan.sql.type.SqlType;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// A statement with its cached plan. It plans again when the catalog or the search path has
+/// changed. Its parameter types stay, and so do its result columns once the client has seen them.
+final class PlannedStatement implements PreparedStatement {
+    private final Session session;
+    private final SessionContext context;
+    private final Statement statement;
+    private @Nullable List<SqlType> parameterTypes;
+    private @Nullable CatalogNamespace plannedFor;
+    private @Nullable Plan plan;
+    private boolean columnsFixed;
+
+    private PlannedStatement(
+            Session session, Statement statement, @Nullable List<SqlType> declaredTypes) {
+        this.session = session;
+        this.context = session.context();
+        this.statement = statement;
+        this.parameterTypes = declaredTypes;
+    }
+
+    /// `declaredTypes` is null if the statement must have no parameters.
+    static PlannedStatement of(
+            Session session, Statement statement, @Nullable List<SqlType> declaredTypes) {
+        var prepared = new PlannedStatement(session, statement, declaredTypes);
+        prepared.requireAllowed();
+        Plan plan =
+                StatementPlanner.needsStore(statement)
+                        ? prepared.planning(prepared::firstPlan)
+                        : prepared.currentPlan();
+        if (declaredTypes != null && !prepared.executesAnother())
+            prepared.parameterTypes =
+                    plan.rowPlan().map(RowPlan::parameterTypes).orElse(declaredTypes);
+        return prepared;
+    }
+
+    @Override
+    public List<SqlType> parameterTypes() {
+        return parameterTypes == null ? List.of() : parameterTypes;
+    }
+
+    @Override
+    public Optional<List<ResultColumn>> columns() {
+        if (!columnsFixed
+                && lastPlan().columns().isPresent()
+                && lastPlan().rowPlan().filter(RowPlan::usesRelations).isPresent()) {
+            requireAllowed();
+            plan =
+                    planning(() -> {
+                        context.transaction().verifyCatalogOnce();
+                        return currentPlan();
+                    });
+        }
+        columnsFixed = true;
+        return lastPlan().columns();
+    }
+
+    @Override
+    public boolean returnsRows() {
+        return lastPlan().columns().isPresent();
+    }
+
+    @Override
+    public Portal bind(@Nullable Object[] parameters) {
+        requireAllowed();
+        return new StatementPortal(this, parameters, context);
+    }
+
+    /// `last` says that the implicit transaction ends after this statement.
+    StatementResult run(@Nullable Object[] parameters, boolean last) {
+        requireAllowed();
+        if (!StatementPlanner.needsStore(statement)) return currentPlan().run(parameters);
+        StatementRunner.Mode mode = mode(last);
+        boolean commits =
+                mode == StatementRunner.Mode.SINGLE_WRITE
+                        || mode == StatementRunner.Mode.SINGLE_SCHEMA_CHANGE;
+        StatementResult result =
+                session.runner()
+                        .run(
+                                mode,
+                                () -> {
+                                    StatementResult attempt = currentPlan().run(parameters);
+                                    if (commits) {
+                                        attempt.bufferAll(Long.MAX_VALUE);
+                                        session.runner().commitWithinStatement();
+                                    }
+                                    return attempt;
+                                });
+        columnsFixed = true;
+        return result;
+    }
+
+    private Plan firstPlan() {
+        Plan first = currentPlan();
+        boolean infersTypes =
+                first instanceof RowPlan rows
+                        && rows.usesRelations()
+                        && !rows.parameterTypes().equals(parameterTypes());
+        if (infersTypes) session.runner().verifyCatalogIfOld();
+        return first;
+    }
+
+    /// The plan for the transaction's catalog.
+    Plan currentPlan() {
+        CatalogNamespace names = context.names();
+        // A command can refer to a cursor or prepared statement that has been replaced.
+        if (plan != null && names.equals(plannedFor) && !(statement instanceof Command))
+            return plan;
+        Plan fresh = new StatementPlanner(session, parameterTypes).plan(statement);
+        if (columnsFixed && !resultShape(fresh).equals(resultShape(lastPlan())))
+            throw new SqlException(
+                    SqlState.FEATURE_NOT_SUPPORTED, "cached plan must not change result type");
+        plan = fresh;
+        plannedFor = names;
+        return fresh;
+    }
+
+    private StatementRunner.Mode mode(boolean last) {
+        TransactionState state = context.state();
+        if (!last || state.isInBlock() || state.started() != null)
+            return StatementRunner.Mode.ONE_OF_SEVERAL;
+        if (statement instanceof Ddl && !(statement instanceof Ddl.CreateTableAs))
+            return StatementRunner.Mode.SINGLE_SCHEMA_CHANGE;
+        return lastPlan().rowPlan().filter(RowPlan::onlyReads).isPresent()
+                ? StatementRunner.Mode.SINGLE_READ
+                : StatementRunner.Mode.SINGLE_WRITE;
+    }
+
+    private Plan planning(Supplier<Plan> work) {
+        context.deadline().start();
+        try {
+            return session.runner().run(StatementRunner.Mode.PLANNING, work);
+        } catch (KvException | MalformedDataException failure) {
+            throw StoreErrors.translate(failure);
+        } finally {
+            context.deadline().stop();
+        }
+    }
+
+    private Plan lastPlan() {
+        return Objects.requireNonNull(plan);
+    }
+
+    private boolean executesAnother() {
+        return (statement instanceof Command.Explain explain ? explain.statement() : statement)
+                instanceof Command.Execute;
+    }
+
+    private void requireAllowed() {
+        boolean endsFailure =
+                statement instanceof TransactionControl.Commit
+                        || statement instanceof TransactionControl.Rollback
+                        || statement instanceof TransactionControl.RollbackTo;
+        if (!endsFailure) context.state().requireNotFailed();
+    }
+
+    private static List<SqlType.Field> resultShape(Plan plan) {
+        return plan.columns().orElse(List.of()).stream()
+                .map(column -> new SqlType.Field(column.name(), column.type()))
+                .toList();
+    }
+}

@@ -1,0 +1,113 @@
+package io.capstan.storage.shard;
+
+import io.capstan.core.id.ShardId;
+import io.capstan.core.log.FetchResult;
+import io.capstan.core.log.SnapshotChunk;
+import io.capstan.core.port.KvStore;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/// Provides snapshots of a node's shards, chunk by chunk. Times come from the host's monotonic
+/// clock.
+///
+/// Invariant: at most `maxOpen` snapshots are open. Each call closes those that nobody has used for
+/// `idle`; [#nextIdleNanos] tells when the next one is due.
+public final class SnapshotChunkReader {
+    private final KvStore store;
+    private final SnapshotOptions options;
+    private final List<OpenSnapshot> open = new ArrayList<>();
+
+    public SnapshotChunkReader(KvStore store, SnapshotOptions options) {
+        this.store = store;
+        this.options = options;
+    }
+
+    /// Chunk 0 opens a new snapshot of the newest state in the store, whatever `index` is. Later
+    /// chunks belong to the snapshot at `index`.
+    public FetchResult chunk(ShardId shard, long index, int number, long nowNanos) {
+        expire(nowNanos);
+        if (number == 0) return first(shard, nowNanos);
+        return find(shard, index)
+                .flatMap(found -> found.chunk(number, nowNanos))
+                .<FetchResult>map(this::chunkResult)
+                .orElseGet(() ->
+                        new FetchResult.Missing(
+                                "chunk " + number + " of " + shard + " at " + index));
+    }
+
+    private FetchResult first(ShardId shard, long now) {
+        Optional<OpenSnapshot> taken = OpenSnapshot.open(store, shard, options.chunkBytes(), now);
+        if (taken.isEmpty()) return new FetchResult.Missing(shard + " has no state here");
+        OpenSnapshot fresh = taken.get();
+        Optional<OpenSnapshot> same = find(shard, fresh.index());
+        if (same.isPresent()) {
+            fresh.close();
+            return chunkResult(same.get().chunk(0, now).orElseThrow());
+        }
+        if (open.size() >= options.maxOpen()) closeOneFullyRead();
+        if (open.size() >= options.maxOpen()) {
+            fresh.close();
+            return new FetchResult.Missing(options.maxOpen() + " snapshots are open already");
+        }
+        open.add(fresh);
+        return chunkResult(fresh.chunk(0, now).orElseThrow());
+    }
+
+    /// Closes a completely read snapshot to make room. When many shards are sent one after another,
+    /// for example because a node is replaced, finished snapshots must not block the others until
+    /// they are idle. A receiver that still asks for one starts again.
+    private void closeOneFullyRead() {
+        open.stream()
+                .filter(OpenSnapshot::isFullyRead)
+                .min(Comparator.comparingLong(OpenSnapshot::usedAt))
+                .ifPresent(done -> {
+                    open.remove(done);
+                    done.close();
+                });
+    }
+
+    /// A snapshot stays open after its last chunk until it is idle or its place is needed, because
+    /// the receiver may ask again.
+    private FetchResult chunkResult(SnapshotChunk chunk) {
+        return new FetchResult.Chunk(chunk);
+    }
+
+    private Optional<OpenSnapshot> find(ShardId shard, long index) {
+        return open.stream()
+                .filter(each -> each.shard().equals(shard) && each.index() == index)
+                .findFirst();
+    }
+
+    /// When the next snapshot becomes idle if nobody uses it; [Long#MAX_VALUE] if none is open.
+    public long nextIdleNanos() {
+        long next = Long.MAX_VALUE;
+        for (OpenSnapshot each : open)
+            next = Math.min(next, each.usedAt() + options.idle().toNanos());
+        return next;
+    }
+
+    /// Closes idle snapshots, because an open one prevents the store from deleting old data.
+    public void expire(long nowNanos) {
+        long before = nowNanos - options.idle().toNanos();
+        open.removeIf(each -> {
+            if (each.usedAt() > before) return false;
+            each.close();
+            return true;
+        });
+    }
+
+    /// Closes all snapshots of a shard, because it was closed or replaced by an installed snapshot.
+    public void closeAllOf(ShardId shard) {
+        open.removeIf(each -> {
+            if (!each.shard().equals(shard)) return false;
+            each.close();
+            return true;
+        });
+    }
+
+    public int openCount() {
+        return open.size();
+    }
+}
