@@ -150,11 +150,13 @@ public final class DemoCommand implements Callable<Integer> {
                                         .collect(Collectors.joining(",")));
         terminal.out().flush();
         ProgramClasses.loadInBackground();
+        HeapWatchdog heap = HeapWatchdog.install("demo");
         try {
             cluster.ended().join();
             shutdown.await();
             return ExitCode.OK;
         } catch (CompletionException e) {
+            heap.exitIfOutOfMemory(e);
             Throwable cause = e.getCause() == null ? e : e.getCause();
             return failed("a node has failed: " + cause.getMessage());
         }

@@ -136,6 +136,7 @@ public final class StartCommand implements Callable<Integer> {
     private int start(Configuration configuration) {
         Shutdown shutdown = new Shutdown();
         TerminationSignals.onSignal(shutdown::signalReceived);
+        HeapWatchdog heap = HeapWatchdog.install("start");
         try {
             NodeSettings settings =
                     NodeSettingsFactory.create(configuration, disk == DiskKind.HELD, dialOverrides);
@@ -154,6 +155,7 @@ public final class StartCommand implements Callable<Integer> {
             }
             return ExitCode.OK;
         } catch (CompletionException failure) {
+            heap.exitIfOutOfMemory(failure);
             Throwable cause = failure.getCause() == null ? failure : failure.getCause();
             int code = failed("the node has failed: " + cause.getMessage());
             return cause instanceof NodeExcluded ? removedExitCode : code;
