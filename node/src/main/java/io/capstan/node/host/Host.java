@@ -53,6 +53,7 @@ public final class Host {
     private long failedSync;
     private long nextExpiryCheckNanos = Long.MAX_VALUE;
     private boolean identityDurable;
+    private boolean turnBeganWithSync;
     private long turns;
     private String stopped = "";
     private Optional<NodeExcluded> exclusion = Optional.empty();
@@ -196,6 +197,7 @@ public final class Host {
         components.snapshots.activateFlushed(components.events);
         List<Long> synced = drain(syncs);
         for (long ticket : synced) components.log.synced(ticket);
+        turnBeganWithSync = !synced.isEmpty();
         CurrentTime now = receiveFrames();
         components.handshakeEffects.limitOutdatedReplicas(id());
         components.handshakes.advance();
@@ -289,7 +291,7 @@ public final class Host {
     /// The leader waits for a follower's acknowledgement, but not for its state. So entries that
     /// nothing waits for are applied after the current sync and the messages that it releases.
     private void acknowledgeBeforeApplying(CurrentTime now) {
-        boolean awaitsSync = components.log.awaitsNextSync();
+        boolean awaitsSync = !turnBeganWithSync && components.log.expectsSyncSoon();
         boolean mayWait = components.store.mayApplyLater();
         components.store.postpone(mayWait && awaitsSync);
         if (mayWait && !awaitsSync) sendFrames(now);

@@ -45,7 +45,6 @@ public final class LogWriter {
     private final List<HeldMessage<?>> released = new ArrayList<>();
     private List<ActorSlot<?>> owners = new ArrayList<>();
     private long durable;
-    private boolean syncCompleted;
     private Level level = Level.NORMAL;
     private Level diskLevel = Level.NORMAL;
     private long reserveRetryNanos = Long.MIN_VALUE;
@@ -112,16 +111,12 @@ public final class LogWriter {
 
     public void synced(long ticket) {
         log.synced(ticket);
-        syncCompleted = true;
         release();
     }
 
-    /// Whether a sync should complete soon, and none has since the last call. Call it once per
-    /// turn.
-    public boolean awaitsNextSync() {
-        boolean awaits = !syncCompleted && !pendingSyncs.isEmpty() && level == Level.NORMAL;
-        syncCompleted = false;
-        return awaits;
+    /// Whether a sync is under way that should complete soon.
+    public boolean expectsSyncSoon() {
+        return !pendingSyncs.isEmpty() && level == Level.NORMAL;
     }
 
     public void syncFailed(long ticket) {
