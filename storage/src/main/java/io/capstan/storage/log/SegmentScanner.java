@@ -134,7 +134,7 @@ final class SegmentScanner {
         long offset = at;
         ScannedRecord.Corrupt corrupt = corruptRecord(from);
         ScannedRecord.Valid head = validRecord(from, offset, Bytes.EMPTY);
-        WireWriter body = new WireWriter(4 * Fragment.BLOCK);
+        WireWriter body = new WireWriter();
         boolean intact = true;
         int here = from;
         while (true) {
