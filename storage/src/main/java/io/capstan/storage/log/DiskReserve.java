@@ -3,6 +3,7 @@ package io.capstan.storage.log;
 import io.capstan.core.Bytes;
 import io.capstan.core.port.Disk;
 import io.capstan.core.random.Randomness;
+import io.capstan.core.wire.WireWriter;
 
 /// Reserves disk space with a file. The space is released when the disk is full, so that votes,
 /// truncations and deletions can still be written, and reserved again when there is room.
@@ -50,12 +51,9 @@ final class DiskReserve {
     }
 
     private static Bytes randomBytes(Randomness random, int count) {
-        byte[] made = new byte[count];
-        for (int i = 0; i < count; i += Long.BYTES)
-            Bytes.ofLong(random.nextLong())
-                    .slice(0, Math.min(Long.BYTES, count - i))
-                    .copyTo(made, i);
-        return Bytes.wrap(made);
+        WireWriter out = new WireWriter(count + Long.BYTES);
+        while (out.size() < count) out.i64(random.nextLong());
+        return out.view(0).slice(0, count);
     }
 
     /// Releases the space; returns false if none was reserved.
