@@ -9,6 +9,7 @@ import io.capstan.client.net.Address;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.core.format.SupportedVersions;
 import io.capstan.node.host.HostOptions;
+import io.capstan.server.Addresses;
 import io.capstan.server.BootstrapSource;
 import io.capstan.server.NodeRunner;
 import io.capstan.server.NodeSettings;
@@ -40,7 +41,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// after the cluster's version is raised.
 ///
 /// Each folder `stored/FORMAT/HOW` holds a node's data and what the `kv export` of its own program
-/// printed of every table. `scripts/stored-folder.sh` made them; nobody changes them.
+/// printed of every table. Those with SQL tables also hold queries, their answers, and the cluster
+/// version. `scripts/stored-folder.sh` made them; nobody changes them.
 @Tag("slow")
 class StoredFolderIT {
     private static final Path STORED =
@@ -61,8 +63,9 @@ class StoredFolderIT {
         int port = LocalPorts.free(1).getFirst();
         try (Transport transport = new Transport();
                 NodeRunner node = NodeRunner.start(settings(port), transport)) {
-            assertThat(node.clusterVersion().active()).isEqualTo(1);
             compareAll(stored, port);
+            compareAnswers(stored, node);
+            awaitVersion(node, storedVersion(stored));
             raise(port);
             awaitVersion(node, SupportedVersions.OF_THIS_PROGRAM.newest());
         }
@@ -70,7 +73,21 @@ class StoredFolderIT {
                 NodeRunner node = NodeRunner.start(settings(port), transport)) {
             awaitVersion(node, SupportedVersions.OF_THIS_PROGRAM.newest());
             compareAll(stored, port);
+            compareAnswers(stored, node);
         }
+    }
+
+    private static int storedVersion(Path stored) throws IOException {
+        Path file = stored.resolve("cluster-version");
+        return Files.exists(file) ? Integer.parseInt(Files.readString(file).strip()) : 1;
+    }
+
+    private static void compareAnswers(Path stored, NodeRunner node) throws IOException {
+        Path queries = stored.resolve("queries.sql");
+        if (!Files.exists(queries)) return;
+        String url = "postgresql://capstan@" + Addresses.print(node.sqlAddress()) + "/capstan";
+        assertThat(output("sql", url, "--csv", "-f", queries.toString()))
+                .isEqualTo(Files.readString(stored.resolve("answers.csv")));
     }
 
     private static void raise(int port) {
@@ -105,23 +122,17 @@ class StoredFolderIT {
 
     private List<String> exported(String table, int port) throws IOException {
         Path file = folder.resolve(table + ".jsonl");
-        String server = "127.0.0.1:" + port;
+        output("kv", "export", file.toString(), "--table", table, "--server", "127.0.0.1:" + port);
+        return Files.readAllLines(file);
+    }
+
+    private static String output(String... command) {
+        StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
         Terminal terminal =
-                new Terminal(
-                        new PrintWriter(new StringWriter()), new PrintWriter(err, true), false);
-        int code =
-                Capstan.run(
-                        terminal,
-                        "kv",
-                        "export",
-                        file.toString(),
-                        "--table",
-                        table,
-                        "--server",
-                        server);
-        assertThat(code).as(err.toString()).isEqualTo(ExitCode.OK);
-        return Files.readAllLines(file);
+                new Terminal(new PrintWriter(out, true), new PrintWriter(err, true), false);
+        assertThat(Capstan.run(terminal, command)).as(err.toString()).isEqualTo(ExitCode.OK);
+        return out.toString();
     }
 
     private NodeSettings settings(int port) {
