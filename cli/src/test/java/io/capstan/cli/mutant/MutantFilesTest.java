@@ -1,7 +1,6 @@
 package io.capstan.cli.mutant;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.capstan.cli.RepositoryRoot;
 import io.capstan.sim.invariant.ViolationCollector;
@@ -11,28 +10,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.DynamicTest;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestFactory;
 
-/// Checks that every mutant in the repository applies to the current sources and compiles.
-/// `./capstan mutants` checks whether it is caught.
-@Tag("slow")
+/// Checks the headers of the repository's mutants. `./capstan mutants` checks that each applies,
+/// compiles and is caught.
 class MutantFilesTest {
-    private static final MutantRunner TRIALS = MutantRunner.of(RepositoryRoot.path());
-
-    @TestFactory
-    Stream<DynamicTest> everyMutantAppliesAndCompiles() throws IOException {
-        return patches().stream()
-                .map(patch ->
-                        DynamicTest.dynamicTest(
-                                patch.getFileName().toString(),
-                                () ->
-                                        assertThatCode(() -> TRIALS.compile(read(patch)))
-                                                .doesNotThrowAnyException()));
-    }
-
     @Test
     void noTwoMutantsBreakTheSameRule() throws Exception {
         var rules = new ArrayList<String>();
