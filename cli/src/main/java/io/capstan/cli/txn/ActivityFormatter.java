@@ -43,7 +43,7 @@ final class ActivityFormatter {
                     each.table().name(),
                     each.shard().toString(),
                     Integer.toString(activity.rows()),
-                    activity.key().isEmpty() ? "-" : WordSplitter.excerpt(activity.key()),
+                    activity.key().isEmpty() ? "-" : QuotedWords.excerpt(activity.key()),
                     activity.blockers().stream()
                             .map(TransactionId::toString)
                             .collect(Collectors.joining(", ")));

@@ -22,7 +22,7 @@ final class DecimalText {
         if (!isNumber(value.get()))
             throw new StepFailure(
                     "the row's value "
-                            + WordSplitter.excerpt(value.get())
+                            + QuotedWords.excerpt(value.get())
                             + " is not a number such as 12 or -0.50; put one first");
         return new BigDecimal(value.get().utf8());
     }

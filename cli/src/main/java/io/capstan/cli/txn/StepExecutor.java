@@ -94,14 +94,14 @@ final class StepExecutor {
         if (comparison.holds(value, condition.operand())) return;
         throw new StepFailure(
                 "`"
-                        + WordSplitter.excerpt(condition.key())
+                        + QuotedWords.excerpt(condition.key())
                         + " "
                         + comparison.symbol
                         + (comparison.hasOperand()
-                                ? " " + WordSplitter.excerpt(condition.operand())
+                                ? " " + QuotedWords.excerpt(condition.operand())
                                 : "")
                         + "` does not hold: "
-                        + value.map(found -> "the value is " + WordSplitter.excerpt(found))
+                        + value.map(found -> "the value is " + QuotedWords.excerpt(found))
                                 .orElse("there is no row"));
     }
 }

@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /// Turns the words of one line into an action, and checks their number and sizes.
-record StepParser(List<WordSplitter.Word> words, TextLines source) {
+record StepParser(List<QuotedWords.Word> words, TextLines source) {
     /// The name in a line `table NAME`; empty for any other line.
     Optional<String> table() {
         if (!keyword(0).equals("table")) return Optional.empty();
@@ -67,7 +67,7 @@ record StepParser(List<WordSplitter.Word> words, TextLines source) {
             default ->
                     throw source.malformed(
                             "there is no step `"
-                                    + WordSplitter.excerpt(bytes(0))
+                                    + QuotedWords.excerpt(bytes(0))
                                     + "`; use table, get, scan, prefix, put, delete, add, require,"
                                     + " lock, savepoint, rollback or commit");
         };
@@ -97,7 +97,7 @@ record StepParser(List<WordSplitter.Word> words, TextLines source) {
             end++;
         if (end == 1) throw source.malformed("the keys come first; write `" + form + "`");
         List<String> options =
-                new ArrayList<>(words.stream().skip(end).map(WordSplitter.Word::keyword).toList());
+                new ArrayList<>(words.stream().skip(end).map(QuotedWords.Word::keyword).toList());
         LockMode mode = options.remove("shared") ? LockMode.SHARED : LockMode.EXCLUSIVE;
         WaitPolicy policy =
                 options.isEmpty()
@@ -145,7 +145,7 @@ record StepParser(List<WordSplitter.Word> words, TextLines source) {
     private Bytes number(int index) {
         if (DecimalText.isNumber(bytes(index))) return bytes(index);
         throw source.malformed(
-                WordSplitter.excerpt(bytes(index)) + " is not a number; write it like 12 or -0.50");
+                QuotedWords.excerpt(bytes(index)) + " is not a number; write it like 12 or -0.50");
     }
 
     private Bytes bytes(int index) {

@@ -12,21 +12,21 @@ record StepPrinter(boolean json, Consumer<String> lines) {
         lines.accept(
                 json
                         ? object(step, RowJson.write(key, value), "")
-                        : WordSplitter.format(key) + "\t" + WordSplitter.format(value));
+                        : QuotedWords.format(key) + "\t" + QuotedWords.format(value));
     }
 
     void missing(Step step, Bytes key) {
         lines.accept(
                 json
                         ? object(step, RowJson.writeKey(key), ",\"value\":null")
-                        : WordSplitter.format(key) + "\t(no row)");
+                        : QuotedWords.format(key) + "\t(no row)");
     }
 
     void skipped(Step step, Bytes key) {
         lines.accept(
                 json
                         ? object(step, RowJson.writeKey(key), ",\"skipped\":true")
-                        : WordSplitter.format(key) + "\t(locked, skipped)");
+                        : QuotedWords.format(key) + "\t(locked, skipped)");
     }
 
     void outcome(String outcome, TransactionId id) {

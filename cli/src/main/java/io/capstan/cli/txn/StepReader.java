@@ -68,7 +68,7 @@ final class StepReader {
     Optional<Step> next() throws IOException {
         if (exhausted) return Optional.empty();
         for (Optional<String> line = lines.next(); line.isPresent(); line = lines.next()) {
-            List<WordSplitter.Word> words = WordSplitter.split(line.get(), lines);
+            List<QuotedWords.Word> words = QuotedWords.split(line.get(), lines);
             if (words.isEmpty()) continue;
             StepParser parser = new StepParser(words, lines);
             Optional<String> named = parser.table();
@@ -85,9 +85,9 @@ final class StepReader {
         return open.words == 0 ? Optional.empty() : Optional.of(checked(new Step.End(true)));
     }
 
-    private void count(List<WordSplitter.Word> words) {
+    private void count(List<QuotedWords.Word> words) {
         open.words += words.size();
-        for (WordSplitter.Word word : words) open.bytes += word.bytes().length();
+        for (QuotedWords.Word word : words) open.bytes += word.bytes().length();
         if (open.words > MAX_WORDS || open.bytes > MAX_BYTES)
             throw lines.malformed(
                     String.format(
@@ -116,7 +116,7 @@ final class StepReader {
         if (!open.savepoints.contains(name))
             throw lines.malformed(
                     "there is no savepoint "
-                            + WordSplitter.excerpt(name)
+                            + QuotedWords.excerpt(name)
                             + " here; set it first with `savepoint NAME`");
         while (!open.savepoints.getLast().equals(name)) open.savepoints.removeLast();
     }

@@ -98,7 +98,7 @@ class StepReaderTest {
                                 .toList());
         for (int each = 0; each < 256; each++) values.add(Bytes.wrap(new byte[] {(byte) each}));
         for (Bytes value : values)
-            assertThat(read("put k " + WordSplitter.format(value) + "\ncommit").getFirst().action())
+            assertThat(read("put k " + QuotedWords.format(value) + "\ncommit").getFirst().action())
                     .isEqualTo(new Step.Put(Bytes.utf8("k"), value));
     }
 }

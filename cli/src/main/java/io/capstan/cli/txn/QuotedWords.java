@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 ///
 /// Quotes count only at the start of a word, and `#` only at the start of the line or as a word of
 /// its own. So `{"a":1}`, `O'Neil`, `C:\temp` and `#fff` need no quotes.
-final class WordSplitter {
+final class QuotedWords {
     /// A quoted word is never a keyword.
     record Word(Bytes bytes, boolean isQuoted) {
         String keyword() {
@@ -31,13 +31,13 @@ final class WordSplitter {
     private final TextLines source;
     private int at;
 
-    private WordSplitter(String line, TextLines source) {
+    private QuotedWords(String line, TextLines source) {
         this.line = line;
         this.source = source;
     }
 
     static List<Word> split(String line, TextLines source) {
-        return new WordSplitter(line, source).readAll();
+        return new QuotedWords(line, source).readAll();
     }
 
     private List<Word> readAll() {
