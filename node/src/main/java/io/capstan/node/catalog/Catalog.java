@@ -31,7 +31,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /// The catalog as this node knows it: tables, shards, nodes, jobs. It may be old, but every row
 /// once was in the system table (or in the bootstrap rows).
@@ -44,6 +46,7 @@ import java.util.TreeMap;
 /// 2. A shard's row never returns to an older epoch, nor a policy change to an earlier step.
 /// 3. A removed node stays removed: an older state of the table, read again after a restart, does
 ///    not bring it back.
+/// 4. A row from an answer is not replaced by an older state ([AnsweredRows]).
 public final class Catalog {
     private final SortedMap<Bytes, Bytes> rows = new TreeMap<>();
     private final SortedMap<String, TableEntry> tables = new TreeMap<>();
@@ -55,6 +58,7 @@ public final class Catalog {
     private final SortedMap<NodeId, NodeEntry> removed = new TreeMap<>();
     private final SortedMap<Long, JobEntry> jobs = new TreeMap<>();
     private final SortedMap<TableId, PolicyChange> policyChanges = new TreeMap<>();
+    private final AnsweredRows answered = new AnsweredRows();
     private long version;
     private long changes;
 
@@ -246,25 +250,40 @@ public final class Catalog {
     /// Everything applied before `at` must already be known.
     public void update(Bytes key, Optional<Bytes> value, long at) {
         if (at < version) return;
-        version = at;
-        if (value.equals(Optional.ofNullable(rows.get(key)))) return;
-        if (value.isPresent() ? putRow(key, value.get()) : removeRow(key)) changes++;
+        setRowAt(key, value, at);
+        advanceTo(at);
     }
 
     /// Updates one row from an answer that shows its state at index `at`. The answer may be late
     /// and the catalog newer. If it is not, the answer says nothing about other rows.
     public void updateFromAnswer(Bytes key, Optional<Bytes> value, long at) {
-        if (at > version) update(key, value, version);
+        if (at > version && answered.add(key, at, row(key))) setRow(key, value);
     }
 
     /// Replaces the whole catalog by the table's state at index `at`. Does nothing if that is older
     /// than what is known.
     public void replaceAll(SortedMap<Bytes, Bytes> all, long at) {
         if (at < version) return;
-        for (Bytes key : rows.keySet().toArray(Bytes[]::new))
-            if (!all.containsKey(key)) update(key, Optional.empty(), at);
-        all.forEach((key, value) -> update(key, Optional.of(value), at));
+        SortedSet<Bytes> absent = new TreeSet<>(rows.keySet());
+        absent.addAll(answered.keys());
+        absent.removeIf(all::containsKey);
+        for (Bytes key : absent) setRowAt(key, Optional.empty(), at);
+        all.forEach((key, value) -> setRowAt(key, Optional.of(value), at));
+        advanceTo(at);
+    }
+
+    private void advanceTo(long at) {
         version = at;
+        answered.releaseBefore(at).forEach(this::setRow);
+    }
+
+    private void setRowAt(Bytes key, Optional<Bytes> value, long at) {
+        if (!answered.holdBack(key, value, at)) setRow(key, value);
+    }
+
+    private void setRow(Bytes key, Optional<Bytes> value) {
+        if (value.equals(row(key))) return;
+        if (value.isPresent() ? putRow(key, value.get()) : removeRow(key)) changes++;
     }
 
     /// A malformed row is kept but has no effect: the system table can hold rows of a newer

@@ -34,6 +34,9 @@ class CatalogTest {
                             new NodeEntry(new NodeId(2), "n2", "b"),
                             new NodeEntry(new NodeId(3), "n3", "c")));
 
+    private static final Optional<Bytes> GRANTED = Optional.of(Bytes.utf8("granted"));
+    private static final Optional<Bytes> REVOKED = Optional.of(Bytes.utf8("revoked"));
+
     private final Catalog catalog = new Catalog();
 
     CatalogTest() {
@@ -126,6 +129,45 @@ class CatalogTest {
         catalog.updateFromAnswer(key, Optional.of(row), 6);
 
         assertThat(catalog.table("carts")).isEmpty();
+    }
+
+    @Test
+    void aLaggingReplicaDoesNotUndoAnAnsweredChange() {
+        catalog.updateFromAnswer(CatalogKeys.ROLES, GRANTED, 6);
+        catalog.updateFromAnswer(CatalogKeys.ROLES, REVOKED, 7);
+
+        catalog.update(CatalogKeys.ROLES, GRANTED, 6);
+
+        assertThat(catalog.row(CatalogKeys.ROLES)).isEqualTo(REVOKED);
+        assertThat(catalog.version()).isEqualTo(6);
+    }
+
+    @Test
+    void aLateAnswerDoesNotUndoANewerOne() {
+        catalog.updateFromAnswer(CatalogKeys.ROLES, REVOKED, 7);
+        catalog.updateFromAnswer(CatalogKeys.ROLES, GRANTED, 6);
+
+        assertThat(catalog.row(CatalogKeys.ROLES)).isEqualTo(REVOKED);
+    }
+
+    @Test
+    void anOlderReadOfAllRowsKeepsAnAnsweredRowAndANewerOneRemovesIt() {
+        catalog.updateFromAnswer(CatalogKeys.ROLES, GRANTED, 7);
+
+        catalog.replaceAll(BootstrapRows.of(FOUNDING), 6);
+        assertThat(catalog.row(CatalogKeys.ROLES)).isEqualTo(GRANTED);
+        catalog.replaceAll(BootstrapRows.of(FOUNDING), 8);
+        assertThat(catalog.row(CatalogKeys.ROLES)).isEmpty();
+    }
+
+    @Test
+    void theLogDecidesARowOnceItHasPassedTheAnswer() {
+        catalog.updateFromAnswer(CatalogKeys.ROLES, GRANTED, 8);
+        catalog.update(CatalogKeys.ROLES, REVOKED, 7);
+
+        catalog.update(CatalogKeys.table("other"), Optional.empty(), 9);
+
+        assertThat(catalog.row(CatalogKeys.ROLES)).isEqualTo(REVOKED);
     }
 
     @Test
