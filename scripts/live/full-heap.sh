@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# A node has far too small a heap for an import. It must exit and say why, both if small rows leave it collecting
-# garbage for ever and if large rows fail an allocation. With a larger heap it has every acknowledged row.
+# A node has far too small a heap for an import, once of small rows and once of large ones. It must exit and say why.
+# Started again with a larger heap, it has every acknowledged row.
 #   scripts/live/full-heap.sh
 # The last line is `N passed, N failed`.
 set -eu

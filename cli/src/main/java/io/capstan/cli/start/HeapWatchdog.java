@@ -10,7 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
-/// Ends a process with nodes when its heap is used up, so that a supervisor can start it again.
+/// Ends `capstan start` or `demo` when its heap is full, so that a supervisor can start it again.
 /// Otherwise it would keep its ports open and answer nobody.
 ///
 /// The JVM's `ExitOnOutOfMemoryError` does not fit: it would end the node for one SQL statement
@@ -18,7 +18,10 @@ import java.util.concurrent.locks.LockSupport;
 final class HeapWatchdog {
     private static final long SAMPLE_NANOS = 3_000_000_000L;
 
-    // Ending must not allocate, so all that it needs exists from the start.
+    // With a full heap, loading classes takes minutes and allocating fails. So all that sampling
+    // and exiting need exists from the start.
+    private final List<GarbageCollectorMXBean> collectors = pausingCollectors();
+    private final GcOverhead overhead = new GcOverhead(System.nanoTime(), pausedMillis());
     private final FileOutputStream standardError = new FileOutputStream(FileDescriptor.err);
     private final byte[] message;
 
@@ -31,7 +34,7 @@ final class HeapWatchdog {
                                 + mebibytes
                                 + " MiB; start it again with a larger one, such as"
                                 + " CAPSTAN_JAVA_OPTS=-Xmx"
-                                + Math.max(1, Math.ceilDiv(2 * mebibytes, 1024))
+                                + Math.ceilDiv(2 * mebibytes, 1024)
                                 + "g\n")
                         .getBytes(StandardCharsets.UTF_8);
     }
@@ -66,21 +69,21 @@ final class HeapWatchdog {
     }
 
     private void watchCollections() {
-        LockSupport.parkNanos(SAMPLE_NANOS); // the beans would slow the start
-        // The beans named "Cycles" count work that runs beside the program, not pauses.
-        List<GarbageCollectorMXBean> collectors =
-                ManagementFactory.getGarbageCollectorMXBeans().stream()
-                        .filter(collector -> !collector.getName().endsWith("Cycles"))
-                        .toList();
-        GcOverhead overhead = new GcOverhead(System.nanoTime(), pausedMillis(collectors));
         while (!overhead.isExcessive()) {
             LockSupport.parkNanos(SAMPLE_NANOS);
-            overhead.record(System.nanoTime(), pausedMillis(collectors), usedShareOfHeap());
+            overhead.record(System.nanoTime(), pausedMillis(), usedShareOfHeap());
         }
         exit();
     }
 
-    private static long pausedMillis(List<GarbageCollectorMXBean> collectors) {
+    /// The beans named "Cycles" count work that runs beside the program, not pauses.
+    private static List<GarbageCollectorMXBean> pausingCollectors() {
+        return ManagementFactory.getGarbageCollectorMXBeans().stream()
+                .filter(collector -> !collector.getName().endsWith("Cycles"))
+                .toList();
+    }
+
+    private long pausedMillis() {
         long millis = 0;
         for (GarbageCollectorMXBean collector : collectors) millis += collector.getCollectionTime();
         return millis;
