@@ -45,9 +45,9 @@ public final class BackupCommand {
             description = "Lists the backups in a target, oldest first.",
             mixinStandardHelpOptions = true)
     int list(
-            @Mixin TargetOptions location,
+            @Mixin LocationOptions location,
             @Option(names = "--json", description = "Print JSON.") boolean json) {
-        return location.withTarget(
+        return location.withLocation(
                 terminal,
                 target -> {
                     Stream<Backups.Folder> folders = new Backups(target).list();
@@ -65,7 +65,7 @@ public final class BackupCommand {
             description = "Checks every file that a backup needs, and names the damaged ones.",
             mixinStandardHelpOptions = true)
     int verify(
-            @Mixin TargetOptions location,
+            @Mixin LocationOptions location,
             @Parameters(
                             index = "1",
                             arity = "0..1",
@@ -73,7 +73,7 @@ public final class BackupCommand {
                             defaultValue = Backups.LATEST,
                             description = ID_HELP)
                     String id) {
-        return location.withTarget(
+        return location.withLocation(
                 terminal, target -> verifyFiles(target, new Backups(target).find(id)));
     }
 

@@ -27,7 +27,7 @@ final class CreateCommand implements Callable<Integer> {
     private final Terminal terminal;
 
     @Mixin private ServerOptions server = new ServerOptions();
-    @Mixin private TargetOptions location = new TargetOptions();
+    @Mixin private LocationOptions location = new LocationOptions();
     @Mixin private RateOption rate = new RateOption();
 
     @Option(
@@ -59,7 +59,7 @@ final class CreateCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        return location.withTarget(
+        return location.withLocation(
                 terminal, target -> server.withClient(terminal, client -> create(client, target)));
     }
 

@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /// The argument and the options that name a target.
-final class TargetOptions {
+final class LocationOptions {
     @Spec(Spec.Target.MIXEE)
     private CommandSpec command = CommandSpec.create();
 
@@ -50,7 +50,7 @@ final class TargetOptions {
     private String timeout = "30s";
 
     /// Runs `action` with the open target, and returns its exit code.
-    int withTarget(Terminal terminal, ToIntFunction<BackupLocation> action) {
+    int withLocation(Terminal terminal, ToIntFunction<BackupLocation> action) {
         try (BackupLocation target = open()) {
             return action.applyAsInt(target);
         } catch (BackupException e) {

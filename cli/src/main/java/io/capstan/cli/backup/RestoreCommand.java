@@ -35,7 +35,7 @@ final class RestoreCommand implements Callable<Integer> {
     private final Terminal terminal;
 
     @Mixin private ServerOptions server = new ServerOptions();
-    @Mixin private TargetOptions location = new TargetOptions();
+    @Mixin private LocationOptions location = new LocationOptions();
     @Mixin private RateOption rate = new RateOption();
 
     @Parameters(index = "1", arity = "0..1", paramLabel = "ID", description = BackupCommand.ID_HELP)
@@ -97,7 +97,7 @@ final class RestoreCommand implements Callable<Integer> {
         if (replace && skipDamaged)
             throw server.usage(
                     "--replace would delete the rows that --skip-damaged leaves out; use --rename");
-        return location.withTarget(
+        return location.withLocation(
                 terminal, target -> server.withClient(terminal, client -> restore(client, target)));
     }
 

@@ -17,7 +17,7 @@ public record Assignments(
         List<Expression> values,
         List<Compute.Output> subqueries,
         SlotList slots) {
-    /// The new values of [#columns], with [Rows#DEFAULT] for DEFAULT.
+    /// The new values of [#columns], with [RowMarkers#DEFAULT] for DEFAULT.
     public @Nullable Object[] evaluate(Execution execution, @Nullable Object[] row) {
         execution.step();
         slots.load(execution, row);

@@ -62,8 +62,8 @@ public final class StatementBinder {
         return new QueryPlan(NamedValue.describe(bound.columns()), bound.plan(state.planner));
     }
 
-    /// The rows of INSERT, converted for `targets`, with [Rows#DEFAULT] for DEFAULT. Without a
-    /// column list, `targetPositions` is empty, and the rows may be shorter than `targets`.
+    /// The rows of INSERT, converted for `targets`, with [RowMarkers#DEFAULT] for DEFAULT. Without
+    /// a column list, `targetPositions` is empty, and the rows may be shorter than `targets`.
     public QueryPlan insertSource(
             Query query, List<Column> targets, List<Integer> targetPositions) {
         return new InsertSourceBinder(state, scope, targets, targetPositions).bind(query);

@@ -21,7 +21,7 @@ final class StorageUpdate {
     /// Asks for a rewrite of a table in which one column gets a value computed from the old row.
     record Recomputation(int tableOid, int column, ValueSource value) {}
 
-    /// Computes a value, or [Rows#DEFAULT], from a row with the table's former columns.
+    /// Computes a value, or [RowMarkers#DEFAULT], from a row with the table's former columns.
     interface ValueSource {
         @Nullable Object compute(@Nullable Object[] oldRow);
     }

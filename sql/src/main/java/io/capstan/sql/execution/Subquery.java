@@ -15,7 +15,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// A query inside an expression. It runs each time the expression is evaluated; the binder wraps an
-/// uncorrelated one in a [Cached].
+/// uncorrelated one in a [CachedExpression].
 ///
 /// @param number identifies the subquery in its statement
 /// @param operands the outer columns that the query reads, and what its rows are compared with

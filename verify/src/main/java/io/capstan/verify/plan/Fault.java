@@ -61,7 +61,7 @@ public sealed interface Fault {
     }
 
     /// The same fault on other nodes.
-    default Fault withTargets(FaultTargets others) {
+    default Fault withLocations(FaultTargets others) {
         return switch (this) {
             case Kill _ -> new Kill(others);
             case Pause _ -> new Pause(others);

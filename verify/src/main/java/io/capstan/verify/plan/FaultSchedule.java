@@ -108,7 +108,7 @@ public record FaultSchedule(List<PlannedFault> faults) {
             long most = first ? FIRST_MILLIS : end - at;
             long lasts = Math.min(drawDuration(random, kind), most);
             if (leaderFor.isPresent()) {
-                fault = fault.withTargets(fault.targets().leaderOnly());
+                fault = fault.withLocations(fault.targets().leaderOnly());
                 lasts = Math.min(leaderFor.get().toMillis(), end - at);
             }
             if (lasts < SHORTEST_MILLIS) break;
