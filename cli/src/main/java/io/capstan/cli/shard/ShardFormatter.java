@@ -14,7 +14,9 @@ import io.capstan.core.shard.ShardDescriptor;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -22,9 +24,13 @@ import java.util.stream.Collectors;
 public final class ShardFormatter {
     private final Map<TableId, String> tables = new TreeMap<>();
     private final Map<NodeId, String> nodes = new TreeMap<>();
+    private final Set<TableId> leaderlessTables = new TreeSet<>();
 
     public ShardFormatter(List<TableEntry> tables, List<NodeEntry> nodes) {
-        tables.forEach(table -> this.tables.put(table.id(), table.name()));
+        for (TableEntry table : tables) {
+            this.tables.put(table.id(), table.name());
+            if (table.policy().quorum().isPresent()) leaderlessTables.add(table.id());
+        }
         nodes.forEach(node -> this.nodes.put(node.id(), node.name()));
     }
 
@@ -37,20 +43,25 @@ public final class ShardFormatter {
         return nodes.getOrDefault(node, node.toString());
     }
 
-    /// One aligned line per shard below a header, or one JSON object per line.
+    /// One aligned line per shard below a header, or one JSON object per line. `leader` is asked
+    /// only about shards that have leaders.
     public List<String> of(
             List<ShardDescriptor> shards, Function<ShardDescriptor, String> leader, boolean json) {
-        if (json) return shards.stream().map(s -> json(s, leader.apply(s))).toList();
+        if (json) return shards.stream().map(s -> json(s, leaderText(s, leader))).toList();
         TextTable rows = new TextTable("SHARD", "TABLE", "RANGE", "LEADER", "EPOCH", "REPLICAS");
         for (ShardDescriptor shard : shards)
             rows.row(
                     shard.shard().toString(),
                     table(shard),
                     range(shard),
-                    leader.apply(shard),
+                    leaderText(shard, leader),
                     Long.toString(shard.epoch()),
                     replicas(shard));
         return rows.lines();
+    }
+
+    private String leaderText(ShardDescriptor shard, Function<ShardDescriptor, String> leader) {
+        return leaderlessTables.contains(shard.table()) ? "-" : leader.apply(shard);
     }
 
     /// Hash ranges are printed as hashes, key ranges as keys.

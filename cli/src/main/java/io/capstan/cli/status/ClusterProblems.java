@@ -21,8 +21,14 @@ record ClusterProblems(List<String> problems) {
                     problems.add(failed(node, replica));
         }
         problems.addAll(report.refusals());
-        for (ShardReport shard : report.shards())
-            if (shard.missesLeader()) problems.add(leaderless(shard));
+        for (ShardReport shard : report.shards()) {
+            if (shard.missesLeader()) problems.add(missingLeader(shard));
+            if (shard.onlyCatchesUp())
+                problems.add(
+                        "s"
+                                + shard.id()
+                                + " serves no requests: the replicas that answer are still catching up");
+        }
         return new ClusterProblems(problems);
     }
 
@@ -76,7 +82,7 @@ record ClusterProblems(List<String> problems) {
         return "capstan node replace " + node.name() + " --with NEW";
     }
 
-    private static String leaderless(ShardReport shard) {
+    private static String missingLeader(ShardReport shard) {
         return "s"
                 + shard.id()
                 + " has no leader: "

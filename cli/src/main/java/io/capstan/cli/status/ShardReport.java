@@ -24,11 +24,17 @@ record ShardReport(long id, long table, TreeMap<String, NodeReport.ReplicaReport
     /// Whether its replicas elect a leader; with `replication=quorum` they do not.
     boolean hasLeaders() {
         return replicas.values().stream()
-                .noneMatch(each -> each.role().equals("Q") || each.isSpare());
+                .noneMatch(each -> each.leaderless() || each.role().equals("Q") || each.isSpare());
     }
 
     boolean missesLeader() {
         return hasLeaders() && leader().equals("none");
+    }
+
+    /// Whether it has no leaders by design, and every replica that answers is still catching up.
+    boolean onlyCatchesUp() {
+        return !hasLeaders()
+                && replicas.values().stream().allMatch(each -> each.role().equals("N"));
     }
 
     long term() {

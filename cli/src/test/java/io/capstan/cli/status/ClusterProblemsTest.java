@@ -21,6 +21,7 @@ import io.capstan.server.admin.NodeReport.PeerReport;
 import io.capstan.server.admin.NodeReport.ReplicaReport;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -134,6 +135,17 @@ class ClusterProblemsTest {
     @Test
     void aLeaderlessShardReportsNoMissingLeader() {
         assertThat(problems(leaderless("n1", "n2", "n3"))).isEmpty();
+    }
+
+    @Test
+    void aLeaderlessShardThatCatchesUpIsNotSaidToLackALeader() {
+        ReplicaReport catchingUp = new ReplicaReport(2, 2, 3, "N", 1, 7, "", "", Map.of(), true);
+        ClusterReport report =
+                new ClusterReport("k1", List.of(node("n1", List.of(catchingUp), List.of())));
+        assertThat(report.leaderName(2)).isEqualTo("-");
+        assertThat(problems(report))
+                .containsExactly(
+                        "s2 serves no requests: the replicas that answer are still catching up");
     }
 
     @Test

@@ -44,7 +44,8 @@ public record ActorStatus(
         return role.equals("L");
     }
 
-    /// Whether it needs a leader and knows none. Leaderless groups never need one.
+    /// Whether it knows no leader, and its role does not show that it needs none. A replica that
+    /// catches up has the role `N` in every kind of group, so also consult its table's policy.
     public boolean lacksLeader() {
         return leader.isNone() && !role.equals("Q") && !role.equals("S");
     }

@@ -82,6 +82,16 @@ public record NodeStatus(
                 String failure) {
             this(address, descriptor, status, failure, Optional.empty());
         }
+
+        /// Whether its table is known to work without leaders.
+        public boolean isLeaderless() {
+            return policy.flatMap(TablePolicy::quorum).isPresent();
+        }
+
+        /// Whether it needs a leader and knows none.
+        public boolean lacksLeader() {
+            return !isLeaderless() && status.lacksLeader();
+        }
     }
 
     public record LostReplica(ShardId shard, String why) {}

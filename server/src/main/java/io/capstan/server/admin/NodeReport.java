@@ -39,7 +39,8 @@ public record NodeReport(
 
     /// `voters`: the number of voters of the shard, as far as this replica knows; 0 if the replica
     /// is not initialized yet. `lags`: at a leader, how many committed entries each other node
-    /// lacks, by node id.
+    /// lacks, by node id. `leaderless`: whether the node says that the table works without leaders;
+    /// an older program does not say.
     public record ReplicaReport(
             long shard,
             long table,
@@ -49,7 +50,8 @@ public record NodeReport(
             long applied,
             String leader,
             String failure,
-            Map<String, Long> lags) {
+            Map<String, Long> lags,
+            boolean leaderless) {
         public ReplicaReport(
                 long shard,
                 long table,
@@ -59,7 +61,7 @@ public record NodeReport(
                 long applied,
                 String leader,
                 String failure) {
-            this(shard, table, voters, role, term, applied, leader, failure, Map.of());
+            this(shard, table, voters, role, term, applied, leader, failure, Map.of(), false);
         }
 
         /// Whether it only stores writes for other replicas, and has no rows.
@@ -142,7 +144,8 @@ public record NodeReport(
                 number(fields, "applied"),
                 text(fields, "leader"),
                 text(fields, "failure"),
-                lags(fields));
+                lags(fields),
+                Boolean.parseBoolean(text(fields, "leaderless")));
     }
 
     private static Map<String, Long> lags(Map<String, Object> replica) {

@@ -6,8 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// Decides whether a node serves requests: it has loaded the catalog, its data path runs, and every
-/// replica on it runs and knows its shard's leader, if the shard has leaders. It says nothing about
-/// the rest of the cluster; that is [StopSafety].
+/// replica on it runs and knows its shard's leader or, in a leaderless shard, has caught up. It
+/// says nothing about the rest of the cluster; that is [StopSafety].
 final class Readiness {
     private Readiness() {}
 
@@ -20,8 +20,9 @@ final class Readiness {
         for (ReplicaStatus replica : status.replicas()) {
             if (!replica.failure().isEmpty())
                 missing.add(replica.address() + " has stopped: " + replica.failure());
-            else if (replica.status().lacksLeader())
-                missing.add(replica.address() + " knows no leader");
+            else if (replica.lacksLeader()) missing.add(replica.address() + " knows no leader");
+            else if (replica.isLeaderless() && replica.status().role().equals("N"))
+                missing.add(replica.address() + " is still catching up");
         }
         return missing;
     }

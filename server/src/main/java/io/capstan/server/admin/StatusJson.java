@@ -58,6 +58,10 @@ final class StatusJson {
                 + ","
                 + number("voters", replica.descriptor().configuration().voters().size())
                 + ","
+                + quoted("leaderless")
+                + ":"
+                + replica.isLeaderless()
+                + ","
                 + text("role", status.role())
                 + ","
                 + number("term", status.term())

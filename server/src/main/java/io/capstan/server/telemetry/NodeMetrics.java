@@ -99,7 +99,7 @@ public final class NodeMetrics implements AutoCloseable {
         statusGauge(Metric.SHARDS_LED, status -> count(status, one -> one.status().isLeader()));
         statusGauge(
                 Metric.SHARDS_WITHOUT_LEADER,
-                status -> count(status, one -> one.status().lacksLeader()));
+                status -> count(status, NodeStatus.ReplicaStatus::lacksLeader));
         statusGauge(Metric.SHARDS_FAILED, status -> count(status, one -> !one.failure().isEmpty()));
         statusGauge(
                 Metric.SHARDS_UNTOLD,

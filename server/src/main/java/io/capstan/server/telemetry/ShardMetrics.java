@@ -51,22 +51,22 @@ final class ShardMetrics {
 
     void refresh(NodeStatus status) {
         List<ReplicaStatus> told = status.replicas().stream().limit(MAX_SHARDS).toList();
-        replicas(Metric.IS_LEADER, told, of -> of.isLeader() ? 1 : 0);
+        replicas(Metric.IS_LEADER, told, of -> of.status().isLeader() ? 1 : 0);
         replicas(Metric.HAS_LEADER, told, of -> of.lacksLeader() ? 0 : 1);
-        replicas(Metric.TERM, told, ActorStatus::term);
-        replicas(Metric.COMMIT, told, ActorStatus::commit);
-        replicas(Metric.APPLIED, told, ActorStatus::applied);
+        replicas(Metric.TERM, told, of -> of.status().term());
+        replicas(Metric.COMMIT, told, of -> of.status().commit());
+        replicas(Metric.APPLIED, told, of -> of.status().applied());
         publish(Metric.FOLLOWER_LAG, lags(status, told));
         publish(Metric.MEMBER_STATE, members(status));
         publish(Metric.NODE_INFO, List.of(info(status)));
     }
 
     private void replicas(
-            Metric metric, List<ReplicaStatus> told, ToDoubleFunction<ActorStatus> figure) {
+            Metric metric, List<ReplicaStatus> told, ToDoubleFunction<ReplicaStatus> figure) {
         publish(
                 metric,
                 told.stream()
-                        .<Row<?>>map(one -> Row.of(labels(one), figure.applyAsDouble(one.status())))
+                        .<Row<?>>map(one -> Row.of(labels(one), figure.applyAsDouble(one)))
                         .toList());
     }
 

@@ -47,7 +47,7 @@ class ClusterHealthTest {
     }
 
     private static ReplicaReport replica(String role, Map<String, Long> lags) {
-        return new ReplicaReport(2, 2, 3, role, 1, 7, "n1", "", lags);
+        return new ReplicaReport(2, 2, 3, role, 1, 7, "n1", "", lags, false);
     }
 
     /// The report of a node that hears all others but `unheard`.

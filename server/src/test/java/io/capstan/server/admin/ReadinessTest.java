@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.capstan.core.actor.ActorAddress;
 import io.capstan.core.actor.ActorStatus;
 import io.capstan.core.actor.Liveness;
+import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.id.ClusterId;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
+import io.capstan.core.policy.PolicyOptions;
 import io.capstan.core.shard.Configuration;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.Member;
@@ -19,7 +21,9 @@ import io.capstan.node.host.NodeStatus;
 import io.capstan.node.host.NodeStatus.PeerStatus;
 import io.capstan.node.host.NodeStatus.ReplicaStatus;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -95,6 +99,30 @@ class ReadinessTest {
     @Test
     void aLeaderlessShardIsReady() {
         assertThat(Readiness.missing(healthy(replica(3, "Q", NodeId.NONE, "")))).isEmpty();
+    }
+
+    @Test
+    void aLeaderlessReplicaThatCatchesUpIsNotSaidToLackALeader() {
+        ReplicaStatus learner = replica(3, "N", NodeId.NONE, "");
+        TablePolicy quorum =
+                PolicyOptions.parse(
+                                new TreeMap<>(Map.of("replication", "quorum", "conflict", "lww")))
+                        .orElseThrow();
+        ReplicaStatus catchingUp =
+                new ReplicaStatus(
+                        learner.address(),
+                        learner.descriptor(),
+                        learner.status(),
+                        "",
+                        Optional.of(quorum));
+
+        assertThat(learner.lacksLeader()).isTrue();
+        assertThat(catchingUp.lacksLeader()).isFalse();
+        assertThat(Readiness.missing(healthy(catchingUp)))
+                .containsExactly("n1/s2/r1 is still catching up");
+        assertThat(NodeReport.parse(StatusJson.of(healthy(catchingUp))).replicas())
+                .singleElement()
+                .matches(NodeReport.ReplicaReport::leaderless);
     }
 
     @Test

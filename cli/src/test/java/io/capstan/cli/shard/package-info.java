@@ -1,0 +1,4 @@
+@NullMarked
+package io.capstan.cli.shard;
+
+import org.jspecify.annotations.NullMarked;
