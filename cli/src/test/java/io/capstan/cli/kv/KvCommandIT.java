@@ -1,5 +1,6 @@
 package io.capstan.cli.kv;
 
+import static io.capstan.cli.Retries.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.cli.Capstan;
@@ -377,6 +378,11 @@ class KvCommandIT {
 
     @Test
     void statusShowsNodesTablesAndShardsWithTheirLeaders() {
+        // The tables that other tests have just created may still elect their leaders.
+        eventually(this::assertStatusOfHealthyCluster);
+    }
+
+    private void assertStatusOfHealthyCluster() {
         List<String> lines = output("status").lines().toList();
         assertThat(lines).anyMatch(l -> l.matches("n1 +127\\.0\\.0\\.1:\\d+ +\\d+ +\\d+ +alive"));
         assertThat(lines).anyMatch(l -> l.matches("demo +raft +3 +3 +linearizable"));

@@ -1,5 +1,6 @@
 package io.capstan.cli.security;
 
+import static io.capstan.cli.Retries.eventually;
 import static io.capstan.core.access.Privilege.READ;
 import static io.capstan.core.access.Privilege.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -307,9 +308,9 @@ class AccessIT {
                 cluster.client(cluster.user("temp", Grant.on(READ, "orders")), 2)) {
             awaitSuccess(() -> client.table("orders").get(OWN));
             cluster.run("revoke read --table orders --from temp");
-            SecureCluster.eventually(() -> assertDenied(() -> client.table("orders").get(OWN)));
+            eventually(() -> assertDenied(() -> client.table("orders").get(OWN)));
             cluster.run("user drop temp");
-            SecureCluster.eventually(() -> assertDenied(client::tables));
+            eventually(() -> assertDenied(client::tables));
         }
     }
 
@@ -344,7 +345,7 @@ class AccessIT {
         assertThat(console(viewer, "card", "{}")).startsWith("403").contains("read on system");
 
         cluster.run("grant read --table system --to viewer");
-        SecureCluster.eventually(
+        eventually(
                 () -> assertThat(console(viewer, "card", "{'table':'orders'}")).startsWith("200"));
         assertThat(console(viewer, "rows/get", "{'table':'orders','key':'k','level':'eventual'}"))
                 .startsWith("200");
@@ -374,7 +375,7 @@ class AccessIT {
     }
 
     private static void awaitSuccess(Runnable request) {
-        SecureCluster.eventually(() -> assertThatCode(request::run).doesNotThrowAnyException());
+        eventually(() -> assertThatCode(request::run).doesNotThrowAnyException());
     }
 
     private static void logIn(Credentials user) {

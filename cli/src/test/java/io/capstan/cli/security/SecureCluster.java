@@ -1,5 +1,6 @@
 package io.capstan.cli.security;
 
+import static io.capstan.cli.Retries.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.cli.Capstan;
@@ -24,7 +25,6 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.locks.LockSupport;
 import java.util.logging.Handler;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
@@ -146,19 +146,6 @@ final class SecureCluster implements AutoCloseable {
 
     void awaitLog(String text) {
         eventually(() -> assertThat(log()).contains(text));
-    }
-
-    static void eventually(Runnable assertion) {
-        long until = System.nanoTime() + TIMEOUT.toNanos();
-        while (true) {
-            try {
-                assertion.run();
-                return;
-            } catch (AssertionError notYet) {
-                if (System.nanoTime() > until) throw notYet;
-                LockSupport.parkNanos(20_000_000);
-            }
-        }
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.capstan.cli.security;
 
+import static io.capstan.cli.Retries.eventually;
 import static io.capstan.cli.security.SecureCluster.capstan;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -66,8 +67,7 @@ class TlsIT {
         cluster.root.table("orders").put(Bytes.utf8("large"), large);
         assertThat(cluster.root.table("orders").get(Bytes.utf8("large")).map(Row::value))
                 .contains(large);
-        SecureCluster.eventually(
-                () -> assertThat(cluster.run("status").text()).contains("n3", "orders"));
+        eventually(() -> assertThat(cluster.run("status").text()).contains("n3", "orders"));
         assertThat(
                         capstan(
                                         "sql " + cluster.sqlUrl(),
@@ -187,8 +187,7 @@ class TlsIT {
                 "cert create-node 127.0.0.1 --overwrite --days 29 --certs",
                 cluster.certs.toString());
         cluster.awaitLog("node.crt expires at");
-        SecureCluster.eventually(
-                () -> assertThat(files.readCertificates()).contains(presentedCertificate()));
+        eventually(() -> assertThat(files.readCertificates()).contains(presentedCertificate()));
     }
 
     private static X509Certificate presentedCertificate() {
