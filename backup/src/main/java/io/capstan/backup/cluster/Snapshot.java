@@ -19,8 +19,8 @@ import io.capstan.core.request.TransactionResult;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.HybridTime;
-import io.capstan.core.transaction.ReadTarget;
 import io.capstan.core.transaction.ReadTime;
+import io.capstan.core.transaction.RowsToRead;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -174,7 +174,7 @@ public final class Snapshot {
     private Outcome.Done read(TableId table, Bytes start, int limit, ReadTime at) {
         var query =
                 new TransactionQuery.Read(
-                        new ReadTarget.Page(KeyRange.ALL, start, limit), at, Optional.empty());
+                        new RowsToRead.Page(KeyRange.ALL, start, limit), at, Optional.empty());
         return BlockingRequests.read(() ->
                 switch (BlockingRequests.await(
                                 client.submit(table, Consistency.LINEARIZABLE, query))

@@ -2,7 +2,7 @@ package io.capstan.bench.hot;
 
 import io.capstan.core.actor.ActorAddress;
 import io.capstan.core.actor.ActorEvent;
-import io.capstan.core.actor.Input;
+import io.capstan.core.actor.ActorInput;
 import io.capstan.core.actor.Outbox;
 import io.capstan.core.actor.Replica;
 import io.capstan.core.actor.Timer;
@@ -67,10 +67,10 @@ final class InMemoryRaftGroup {
         ShardDescriptor descriptor = descriptor();
         for (io.capstan.core.shard.Member member : descriptor.members())
             members.add(new GroupMember(descriptor, member));
-        for (GroupMember member : members) member.enqueue(new Input.TimerFired<>(Timer.START));
+        for (GroupMember member : members) member.enqueue(new ActorInput.TimerFired<>(Timer.START));
         runUntilIdle();
         nanos += ELECTION_NANOS;
-        members.getFirst().enqueue(new Input.TimerFired<>(new Timer("election")));
+        members.getFirst().enqueue(new ActorInput.TimerFired<>(new Timer("election")));
         runUntilIdle();
     }
 
@@ -93,7 +93,7 @@ final class InMemoryRaftGroup {
 
     /// Sends a request to the leader without running a turn.
     void submit(Request request) {
-        members.getFirst().enqueue(new Input.RequestReceived<>(request));
+        members.getFirst().enqueue(new ActorInput.RequestReceived<>(request));
     }
 
     /// Runs turns until no input is left.
@@ -127,7 +127,7 @@ final class InMemoryRaftGroup {
         private final ActorAddress address;
         private final Replica<RaftMessage> replica;
         private final HybridClock hybrid = new HybridClock(CLOCK_ERROR_MILLIS);
-        private final ArrayDeque<Input<RaftMessage>> inbox = new ArrayDeque<>();
+        private final ArrayDeque<ActorInput<RaftMessage>> inbox = new ArrayDeque<>();
         private final ArrayDeque<PendingMessage> messagesAwaitingSync = new ArrayDeque<>();
         private final ArrayDeque<Timer> immediateTimers = new ArrayDeque<>();
         private long lastTicket;
@@ -166,7 +166,7 @@ final class InMemoryRaftGroup {
                     true);
         }
 
-        void enqueue(Input<RaftMessage> input) {
+        void enqueue(ActorInput<RaftMessage> input) {
             inbox.addLast(input);
         }
 
@@ -174,7 +174,7 @@ final class InMemoryRaftGroup {
         /// none.
         boolean runTurn() {
             boolean any = false;
-            for (Input<RaftMessage> input = nextInput(); input != null; input = nextInput()) {
+            for (ActorInput<RaftMessage> input = nextInput(); input != null; input = nextInput()) {
                 nanos += TURN_NANOS;
                 inputs++;
                 replica.on(now(), input, this);
@@ -183,24 +183,24 @@ final class InMemoryRaftGroup {
             return any;
         }
 
-        private @Nullable Input<RaftMessage> nextInput() {
-            Input<RaftMessage> input = inbox.poll();
+        private @Nullable ActorInput<RaftMessage> nextInput() {
+            ActorInput<RaftMessage> input = inbox.poll();
             if (input != null) return input;
             Timer timer = immediateTimers.poll();
-            if (timer != null) return new Input.TimerFired<>(timer);
+            if (timer != null) return new ActorInput.TimerFired<>(timer);
             if (durableTicket < lastTicket) return persisted();
             if (reportedIndex == appliedIndex) return null;
             reportedIndex = appliedIndex;
-            return new Input.EntriesApplied<>(new Position.LogIndex(appliedIndex));
+            return new ActorInput.EntriesApplied<>(new Position.LogIndex(appliedIndex));
         }
 
-        private Input<RaftMessage> persisted() {
+        private ActorInput<RaftMessage> persisted() {
             durableTicket = lastTicket;
             while (!messagesAwaitingSync.isEmpty()) {
                 PendingMessage letter = messagesAwaitingSync.removeFirst();
                 send(letter.to(), letter.message());
             }
-            return new Input.RecordsDurable<>(durableTicket);
+            return new ActorInput.RecordsDurable<>(durableTicket);
         }
 
         private CurrentTime now() {
@@ -217,7 +217,7 @@ final class InMemoryRaftGroup {
         @Override
         public void send(ActorAddress to, RaftMessage message) {
             members.get((int) to.replica().value() - 1)
-                    .enqueue(new Input.MessageReceived<>(address, message));
+                    .enqueue(new ActorInput.MessageReceived<>(address, message));
         }
 
         @Override

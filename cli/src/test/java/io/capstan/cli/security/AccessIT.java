@@ -48,8 +48,8 @@ import io.capstan.core.transaction.Attempt;
 import io.capstan.core.transaction.KeyRead;
 import io.capstan.core.transaction.LockMode;
 import io.capstan.core.transaction.LockRequest;
-import io.capstan.core.transaction.ReadTarget;
 import io.capstan.core.transaction.ReadTime;
+import io.capstan.core.transaction.RowsToRead;
 import io.capstan.core.transaction.WaitPolicy;
 import io.capstan.server.config.ConsoleSettings;
 import java.io.IOException;
@@ -142,9 +142,9 @@ class AccessIT {
                 new Query.Digest(ReplicaId.NONE, HybridTime.ZERO, Bytes.EMPTY, 1),
                 new Command.ConditionalWrite(TAG, List.of(), writes),
                 new Command.EvaluatedWrite(TAG, writes),
-                read(new ReadTarget.Keys(List.of(OWN))),
-                read(new ReadTarget.Page(KeyRange.ALL, Bytes.EMPTY, 1)),
-                read(new ReadTarget.Recheck(List.of(new KeyRead(OWN, HybridTime.ZERO)), List.of())),
+                read(new RowsToRead.Keys(List.of(OWN))),
+                read(new RowsToRead.Page(KeyRange.ALL, Bytes.EMPTY, 1)),
+                read(new RowsToRead.Recheck(List.of(new KeyRead(OWN, HybridTime.ZERO)), List.of())),
                 new TransactionQuery.ListActivity(),
                 new TransactionQuery.RenewLocks(attempt, List.of(), false),
                 new TransactionCommand.Abort(
@@ -235,7 +235,7 @@ class AccessIT {
             for (Operation operation :
                     List.of(
                             new TransactionQuery.Read(
-                                    new ReadTarget.Keys(List.of(OTHER)),
+                                    new RowsToRead.Keys(List.of(OTHER)),
                                     ReadTime.atLeast(HybridTime.ZERO),
                                     Optional.of(lock)),
                             new TransactionQuery.ReleaseLocks(attempt),
@@ -285,7 +285,7 @@ class AccessIT {
                     client,
                     forbidden.table(),
                     allowed.shard(),
-                    read(new ReadTarget.Keys(List.of(OWN))));
+                    read(new RowsToRead.Keys(List.of(OWN))));
         }
     }
 
@@ -384,7 +384,7 @@ class AccessIT {
         }
     }
 
-    private static Operation read(ReadTarget target) {
+    private static Operation read(RowsToRead target) {
         return new TransactionQuery.Read(
                 target, ReadTime.atLeast(HybridTime.ZERO), Optional.empty());
     }

@@ -63,7 +63,7 @@ public final class CapstanClient implements AutoCloseable {
     private final Duration deadline;
     private final Optional<Consistency> level;
     private final Transactions transactions;
-    private final OpenTables openTables;
+    private final TablePolicyRefresher policyRefresher;
     private final ClusterAdministration administration = new ClusterAdministration(this);
     private final NodeNames names = new NodeNames(this);
 
@@ -90,7 +90,7 @@ public final class CapstanClient implements AutoCloseable {
         this.connection = connection;
         this.deadline = deadline;
         this.level = level;
-        openTables = new OpenTables(this, connection);
+        policyRefresher = new TablePolicyRefresher(this, connection);
         transactions = new Transactions(this, connection, deadline);
     }
 
@@ -186,11 +186,11 @@ public final class CapstanClient implements AutoCloseable {
 
     private Table open(Row row, boolean commitWait) {
         return table(
-                openTables.open(
+                policyRefresher.open(
                         ClusterCatalog.table(row).withCommitWait(commitWait), row.version()));
     }
 
-    private Table table(OpenTables.SharedEntry entry) {
+    private Table table(TablePolicyRefresher.SharedEntry entry) {
         return new Table(
                 this, entry, TraceContext.NONE, deadline, ReplicaCount.AS_TABLE, Expiry.NONE);
     }
@@ -239,7 +239,7 @@ public final class CapstanClient implements AutoCloseable {
     /// The system table: tables, shards, nodes, jobs as rows.
     public Table systemTable() {
         return table(
-                new OpenTables.SharedEntry(
+                new TablePolicyRefresher.SharedEntry(
                         new TableEntry(TableId.SYSTEM, "system", TablePolicy.DEFAULT)));
     }
 

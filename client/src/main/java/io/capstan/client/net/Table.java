@@ -32,7 +32,7 @@ import java.util.function.Consumer;
 /// seconds.
 public final class Table {
     private final CapstanClient client;
-    private final OpenTables.SharedEntry entry;
+    private final TablePolicyRefresher.SharedEntry entry;
     private final TraceContext trace;
     private final Duration deadline;
     private final ReplicaCount replicaCount;
@@ -40,7 +40,7 @@ public final class Table {
 
     Table(
             CapstanClient client,
-            OpenTables.SharedEntry entry,
+            TablePolicyRefresher.SharedEntry entry,
             TraceContext trace,
             Duration deadline,
             ReplicaCount replicaCount,

@@ -14,7 +14,7 @@ import io.capstan.core.shard.Partitioning;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.KeyRead;
 import io.capstan.core.transaction.LockMode;
-import io.capstan.core.transaction.ReadTarget;
+import io.capstan.core.transaction.RowsToRead;
 import io.capstan.core.transaction.TransactionId;
 import io.capstan.core.transaction.WaitPolicy;
 import java.util.ArrayDeque;
@@ -182,7 +182,7 @@ public final class TransactionCore {
                     return AsyncResult.repeat(() ->
                             reads.page(
                                             table,
-                                            new ReadTarget.Page(
+                                            new RowsToRead.Page(
                                                     new KeyRange(from, until),
                                                     starts.remove(),
                                                     limit),

@@ -11,8 +11,8 @@ import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.Attempt;
 import io.capstan.core.transaction.LockMode;
 import io.capstan.core.transaction.LockRequest;
-import io.capstan.core.transaction.ReadTarget;
 import io.capstan.core.transaction.ReadTime;
+import io.capstan.core.transaction.RowsToRead;
 import io.capstan.core.transaction.TransactionLimits;
 import io.capstan.core.transaction.WaitPolicy;
 import java.time.Duration;
@@ -56,7 +56,7 @@ final class TransactionLocks {
     /// Locks and reads the target; the outcome is never a pending lock.
     AsyncResult<Outcome> lock(
             TableId table,
-            ReadTarget target,
+            RowsToRead target,
             ReadTime time,
             LockMode mode,
             WaitPolicy policy,

@@ -15,8 +15,8 @@ import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.core.transaction.LockMode;
 import io.capstan.core.transaction.PageRead;
-import io.capstan.core.transaction.ReadTarget;
 import io.capstan.core.transaction.ReadTime;
+import io.capstan.core.transaction.RowsToRead;
 import io.capstan.core.transaction.TransactionLimits;
 import io.capstan.core.transaction.WaitPolicy;
 import java.util.ArrayList;
@@ -105,7 +105,7 @@ final class TransactionReads {
             List<Bytes> asked = takeBatch(missing);
             return read(
                             table,
-                            new ReadTarget.Keys(asked),
+                            new RowsToRead.Keys(asked),
                             locking,
                             read -> {
                                 read.rows().forEach(row -> found.rows().put(row.key(), row));
@@ -141,7 +141,7 @@ final class TransactionReads {
                         ? AsyncResult.of(Optional.of(Nothing.NOTHING))
                         : locks.lock(
                                         table.id(),
-                                        new ReadTarget.Keys(takeBatch(missing)),
+                                        new RowsToRead.Keys(takeBatch(missing)),
                                         ReadTime.atLeast(latestRead),
                                         LockMode.EXCLUSIVE,
                                         WaitPolicy.WAIT,
@@ -153,7 +153,7 @@ final class TransactionReads {
     /// One page of one shard. `isRequired`: the commit checks it at every isolation level.
     AsyncResult<ScanPage> page(
             TableBuffer table,
-            ReadTarget.Page page,
+            RowsToRead.Page page,
             Optional<Locking> locking,
             boolean isRequired) {
         return read(
@@ -173,7 +173,7 @@ final class TransactionReads {
 
     private AsyncResult<RowsRead> read(
             TableBuffer table,
-            ReadTarget target,
+            RowsToRead target,
             Optional<Locking> locking,
             Consumer<RowsRead> remember) {
         TableId id = table.table.id();
@@ -235,7 +235,7 @@ final class TransactionReads {
     }
 
     private AsyncResult<Nothing> recheck(CommitRequest.TablePart part) {
-        ReadTarget target = new ReadTarget.Recheck(part.rows().keyReads(), part.rows().pageReads());
+        RowsToRead target = new RowsToRead.Recheck(part.rows().keyReads(), part.rows().pageReads());
         return requests.read(
                         part.table(),
                         new TransactionQuery.Read(

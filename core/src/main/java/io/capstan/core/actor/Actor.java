@@ -8,7 +8,7 @@ import io.capstan.core.time.CurrentTime;
 /// A step does a bounded amount of work. An actor continues longer work by setting a timer with
 /// delay zero. Calls on `out` never call back into the actor.
 public interface Actor<M extends Message> {
-    void on(CurrentTime now, Input<M> input, Outbox<M> out);
+    void on(CurrentTime now, ActorInput<M> input, Outbox<M> out);
 
     ActorStatus status();
 

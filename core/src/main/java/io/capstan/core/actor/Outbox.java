@@ -18,7 +18,7 @@ import java.time.Duration;
 /// [#answerQuery] for its position. [#send] and [#reply] wait for nothing.
 public interface Outbox<M extends Message> {
     /// Appends a record to the node's log. Tickets rise and are never reused;
-    /// [Input.RecordsDurable] covers all tickets up to its own.
+    /// [ActorInput.RecordsDurable] covers all tickets up to its own.
     long persist(LogRecord record);
 
     void send(ActorAddress to, M message);
@@ -52,17 +52,18 @@ public interface Outbox<M extends Message> {
     /// administrative operation completed. The answer goes to the request's origin.
     void reply(RequestId id, Outcome outcome);
 
-    /// Sends a request from this actor to any shard. The answer arrives as [Input.CallAnswered].
+    /// Sends a request from this actor to any shard. The answer arrives as
+    /// [ActorInput.CallAnswered].
     void call(Request request);
 
-    /// Reads from the replica's own log or state. The result arrives as [Input.FetchCompleted] with
-    /// the returned ticket.
+    /// Reads from the replica's own log or state. The result arrives as [ActorInput.FetchCompleted]
+    /// with the returned ticket.
     long fetch(FetchRequest what);
 
     /// Installs the next chunk of a snapshot. After the last chunk the host makes the new state
-    /// durable, restarts the log after it, and sends [Input.EntriesApplied]. After every other
-    /// chunk it sends [Input.RecordsDurable] with the returned ticket, once the chunk would survive
-    /// a crash or can be requested again.
+    /// durable, restarts the log after it, and sends [ActorInput.EntriesApplied]. After every other
+    /// chunk it sends [ActorInput.RecordsDurable] with the returned ticket, once the chunk would
+    /// survive a crash or can be requested again.
     long installChunk(SnapshotChunk chunk);
 
     /// Every member holds these mutations. The host may delete whatever only serves members that

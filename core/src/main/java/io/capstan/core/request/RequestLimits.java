@@ -3,7 +3,7 @@ package io.capstan.core.request;
 import io.capstan.core.Bytes;
 import io.capstan.core.transaction.KeyRead;
 import io.capstan.core.transaction.PageRead;
-import io.capstan.core.transaction.ReadTarget;
+import io.capstan.core.transaction.RowsToRead;
 import io.capstan.core.transaction.TransactionLimits;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -71,15 +71,15 @@ public final class RequestLimits {
 
     private static Optional<Outcome.Refused> read(TransactionQuery.Read read) {
         return switch (read.target()) {
-            case ReadTarget.Keys keys -> get(keys.keys());
-            case ReadTarget.Page page ->
+            case RowsToRead.Keys keys -> get(keys.keys());
+            case RowsToRead.Page page ->
                     scan(
                             new Query.Scan(
                                     page.keys().from(),
                                     page.keys().until(),
                                     page.limit(),
                                     page.start()));
-            case ReadTarget.Recheck recheck ->
+            case RowsToRead.Recheck recheck ->
                     part(List.of(new ReadWriteSet(recheck.keys(), recheck.pages(), List.of())));
         };
     }

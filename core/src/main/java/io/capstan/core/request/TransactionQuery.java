@@ -2,8 +2,8 @@ package io.capstan.core.request;
 
 import io.capstan.core.transaction.Attempt;
 import io.capstan.core.transaction.LockRequest;
-import io.capstan.core.transaction.ReadTarget;
 import io.capstan.core.transaction.ReadTime;
+import io.capstan.core.transaction.RowsToRead;
 import java.util.List;
 import java.util.Optional;
 
@@ -11,7 +11,7 @@ import java.util.Optional;
 /// shard.
 public sealed interface TransactionQuery extends Query {
     /// Reads as of a time. If it names no shard, a coordinator divides it among the table's shards.
-    record Read(ReadTarget target, ReadTime time, Optional<LockRequest> lock)
+    record Read(RowsToRead target, ReadTime time, Optional<LockRequest> lock)
             implements TransactionQuery {}
 
     /// Extends the lease of a transaction's locks. `waitsFor` serves deadlock detection. While

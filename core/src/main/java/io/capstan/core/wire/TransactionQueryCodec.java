@@ -65,7 +65,7 @@ public enum TransactionQueryCodec implements Codec<TransactionQuery> {
         switch (value) {
             case TransactionQuery.Read read -> {
                 out.u8(READ);
-                ReadTargetCodec.INSTANCE.write(read.target(), out);
+                RowsToReadCodec.INSTANCE.write(read.target(), out);
                 READ_TIME.write(read.time(), out);
                 OPTIONAL_LOCK.write(read.lock(), out);
             }
@@ -93,7 +93,7 @@ public enum TransactionQueryCodec implements Codec<TransactionQuery> {
         return switch (kind) {
             case READ ->
                     new TransactionQuery.Read(
-                            ReadTargetCodec.INSTANCE.read(in),
+                            RowsToReadCodec.INSTANCE.read(in),
                             READ_TIME.read(in),
                             OPTIONAL_LOCK.read(in));
             case RENEW_LOCKS ->

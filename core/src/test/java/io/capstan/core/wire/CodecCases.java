@@ -25,7 +25,7 @@ import io.capstan.core.request.Query;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.Result;
 import io.capstan.core.shard.ShardDescriptor;
-import io.capstan.core.transaction.ReadTarget;
+import io.capstan.core.transaction.RowsToRead;
 import java.util.List;
 
 /// All types that have a codec in this module, for tests that apply to every codec.
@@ -46,7 +46,7 @@ final class CodecCases {
             List.of(
                     new CodecCase<>(Command.class, CommandCodec.INSTANCE),
                     new CodecCase<>(CommitRequest.class, CommitRequestCodec.INSTANCE),
-                    new CodecCase<>(ReadTarget.class, ReadTargetCodec.INSTANCE),
+                    new CodecCase<>(RowsToRead.class, RowsToReadCodec.INSTANCE),
                     new CodecCase<>(Condition.class, ConditionCodec.INSTANCE),
                     new CodecCase<>(Mutation.class, MutationCodec.INSTANCE),
                     new CodecCase<>(Query.class, QueryCodec.INSTANCE),

@@ -3,8 +3,8 @@ package io.capstan.membership.liveness;
 import io.capstan.core.actor.Actor;
 import io.capstan.core.actor.ActorAddress;
 import io.capstan.core.actor.ActorEvent;
+import io.capstan.core.actor.ActorInput;
 import io.capstan.core.actor.ActorStatus;
-import io.capstan.core.actor.Input;
 import io.capstan.core.actor.Liveness;
 import io.capstan.core.actor.Outbox;
 import io.capstan.core.actor.Timer;
@@ -130,27 +130,28 @@ public final class LivenessActor implements Actor<LivenessMessage> {
     }
 
     @Override
-    public void on(CurrentTime now, Input<LivenessMessage> input, Outbox<LivenessMessage> out) {
+    public void on(
+            CurrentTime now, ActorInput<LivenessMessage> input, Outbox<LivenessMessage> out) {
         nowNanos = now.monotonicNanos();
         if (peers.applyChanges(nowNanos)) swim.setMembers(peers.all().keySet());
         excludeOwnPause(out);
         switch (input) {
-            case Input.MessageReceived<LivenessMessage>(
+            case ActorInput.MessageReceived<LivenessMessage>(
                             ActorAddress from,
                             LivenessMessage message) ->
                     received(from.node(), message, out);
-            case Input.TimerFired<LivenessMessage>(Timer timer) -> {
+            case ActorInput.TimerFired<LivenessMessage>(Timer timer) -> {
                 if (timer.equals(HEARTBEAT)) sendHeartbeats(out);
             }
-            case Input.RequestReceived<LivenessMessage> _,
-                    Input.CallAnswered<LivenessMessage> _,
-                    Input.RecordsDurable<LivenessMessage> _,
-                    Input.EntriesApplied<LivenessMessage> _,
-                    Input.FetchCompleted<LivenessMessage> _,
-                    Input.PeerLivenessChanged<LivenessMessage> _,
-                    Input.DescriptorChanged<LivenessMessage> _,
-                    Input.PolicyChanged<LivenessMessage> _,
-                    Input.PressureChanged<LivenessMessage> _ -> {
+            case ActorInput.RequestReceived<LivenessMessage> _,
+                    ActorInput.CallAnswered<LivenessMessage> _,
+                    ActorInput.RecordsDurable<LivenessMessage> _,
+                    ActorInput.EntriesApplied<LivenessMessage> _,
+                    ActorInput.FetchCompleted<LivenessMessage> _,
+                    ActorInput.PeerLivenessChanged<LivenessMessage> _,
+                    ActorInput.DescriptorChanged<LivenessMessage> _,
+                    ActorInput.PolicyChanged<LivenessMessage> _,
+                    ActorInput.PressureChanged<LivenessMessage> _ -> {
                 // It asks for nothing and persists nothing; a pressed disk does not make it mute.
             }
         }

@@ -2,7 +2,7 @@ package io.capstan.membership.liveness;
 
 import io.capstan.core.actor.ActorAddress;
 import io.capstan.core.actor.ActorEvent;
-import io.capstan.core.actor.Input;
+import io.capstan.core.actor.ActorInput;
 import io.capstan.core.actor.Liveness;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.random.Randomness;
@@ -32,7 +32,7 @@ final class LivenessTestCluster {
         final int number;
         LivenessActor actor;
         long incarnation = 1;
-        final List<Input<LivenessMessage>> inbox = new ArrayList<>();
+        final List<ActorInput<LivenessMessage>> inbox = new ArrayList<>();
         final RecordingOutbox<LivenessMessage> out = new RecordingOutbox<>();
         final List<RecordingOutbox.SentMessage<LivenessMessage>> everSent = new ArrayList<>();
         long beatAt;
@@ -59,15 +59,15 @@ final class LivenessTestCluster {
     }
 
     private void turn(TestNode node) {
-        for (Input<LivenessMessage> input : List.copyOf(node.inbox)) step(node, input);
+        for (ActorInput<LivenessMessage> input : List.copyOf(node.inbox)) step(node, input);
         node.inbox.clear();
         if (node.beatAt > millis) return;
         node.beatAt = NEVER;
-        step(node, new Input.TimerFired<>(LivenessActor.HEARTBEAT));
+        step(node, new ActorInput.TimerFired<>(LivenessActor.HEARTBEAT));
         node.beatAt = millis + node.out.delay(LivenessActor.HEARTBEAT).toMillis();
     }
 
-    private void step(TestNode node, Input<LivenessMessage> input) {
+    private void step(TestNode node, ActorInput<LivenessMessage> input) {
         node.actor.on(now(), input, node.out);
         node.actor.checkInvariants();
         for (var sent : node.out.sent) deliver(node, sent);
@@ -78,7 +78,7 @@ final class LivenessTestCluster {
     private void deliver(TestNode from, RecordingOutbox.SentMessage<LivenessMessage> sent) {
         TestNode to = node((int) sent.to().node().value());
         if (to.stopped || cuts.contains(new DirectedLink(from.number, to.number))) return;
-        to.inbox.add(new Input.MessageReceived<>(address(from), sent.message()));
+        to.inbox.add(new ActorInput.MessageReceived<>(address(from), sent.message()));
     }
 
     void repeatLastHeartbeat(int from, int to, int times) {
@@ -88,7 +88,8 @@ final class LivenessTestCluster {
                         .reduce((earlier, later) -> later)
                         .orElseThrow();
         for (int i = 0; i < times; i++)
-            node(to).inbox.add(new Input.MessageReceived<>(address(node(from)), last.message()));
+            node(to).inbox
+                    .add(new ActorInput.MessageReceived<>(address(node(from)), last.message()));
     }
 
     void cut(int from, int to) {

@@ -3,7 +3,7 @@ package io.capstan.node.actor;
 import io.capstan.core.Invariant;
 import io.capstan.core.actor.Actor;
 import io.capstan.core.actor.ActorAddress;
-import io.capstan.core.actor.Input;
+import io.capstan.core.actor.ActorInput;
 import io.capstan.core.actor.Message;
 import io.capstan.core.port.Network.Priority;
 import io.capstan.core.time.CurrentTime;
@@ -34,8 +34,8 @@ public final class ActorSlot<M extends Message> {
     public long remainingMillis;
 
     private final RunQueue runQueue;
-    private ArrayDeque<Input<M>> inputs = new ArrayDeque<>();
-    private ArrayDeque<Input<M>> stepping = new ArrayDeque<>();
+    private ArrayDeque<ActorInput<M>> inputs = new ArrayDeque<>();
+    private ArrayDeque<ActorInput<M>> stepping = new ArrayDeque<>();
     private @Nullable Throwable failure;
 
     public ActorSlot(
@@ -58,7 +58,7 @@ public final class ActorSlot<M extends Message> {
     }
 
     /// Queues an input for the next step. An actor that has stopped takes none.
-    public void offer(Input<M> input) {
+    public void offer(ActorInput<M> input) {
         if (failure != null) return;
         if (inputs.isEmpty()) runQueue.add(this);
         inputs.add(input);
@@ -78,11 +78,11 @@ public final class ActorSlot<M extends Message> {
 
     /// Passes all waiting inputs to the actor. Returns false if it failed.
     public boolean step(CurrentTime now, HostObserver observer) {
-        ArrayDeque<Input<M>> waiting = inputs;
+        ArrayDeque<ActorInput<M>> waiting = inputs;
         inputs = stepping;
         stepping = waiting;
         out.at(now.monotonicNanos());
-        for (Input<M> input = waiting.poll(); input != null; input = waiting.poll()) {
+        for (ActorInput<M> input = waiting.poll(); input != null; input = waiting.poll()) {
             try {
                 actor.on(now, input, out);
             } catch (Invariant.Violation | MalformedDataException e) {

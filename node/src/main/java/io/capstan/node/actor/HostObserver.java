@@ -3,7 +3,7 @@ package io.capstan.node.actor;
 import io.capstan.core.actor.Actor;
 import io.capstan.core.actor.ActorAddress;
 import io.capstan.core.actor.ActorEvent;
-import io.capstan.core.actor.Input;
+import io.capstan.core.actor.ActorInput;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.request.Command;
@@ -23,7 +23,7 @@ public interface HostObserver {
     HostObserver NONE = new HostObserver() {};
 
     /// An actor, a replica's or one of the node's own, has processed one input.
-    default void inputHandled(ActorAddress actor, Actor<?> stepped, Input<?> input) {}
+    default void inputHandled(ActorAddress actor, Actor<?> stepped, ActorInput<?> input) {}
 
     /// A command was applied to the store of this replica, or refused by it (expired, forgotten,
     /// moved). A retry that finds its recorded outcome is reported too.

@@ -1,7 +1,7 @@
 package io.capstan.node.catalog;
 
 import io.capstan.core.actor.Actor;
-import io.capstan.core.actor.Input;
+import io.capstan.core.actor.ActorInput;
 import io.capstan.core.actor.Outbox;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.request.Outcome;
@@ -12,20 +12,21 @@ import io.capstan.core.time.CurrentTime;
 /// its only inputs are requests, its timer, and the answers to its calls.
 interface CatalogActor extends Actor<NoMessage> {
     @Override
-    default void on(CurrentTime now, Input<NoMessage> input, Outbox<NoMessage> out) {
+    default void on(CurrentTime now, ActorInput<NoMessage> input, Outbox<NoMessage> out) {
         switch (input) {
-            case Input.TimerFired<NoMessage> ignored -> timerFired(now, out);
-            case Input.RequestReceived<NoMessage>(Request request) -> requested(now, request, out);
-            case Input.CallAnswered<NoMessage>(RequestId call, Outcome outcome) ->
+            case ActorInput.TimerFired<NoMessage> ignored -> timerFired(now, out);
+            case ActorInput.RequestReceived<NoMessage>(Request request) ->
+                    requested(now, request, out);
+            case ActorInput.CallAnswered<NoMessage>(RequestId call, Outcome outcome) ->
                     answered(now, call, outcome, out);
-            case Input.MessageReceived<NoMessage> ignored -> {}
-            case Input.RecordsDurable<NoMessage> ignored -> {}
-            case Input.EntriesApplied<NoMessage> ignored -> {}
-            case Input.FetchCompleted<NoMessage> ignored -> {}
-            case Input.PeerLivenessChanged<NoMessage> ignored -> {}
-            case Input.DescriptorChanged<NoMessage> ignored -> {}
-            case Input.PolicyChanged<NoMessage> ignored -> {}
-            case Input.PressureChanged<NoMessage> ignored -> {}
+            case ActorInput.MessageReceived<NoMessage> ignored -> {}
+            case ActorInput.RecordsDurable<NoMessage> ignored -> {}
+            case ActorInput.EntriesApplied<NoMessage> ignored -> {}
+            case ActorInput.FetchCompleted<NoMessage> ignored -> {}
+            case ActorInput.PeerLivenessChanged<NoMessage> ignored -> {}
+            case ActorInput.DescriptorChanged<NoMessage> ignored -> {}
+            case ActorInput.PolicyChanged<NoMessage> ignored -> {}
+            case ActorInput.PressureChanged<NoMessage> ignored -> {}
         }
     }
 

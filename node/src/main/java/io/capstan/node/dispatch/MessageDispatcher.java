@@ -1,7 +1,7 @@
 package io.capstan.node.dispatch;
 
 import io.capstan.core.actor.ActorAddress;
-import io.capstan.core.actor.Input;
+import io.capstan.core.actor.ActorInput;
 import io.capstan.core.actor.Message;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.NodeEntryCodec;
@@ -250,6 +250,6 @@ public final class MessageDispatcher implements IncomingFrames.Receiver {
             ActorSlot<M> slot, ActorAddress from, Envelope envelope) {
         // A quiet shard keeps its entries for long, and their frames hold those of busy shards too.
         M message = slot.messageFormat.codec().decode(envelope.body().compact());
-        slot.offer(new Input.MessageReceived<>(from, message));
+        slot.offer(new ActorInput.MessageReceived<>(from, message));
     }
 }

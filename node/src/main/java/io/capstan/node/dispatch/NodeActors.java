@@ -2,7 +2,7 @@ package io.capstan.node.dispatch;
 
 import io.capstan.core.actor.Actor;
 import io.capstan.core.actor.ActorAddress;
-import io.capstan.core.actor.Input;
+import io.capstan.core.actor.ActorInput;
 import io.capstan.core.actor.Message;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
@@ -109,9 +109,9 @@ public final class NodeActors {
 
     /// Sends the first input to each actor with timers, so that it can set them.
     public void start() {
-        livenessSlot.offer(new Input.TimerFired<>(LivenessActor.HEARTBEAT));
-        catalogPublisherSlot.offer(new Input.TimerFired<>(CatalogPublisher.PUBLISH));
-        catalogFetcherSlot.offer(new Input.TimerFired<>(CatalogFetcher.FETCH));
+        livenessSlot.offer(new ActorInput.TimerFired<>(LivenessActor.HEARTBEAT));
+        catalogPublisherSlot.offer(new ActorInput.TimerFired<>(CatalogPublisher.PUBLISH));
+        catalogFetcherSlot.offer(new ActorInput.TimerFired<>(CatalogFetcher.FETCH));
     }
 
     /// The actor with this number on the node.

@@ -1,6 +1,6 @@
 package io.capstan.node.dispatch;
 
-import io.capstan.core.actor.Input;
+import io.capstan.core.actor.ActorInput;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.SessionToken;
 import io.capstan.core.consistency.TablePolicy;
@@ -118,7 +118,7 @@ public final class Participants {
 
         @Override
         public void submit(Request request) {
-            slot.actor.offer(new Input.RequestReceived<>(request));
+            slot.actor.offer(new ActorInput.RequestReceived<>(request));
         }
 
         @Override

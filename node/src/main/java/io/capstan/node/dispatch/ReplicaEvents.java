@@ -1,7 +1,7 @@
 package io.capstan.node.dispatch;
 
 import io.capstan.core.actor.ActorEvent;
-import io.capstan.core.actor.Input;
+import io.capstan.core.actor.ActorInput;
 import io.capstan.core.actor.Liveness;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
@@ -122,7 +122,7 @@ public final class ReplicaEvents implements ReplicaSlot.ApplyListener, SnapshotT
                 .allLiveness()
                 .forEach((node, liveness) -> {
                     if (liveness != Liveness.ALIVE)
-                        slot.actor.offer(new Input.PeerLivenessChanged<>(node, liveness));
+                        slot.actor.offer(new ActorInput.PeerLivenessChanged<>(node, liveness));
                 });
     }
 

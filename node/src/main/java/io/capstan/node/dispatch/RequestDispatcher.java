@@ -1,6 +1,6 @@
 package io.capstan.node.dispatch;
 
-import io.capstan.core.actor.Input;
+import io.capstan.core.actor.ActorInput;
 import io.capstan.core.actor.Liveness;
 import io.capstan.core.actor.Timer;
 import io.capstan.core.id.ClientId;
@@ -125,7 +125,7 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
             refuse(request, denied.get());
         } else if (request.operation() instanceof AdminOperation.ClusterAdminOperation) {
             if (actorRequests.add(request, now.monotonicNanos(), Long.MAX_VALUE))
-                actors.operationsSlot.offer(new Input.RequestReceived<>(request));
+                actors.operationsSlot.offer(new ActorInput.RequestReceived<>(request));
         } else if (request.origin().isClient()) {
             Optional<Outcome.Refused> refused =
                     RequestValidator.refusal(request, catalog)
@@ -155,7 +155,7 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
                                     + " requests; try again later"));
         else if (actorRequests.add(request, now.monotonicNanos(), Long.MAX_VALUE))
             actors.coordinatorSlot.offer(
-                    new Input.RequestReceived<>(tracer.requestRouted(request)));
+                    new ActorInput.RequestReceived<>(tracer.requestRouted(request)));
     }
 
     private void refuse(Request request, Outcome.Refused why) {
@@ -283,7 +283,7 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
             return;
         }
         ActorSlot<?> caller = callers.remove(id);
-        if (caller != null) caller.offer(new Input.CallAnswered<>(id, outcome));
+        if (caller != null) caller.offer(new ActorInput.CallAnswered<>(id, outcome));
     }
 
     @Override

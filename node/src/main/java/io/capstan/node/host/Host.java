@@ -2,7 +2,7 @@ package io.capstan.node.host;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.actor.ActorAddress;
-import io.capstan.core.actor.Input;
+import io.capstan.core.actor.ActorInput;
 import io.capstan.core.actor.Liveness;
 import io.capstan.core.actor.Message;
 import io.capstan.core.format.ClusterVersion;
@@ -234,7 +234,7 @@ public final class Host {
     }
 
     private static <M extends Message> void fire(ActorSlot<M> owner, Timers.DueTimer due) {
-        owner.offer(new Input.TimerFired<>(due.timer()));
+        owner.offer(new ActorInput.TimerFired<>(due.timer()));
     }
 
     private List<ActorSlot<?>> step(CurrentTime now) {

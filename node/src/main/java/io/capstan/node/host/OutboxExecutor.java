@@ -4,7 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
 import io.capstan.core.actor.ActorAddress;
 import io.capstan.core.actor.ActorEvent;
-import io.capstan.core.actor.Input;
+import io.capstan.core.actor.ActorInput;
 import io.capstan.core.actor.Message;
 import io.capstan.core.log.FetchRequest;
 import io.capstan.core.log.FetchResult;
@@ -203,7 +203,7 @@ final class OutboxExecutor {
                             new FetchResult.Digest(
                                     replica.store.appliedIndex(), replica.store.digest());
         }
-        slot.offer(new Input.FetchCompleted<>(fetch.ticket(), answer));
+        slot.offer(new ActorInput.FetchCompleted<>(fetch.ticket(), answer));
         return true;
     }
 }

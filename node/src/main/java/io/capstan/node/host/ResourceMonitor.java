@@ -1,6 +1,6 @@
 package io.capstan.node.host;
 
-import io.capstan.core.actor.Input;
+import io.capstan.core.actor.ActorInput;
 import io.capstan.core.actor.ResourcePressure;
 import io.capstan.core.actor.ResourcePressure.Level;
 import io.capstan.core.actor.ResourcePressure.Resource;
@@ -74,7 +74,7 @@ final class ResourceMonitor {
         levels.forEach((resource, level) -> {
             if (level != Level.NORMAL)
                 slot.actor.offer(
-                        new Input.PressureChanged<>(new ResourcePressure(resource, level)));
+                        new ActorInput.PressureChanged<>(new ResourcePressure(resource, level)));
         });
     }
 

@@ -1,6 +1,6 @@
 package io.capstan.node.replica;
 
-import io.capstan.core.actor.Input;
+import io.capstan.core.actor.ActorInput;
 import io.capstan.core.actor.Message;
 import io.capstan.core.actor.ResourcePressure.Level;
 import io.capstan.core.id.ReplicaId;
@@ -129,7 +129,8 @@ public final class LogWriter {
             durable = done.lastTicket;
             released.addAll(done.heldMessages);
             traces.entriesDurable(done.tracedEntries);
-            for (ActorSlot<?> owner : done.owners) owner.offer(new Input.RecordsDurable<>(durable));
+            for (ActorSlot<?> owner : done.owners)
+                owner.offer(new ActorInput.RecordsDurable<>(durable));
         }
     }
 

@@ -1,7 +1,7 @@
 package io.capstan.node.replica;
 
 import io.capstan.core.actor.ActorAddress;
-import io.capstan.core.actor.Input;
+import io.capstan.core.actor.ActorInput;
 import io.capstan.core.actor.Message;
 import io.capstan.core.actor.Replica;
 import io.capstan.core.actor.Timer;
@@ -91,7 +91,7 @@ public final class ReplicaFactory {
                         new ActorOutbox<>(address, tickets, timers),
                         ready);
         slot.epoch = Math.max(store.descriptor().epoch(), store.creationEpoch());
-        slot.offer(new Input.TimerFired<>(Timer.START));
+        slot.offer(new ActorInput.TimerFired<>(Timer.START));
         ReplicaSlot<M> opened = new ReplicaSlot<>(slot, store, policy);
         change.ifPresent(opened::policyChanged);
         return opened;

@@ -1,8 +1,8 @@
 package io.capstan.node.replica;
 
 import io.capstan.core.Invariant;
+import io.capstan.core.actor.ActorInput;
 import io.capstan.core.actor.CommandResult;
-import io.capstan.core.actor.Input;
 import io.capstan.core.actor.Message;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.id.NodeId;
@@ -106,7 +106,7 @@ public final class ReplicaSlot<M extends Message> {
     void policyChanged(PolicyChange change) {
         policy = change.replicaPolicy();
         policyChange = change;
-        actor.offer(new Input.PolicyChanged<>(change));
+        actor.offer(new ActorInput.PolicyChanged<>(change));
     }
 
     public DelayedAnswers delayedAnswers() {
@@ -211,7 +211,7 @@ public final class ReplicaSlot<M extends Message> {
         }
         if (done > 0)
             actor.offer(
-                    new Input.EntriesApplied<>(
+                    new ActorInput.EntriesApplied<>(
                             new Position.LogIndex(store.appliedIndex()), results));
         participant().applied(results);
         return done;
@@ -256,7 +256,8 @@ public final class ReplicaSlot<M extends Message> {
         versionsRemovedUntil(installed.appliedStamp());
         replacingState = false;
         steps.removeIf(step -> step.index() <= installed.appliedIndex());
-        actor.offer(new Input.EntriesApplied<>(new Position.LogIndex(installed.appliedIndex())));
+        actor.offer(
+                new ActorInput.EntriesApplied<>(new Position.LogIndex(installed.appliedIndex())));
     }
 
     /// Of the versions up to this time only the newest may be left.
@@ -342,7 +343,7 @@ public final class ReplicaSlot<M extends Message> {
         rowReads.removeIf(wanted -> {
             if (wanted.notBefore() > applied) return false;
             try {
-                actor.offer(new Input.FetchCompleted<>(wanted.ticket(), rows(wanted.rows())));
+                actor.offer(new ActorInput.FetchCompleted<>(wanted.ticket(), rows(wanted.rows())));
             } catch (MalformedDataException e) {
                 failure = e;
             }

@@ -2,7 +2,7 @@ package io.capstan.node.replica;
 
 import io.capstan.core.Invariant;
 import io.capstan.core.actor.ActorAddress;
-import io.capstan.core.actor.Input;
+import io.capstan.core.actor.ActorInput;
 import io.capstan.core.actor.Liveness;
 import io.capstan.core.actor.ResourcePressure;
 import io.capstan.core.id.NodeId;
@@ -177,7 +177,7 @@ public final class Replicas implements ReplicaReplacer.LocalReplicas {
         if (slot != null
                 && slot.store.mergesConcurrentWrites()
                 && slot.activeDescriptor.epoch() < row.epoch())
-            slot.actor.offer(new Input.DescriptorChanged<>(row));
+            slot.actor.offer(new ActorInput.DescriptorChanged<>(row));
     }
 
     private List<ReplicaSlot<?>> closeRemoved() {
@@ -314,7 +314,7 @@ public final class Replicas implements ReplicaReplacer.LocalReplicas {
 
     public void peerLivenessChanged(NodeId node, Liveness liveness) {
         for (ReplicaSlot<?> slot : open.values())
-            slot.actor.offer(new Input.PeerLivenessChanged<>(node, liveness));
+            slot.actor.offer(new ActorInput.PeerLivenessChanged<>(node, liveness));
     }
 
     /// Whether a local replica leads a shard that has a voter on a live node (`lives`).
@@ -335,6 +335,6 @@ public final class Replicas implements ReplicaReplacer.LocalReplicas {
 
     public void pressureChanged(ResourcePressure pressure) {
         for (ReplicaSlot<?> slot : open.values())
-            slot.actor.offer(new Input.PressureChanged<>(pressure));
+            slot.actor.offer(new ActorInput.PressureChanged<>(pressure));
     }
 }

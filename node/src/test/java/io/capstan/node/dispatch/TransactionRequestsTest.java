@@ -16,8 +16,8 @@ import io.capstan.core.request.TransactionQuery;
 import io.capstan.core.request.TransactionResult;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.Attempt;
-import io.capstan.core.transaction.ReadTarget;
 import io.capstan.core.transaction.ReadTime;
+import io.capstan.core.transaction.RowsToRead;
 import io.capstan.core.transaction.TransactionId;
 import io.capstan.node.harness.TestClient;
 import io.capstan.node.harness.TestCluster;
@@ -49,7 +49,7 @@ class TransactionRequestsTest {
                                 new Consistency.Bounded(Duration.ofSeconds(1)),
                                 _ ->
                                         new TransactionQuery.Read(
-                                                new ReadTarget.Keys(List.of(utf8("k"))),
+                                                new RowsToRead.Keys(List.of(utf8("k"))),
                                                 ReadTime.exactly(first.stamp()),
                                                 Optional.empty())));
         assertThat(((TransactionResult.RowsRead) ((Outcome.Done) read).result()).rows())

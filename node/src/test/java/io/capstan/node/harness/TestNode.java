@@ -4,7 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.actor.Actor;
 import io.capstan.core.actor.ActorAddress;
 import io.capstan.core.actor.ActorEvent;
-import io.capstan.core.actor.Input;
+import io.capstan.core.actor.ActorInput;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
@@ -244,7 +244,7 @@ public final class TestNode implements HostObserver {
     }
 
     @Override
-    public void inputHandled(ActorAddress actor, Actor<?> stepped, Input<?> input) {
+    public void inputHandled(ActorAddress actor, Actor<?> stepped, ActorInput<?> input) {
         steps++;
         stepped.checkInvariants();
     }

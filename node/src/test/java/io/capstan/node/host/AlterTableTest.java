@@ -23,8 +23,8 @@ import io.capstan.core.request.RequestTag;
 import io.capstan.core.request.Row;
 import io.capstan.core.request.TransactionQuery;
 import io.capstan.core.time.HybridTime;
-import io.capstan.core.transaction.ReadTarget;
 import io.capstan.core.transaction.ReadTime;
+import io.capstan.core.transaction.RowsToRead;
 import io.capstan.node.harness.TestClient;
 import io.capstan.node.harness.TestCluster;
 import io.capstan.node.harness.TestNode;
@@ -301,7 +301,7 @@ class AlterTableTest {
                         Consistency.LINEARIZABLE,
                         _ ->
                                 new TransactionQuery.Read(
-                                        new ReadTarget.Keys(List.of(Bytes.utf8("row"))),
+                                        new RowsToRead.Keys(List.of(Bytes.utf8("row"))),
                                         ReadTime.exactly(time),
                                         Optional.empty())));
     }

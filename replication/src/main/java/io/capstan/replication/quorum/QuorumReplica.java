@@ -1,8 +1,8 @@
 package io.capstan.replication.quorum;
 
 import io.capstan.core.actor.ActorAddress;
+import io.capstan.core.actor.ActorInput;
 import io.capstan.core.actor.ActorStatus;
-import io.capstan.core.actor.Input;
 import io.capstan.core.actor.Liveness;
 import io.capstan.core.actor.Outbox;
 import io.capstan.core.actor.Replica;
@@ -130,33 +130,35 @@ final class QuorumReplica implements Replica<QuorumMessage> {
     }
 
     @Override
-    public void on(CurrentTime now, Input<QuorumMessage> input, Outbox<QuorumMessage> out) {
+    public void on(CurrentTime now, ActorInput<QuorumMessage> input, Outbox<QuorumMessage> out) {
         state.beginStep(now, out);
         if (!opened) open();
         switch (input) {
-            case Input.MessageReceived<QuorumMessage>(ActorAddress from, QuorumMessage message) ->
+            case ActorInput.MessageReceived<QuorumMessage>(
+                            ActorAddress from,
+                            QuorumMessage message) ->
                     received(from, message);
-            case Input.RequestReceived<QuorumMessage>(Request request) -> {
+            case ActorInput.RequestReceived<QuorumMessage>(Request request) -> {
                 if (state.resize == null) requested(request);
                 else policyTransition.admit(request).ifPresent(this::requested);
             }
-            case Input.TimerFired<QuorumMessage>(Timer timer) -> fired(timer);
-            case Input.RecordsDurable<QuorumMessage>(long ticket) -> persisted(ticket);
-            case Input.EntriesApplied<QuorumMessage>(Position upTo, var _) -> {
+            case ActorInput.TimerFired<QuorumMessage>(Timer timer) -> fired(timer);
+            case ActorInput.RecordsDurable<QuorumMessage>(long ticket) -> persisted(ticket);
+            case ActorInput.EntriesApplied<QuorumMessage>(Position upTo, var _) -> {
                 log.applied(upTo.index());
                 siblingWrites.applied();
             }
-            case Input.FetchCompleted<QuorumMessage>(long ticket, FetchResult answer) ->
+            case ActorInput.FetchCompleted<QuorumMessage>(long ticket, FetchResult answer) ->
                     fetched(ticket, answer);
-            case Input.PeerLivenessChanged<QuorumMessage>(NodeId node, Liveness liveness) ->
+            case ActorInput.PeerLivenessChanged<QuorumMessage>(NodeId node, Liveness liveness) ->
                     peerChanged(node, liveness);
-            case Input.PressureChanged<QuorumMessage>(ResourcePressure pressure) ->
+            case ActorInput.PressureChanged<QuorumMessage>(ResourcePressure pressure) ->
                     state.pressureChanged(pressure);
-            case Input.DescriptorChanged<QuorumMessage>(ShardDescriptor row) ->
+            case ActorInput.DescriptorChanged<QuorumMessage>(ShardDescriptor row) ->
                     reconfiguration.adoptDescriptor(row);
-            case Input.PolicyChanged<QuorumMessage>(PolicyChange change) ->
+            case ActorInput.PolicyChanged<QuorumMessage>(PolicyChange change) ->
                     policyTransition.stageReached(change);
-            case Input.CallAnswered<QuorumMessage>(RequestId call, Outcome outcome) ->
+            case ActorInput.CallAnswered<QuorumMessage>(RequestId call, Outcome outcome) ->
                     reconfiguration.catalogAnswered(call, outcome);
         }
         reconfiguration.advance();

@@ -2,8 +2,8 @@ package io.capstan.replication.raft;
 
 import io.capstan.core.Invariant;
 import io.capstan.core.actor.ActorAddress;
+import io.capstan.core.actor.ActorInput;
 import io.capstan.core.actor.ActorStatus;
-import io.capstan.core.actor.Input;
 import io.capstan.core.actor.Outbox;
 import io.capstan.core.actor.Replica;
 import io.capstan.core.actor.ResourcePressure;
@@ -70,27 +70,28 @@ final class RaftReplica implements Replica<RaftMessage> {
     }
 
     @Override
-    public void on(CurrentTime now, Input<RaftMessage> input, Outbox<RaftMessage> out) {
+    public void on(CurrentTime now, ActorInput<RaftMessage> input, Outbox<RaftMessage> out) {
         state.enter(now, out);
         if (!started) start();
         switch (input) {
-            case Input.MessageReceived<RaftMessage>(ActorAddress from, RaftMessage message) ->
+            case ActorInput.MessageReceived<RaftMessage>(ActorAddress from, RaftMessage message) ->
                     received(from, message);
-            case Input.RequestReceived<RaftMessage>(Request request) -> requested(request);
-            case Input.TimerFired<RaftMessage>(Timer timer) -> fired(timer);
-            case Input.RecordsDurable<RaftMessage>(long ticket) -> persisted(ticket);
-            case Input.EntriesApplied<RaftMessage>(Position upTo, var _) -> applied(upTo.index());
-            case Input.FetchCompleted<RaftMessage>(long ticket, FetchResult answer) ->
+            case ActorInput.RequestReceived<RaftMessage>(Request request) -> requested(request);
+            case ActorInput.TimerFired<RaftMessage>(Timer timer) -> fired(timer);
+            case ActorInput.RecordsDurable<RaftMessage>(long ticket) -> persisted(ticket);
+            case ActorInput.EntriesApplied<RaftMessage>(Position upTo, var _) ->
+                    applied(upTo.index());
+            case ActorInput.FetchCompleted<RaftMessage>(long ticket, FetchResult answer) ->
                     fetched(ticket, answer);
-            case Input.PeerLivenessChanged<RaftMessage> peer ->
+            case ActorInput.PeerLivenessChanged<RaftMessage> peer ->
                     quiescence.livenessChanged(peer.node(), peer.liveness());
-            case Input.PressureChanged<RaftMessage>(ResourcePressure pressure) ->
+            case ActorInput.PressureChanged<RaftMessage>(ResourcePressure pressure) ->
                     pressureChanged(pressure);
-            case Input.PolicyChanged<RaftMessage>(PolicyChange change) ->
+            case ActorInput.PolicyChanged<RaftMessage>(PolicyChange change) ->
                     state.commitWait = change.replicaPolicy().commitWait();
             // The group's own log decides its members, and a Raft replica sends no requests itself.
-            case Input.DescriptorChanged<RaftMessage> d -> {}
-            case Input.CallAnswered<RaftMessage> a -> {}
+            case ActorInput.DescriptorChanged<RaftMessage> d -> {}
+            case ActorInput.CallAnswered<RaftMessage> a -> {}
         }
     }
 

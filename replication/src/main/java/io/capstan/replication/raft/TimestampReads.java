@@ -8,7 +8,7 @@ import io.capstan.core.request.ReplicaEvidence;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.TransactionQuery;
 import io.capstan.core.time.HybridTime;
-import io.capstan.core.transaction.ReadTarget;
+import io.capstan.core.transaction.RowsToRead;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -67,9 +67,9 @@ final class TimestampReads {
                                         state.now, state.options.maxClockDrift());
     }
 
-    private long lastIndexThatMayWrite(ReadTarget target) {
+    private long lastIndexThatMayWrite(RowsToRead target) {
         long index = state.log.lastIndex();
-        if (!(target instanceof ReadTarget.Keys(List<Bytes> keys))) return index;
+        if (!(target instanceof RowsToRead.Keys(List<Bytes> keys))) return index;
         for (int comparisons = 0; index > state.commit; index--) {
             Command command = state.log.proposedAt(index);
             if (command == null) return index;

@@ -2,7 +2,7 @@ package io.capstan.replication.quorum;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.actor.ActorAddress;
-import io.capstan.core.actor.Input;
+import io.capstan.core.actor.ActorInput;
 import io.capstan.core.actor.Liveness;
 import io.capstan.core.actor.Replica;
 import io.capstan.core.actor.Timer;
@@ -83,7 +83,7 @@ public final class ReplicaHarness implements NoOpOutbox {
     private final TablePolicy policy;
     private final TreeMap<Long, Entry> log = new TreeMap<>();
     private final Map<Long, SentMessage> afterSync = new LinkedHashMap<>();
-    private final List<Input<QuorumMessage>> answers = new ArrayList<>();
+    private final List<ActorInput<QuorumMessage>> answers = new ArrayList<>();
     private final List<SentMessage> sent = new ArrayList<>();
     private final TreeMap<Bytes, VersionedRow> rows = new TreeMap<>();
     private final Map<Long, FetchRequest.Rows> pendingLookups = new LinkedHashMap<>();
@@ -162,7 +162,7 @@ public final class ReplicaHarness implements NoOpOutbox {
     }
 
     public void receive(long from, QuorumMessage message) {
-        deliver(new Input.MessageReceived<>(address(from), message));
+        deliver(new ActorInput.MessageReceived<>(address(from), message));
     }
 
     /// A write that replica 1 coordinates, with the row `k` followed by the write's number.
@@ -179,11 +179,11 @@ public final class ReplicaHarness implements NoOpOutbox {
     }
 
     public void livenessChanged(long node, Liveness liveness) {
-        deliver(new Input.PeerLivenessChanged<>(new NodeId(node), liveness));
+        deliver(new ActorInput.PeerLivenessChanged<>(new NodeId(node), liveness));
     }
 
     public void request(Request request) {
-        deliver(new Input.RequestReceived<>(request));
+        deliver(new ActorInput.RequestReceived<>(request));
     }
 
     /// A write request of client 1.
@@ -235,14 +235,14 @@ public final class ReplicaHarness implements NoOpOutbox {
     }
 
     public void fire(Timer timer) {
-        deliver(new Input.TimerFired<>(timer));
+        deliver(new ActorInput.TimerFired<>(timer));
     }
 
     /// Makes everything written so far durable.
     public void sync() {
         sent.addAll(afterSync.values());
         afterSync.clear();
-        deliver(new Input.RecordsDurable<>(tickets));
+        deliver(new ActorInput.RecordsDurable<>(tickets));
     }
 
     /// Crashes and restarts the replica with what its disk holds.
@@ -264,12 +264,12 @@ public final class ReplicaHarness implements NoOpOutbox {
         return replica.status().detail();
     }
 
-    private void deliver(Input<QuorumMessage> input) {
+    private void deliver(ActorInput<QuorumMessage> input) {
         step(input);
         while (!answers.isEmpty()) step(answers.removeFirst());
     }
 
-    private void step(Input<QuorumMessage> input) {
+    private void step(ActorInput<QuorumMessage> input) {
         long nanos = millis * 1_000_000;
         replica.on(new CurrentTime(nanos, TimeInterval.around(millis, 0), now()), input, this);
         replica.checkInvariants();
@@ -316,7 +316,7 @@ public final class ReplicaHarness implements NoOpOutbox {
     public void skip(Position at, long term, HybridTime stamp) {
         if (storeStalled) return;
         applied = at.index();
-        answers.add(new Input.EntriesApplied<>(at));
+        answers.add(new ActorInput.EntriesApplied<>(at));
         lookUp();
     }
 
@@ -327,7 +327,7 @@ public final class ReplicaHarness implements NoOpOutbox {
                     if (each.getValue().notBefore() > applied) return false;
                     FetchResult found =
                             new FetchResult.Rows(List.copyOf(rows.values()), Bytes.EMPTY);
-                    answers.add(new Input.FetchCompleted<>(each.getKey(), found));
+                    answers.add(new ActorInput.FetchCompleted<>(each.getKey(), found));
                     return true;
                 });
     }
@@ -338,7 +338,7 @@ public final class ReplicaHarness implements NoOpOutbox {
         if (what instanceof FetchRequest.Entries(long from, long until, int _)) {
             FetchResult entries =
                     new FetchResult.Entries(List.copyOf(log.subMap(from, until).values()));
-            answers.add(new Input.FetchCompleted<>(ticket, entries));
+            answers.add(new ActorInput.FetchCompleted<>(ticket, entries));
         } else if (what instanceof FetchRequest.Rows wanted) {
             pendingLookups.put(ticket, wanted);
             lookUp();

@@ -2,7 +2,7 @@ package io.capstan.replication.quorum;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.actor.ActorAddress;
-import io.capstan.core.actor.Input;
+import io.capstan.core.actor.ActorInput;
 import io.capstan.core.actor.ResourcePressure;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.SessionToken;
@@ -159,7 +159,7 @@ public final class ThreeReplicas {
         Watermark mark = new Watermark(own, now, now, epoch);
         QuorumMessage told = new QuorumMessage.Summary(new DotSet(), mark, false);
         TestReplica hears = replicas.get(replica - 1);
-        hears.inputs.add(new Input.MessageReceived<>(replicas.get(from - 1).address, told));
+        hears.inputs.add(new ActorInput.MessageReceived<>(replicas.get(from - 1).address, told));
         while (!hears.inputs.isEmpty()) hears.step();
     }
 
@@ -175,7 +175,7 @@ public final class ThreeReplicas {
     public void fillDisk(int replica) {
         ResourcePressure full =
                 new ResourcePressure(ResourcePressure.Resource.DISK, ResourcePressure.Level.FULL);
-        replicas.get(replica - 1).inputs.add(new Input.PressureChanged<>(full));
+        replicas.get(replica - 1).inputs.add(new ActorInput.PressureChanged<>(full));
         runUntilIdle();
     }
 
@@ -203,11 +203,11 @@ public final class ThreeReplicas {
                         TraceContext.NONE,
                         ask);
         TestReplica coordinator = replicas.get(replica - 1);
-        coordinator.inputs.add(new Input.RequestReceived<>(request));
+        coordinator.inputs.add(new ActorInput.RequestReceived<>(request));
         runUntilIdle();
         if (!(outcome instanceof Outcome.Unknown)) return outcome;
         advance(TIMEOUT);
-        coordinator.inputs.add(new Input.TimerFired<>(QuorumState.TIMEOUT));
+        coordinator.inputs.add(new ActorInput.TimerFired<>(QuorumState.TIMEOUT));
         runUntilIdle();
         return outcome;
     }
@@ -221,7 +221,7 @@ public final class ThreeReplicas {
     private final class TestReplica implements NoOpOutbox {
         final ActorAddress address;
         final QuorumReplica replica;
-        final ArrayDeque<Input<QuorumMessage>> inputs = new ArrayDeque<>();
+        final ArrayDeque<ActorInput<QuorumMessage>> inputs = new ArrayDeque<>();
         final TreeMap<Bytes, VersionedRow> rows = new TreeMap<>();
         long tickets;
 
@@ -257,7 +257,7 @@ public final class ThreeReplicas {
         }
 
         void step() {
-            Input<QuorumMessage> input = inputs.poll();
+            ActorInput<QuorumMessage> input = inputs.poll();
             if (input == null) return;
             HybridTime hybrid = HybridTime.ofMillis(millis);
             long nanos = millis * 1_000_000;
@@ -266,7 +266,7 @@ public final class ThreeReplicas {
 
         @Override
         public long persist(LogRecord record) {
-            inputs.add(new Input.RecordsDurable<>(++tickets));
+            inputs.add(new ActorInput.RecordsDurable<>(++tickets));
             return tickets;
         }
 
@@ -275,7 +275,7 @@ public final class ThreeReplicas {
             if (partitioned) return;
             for (TestReplica copy : replicas)
                 if (copy.address.equals(to))
-                    copy.inputs.add(new Input.MessageReceived<>(address, message));
+                    copy.inputs.add(new ActorInput.MessageReceived<>(address, message));
         }
 
         @Override
@@ -292,7 +292,7 @@ public final class ThreeReplicas {
                 ReplicaEvidence holders) {
             for (VersionedRow row : ((Command.Merge) command).rows())
                 rows.merge(row.key(), row, conflict::merge);
-            inputs.add(new Input.EntriesApplied<>(at));
+            inputs.add(new ActorInput.EntriesApplied<>(at));
         }
 
         @Override
@@ -301,7 +301,7 @@ public final class ThreeReplicas {
             if (what instanceof FetchRequest.Rows(Query.Get get, long _))
                 for (Bytes key : get.keys()) if (rows.containsKey(key)) found.add(rows.get(key));
             inputs.add(
-                    new Input.FetchCompleted<>(
+                    new ActorInput.FetchCompleted<>(
                             ++tickets, new FetchResult.Rows(found, Bytes.EMPTY)));
             return tickets;
         }

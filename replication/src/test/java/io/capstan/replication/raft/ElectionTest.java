@@ -3,7 +3,7 @@ package io.capstan.replication.raft;
 import static io.capstan.replication.raft.TestGroup.r;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.capstan.core.actor.Input;
+import io.capstan.core.actor.ActorInput;
 import io.capstan.core.actor.ResourcePressure;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.log.LogRecord;
@@ -229,7 +229,7 @@ final class ElectionTest {
         TestGroup group = TestGroup.of(3);
         TestMember leaving = group.elect(1);
         leaving.step(
-                new Input.PressureChanged<>(
+                new ActorInput.PressureChanged<>(
                         new ResourcePressure(
                                 ResourcePressure.Resource.NODE, ResourcePressure.Level.STALLED)));
         group.advance(Duration.ofMillis(50));
@@ -239,8 +239,8 @@ final class ElectionTest {
         assertThat(leaving.raft().role).isInstanceOf(Role.Follower.class);
     }
 
-    private static Input<RaftMessage> pressure(ResourcePressure.Level level) {
-        return new Input.PressureChanged<>(
+    private static ActorInput<RaftMessage> pressure(ResourcePressure.Level level) {
+        return new ActorInput.PressureChanged<>(
                 new ResourcePressure(ResourcePressure.Resource.DISK, level));
     }
 

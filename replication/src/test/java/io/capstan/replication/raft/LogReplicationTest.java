@@ -5,7 +5,7 @@ import static io.capstan.replication.raft.TestGroup.r;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.actor.Input;
+import io.capstan.core.actor.ActorInput;
 import io.capstan.core.actor.ResourcePressure;
 import io.capstan.core.log.Entry;
 import io.capstan.core.log.LogRecord;
@@ -361,8 +361,8 @@ final class LogReplicationTest {
         assertThat(follower.raft().log.previousIndex()).isEqualTo(applied - 128);
     }
 
-    private static Input<RaftMessage> diskFull() {
-        return new Input.PressureChanged<>(
+    private static ActorInput<RaftMessage> diskFull() {
+        return new ActorInput.PressureChanged<>(
                 new ResourcePressure(ResourcePressure.Resource.DISK, ResourcePressure.Level.FULL));
     }
 

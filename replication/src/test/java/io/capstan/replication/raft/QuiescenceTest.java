@@ -2,7 +2,7 @@ package io.capstan.replication.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.capstan.core.actor.Input;
+import io.capstan.core.actor.ActorInput;
 import io.capstan.core.actor.Liveness;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.id.NodeId;
@@ -57,7 +57,7 @@ final class QuiescenceTest {
         TestGroup group = quiescentGroup();
         group.get(1).crash();
         for (long id : new long[] {2, 3})
-            group.get(id).step(new Input.PeerLivenessChanged<>(new NodeId(1), Liveness.DEAD));
+            group.get(id).step(new ActorInput.PeerLivenessChanged<>(new NodeId(1), Liveness.DEAD));
         TestMember next = group.elect();
         assertThat(next.id.value()).isNotEqualTo(1);
     }

@@ -2,7 +2,7 @@ package io.capstan.replication.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.capstan.core.actor.Input;
+import io.capstan.core.actor.ActorInput;
 import io.capstan.core.actor.Liveness;
 import io.capstan.core.actor.ResourcePressure;
 import io.capstan.core.consistency.Consistency;
@@ -197,14 +197,14 @@ final class RaftChaosTest {
             if (random.nextBoolean()) {
                 NodeId node = new NodeId(any().id.value());
                 Liveness liveness = random.nextBoolean() ? Liveness.DEAD : Liveness.SUSPECTED;
-                at.step(new Input.PeerLivenessChanged<>(node, liveness));
+                at.step(new ActorInput.PeerLivenessChanged<>(node, liveness));
             } else {
                 ResourcePressure.Level level =
                         random.chance(0.2)
                                 ? ResourcePressure.Level.STALLED
                                 : ResourcePressure.Level.NORMAL;
                 at.step(
-                        new Input.PressureChanged<>(
+                        new ActorInput.PressureChanged<>(
                                 new ResourcePressure(ResourcePressure.Resource.DISK, level)));
             }
         }
@@ -261,7 +261,7 @@ final class RaftChaosTest {
                 member.autoSync = true;
                 if (!member.up) member.restart();
                 member.step(
-                        new Input.PressureChanged<>(
+                        new ActorInput.PressureChanged<>(
                                 new ResourcePressure(
                                         ResourcePressure.Resource.DISK,
                                         ResourcePressure.Level.NORMAL)));

@@ -3,7 +3,7 @@ package io.capstan.replication.raft;
 import io.capstan.core.Bytes;
 import io.capstan.core.actor.ActorAddress;
 import io.capstan.core.actor.ActorEvent;
-import io.capstan.core.actor.Input;
+import io.capstan.core.actor.ActorInput;
 import io.capstan.core.actor.Timer;
 import io.capstan.core.consistency.ReadPosition;
 import io.capstan.core.consistency.TablePolicy;
@@ -65,7 +65,7 @@ final class TestMember {
     private final HybridClock hybrid = new HybridClock(1000);
     private RecordingOutbox out = new RecordingOutbox();
     private final TreeMap<String, Long> timers = new TreeMap<>();
-    private final ArrayDeque<Input<RaftMessage>> inputs = new ArrayDeque<>();
+    private final ArrayDeque<ActorInput<RaftMessage>> inputs = new ArrayDeque<>();
     private final List<OutboxCall.Send> waiting = new ArrayList<>();
     private final List<OutboxCall.Serve> serving = new ArrayList<>();
     private final TreeMap<RequestId, Long> commands = new TreeMap<>();
@@ -97,7 +97,7 @@ final class TestMember {
         replica = new RaftReplica(seat, disk.recovered(id));
         out = new RecordingOutbox();
         durableTicket = 0;
-        step(new Input.TimerFired<>(Timer.START));
+        step(new ActorInput.TimerFired<>(Timer.START));
     }
 
     void crash() {
@@ -124,7 +124,7 @@ final class TestMember {
 
     // ------------------------------------------------------------------ steps
 
-    void step(Input<RaftMessage> input) {
+    void step(ActorInput<RaftMessage> input) {
         if (!up) return;
         replica.on(now(), input, out);
         replica.checkInvariants();
@@ -155,7 +155,7 @@ final class TestMember {
             case OutboxCall.Reply(RequestId request, Outcome outcome) -> answer(request, outcome);
             case OutboxCall.Call c -> throw new IllegalStateException("raft calls nobody");
             case OutboxCall.Fetch(long ticket, FetchRequest what) ->
-                    inputs.add(new Input.FetchCompleted<>(ticket, fetched(what)));
+                    inputs.add(new ActorInput.FetchCompleted<>(ticket, fetched(what)));
             case OutboxCall.Install(long ticket, SnapshotChunk chunk) -> install(ticket, chunk);
             case OutboxCall.Schedule(Timer timer, var after) ->
                     timers.put(timer.name(), cluster.nanos + after.toNanos());
@@ -191,7 +191,7 @@ final class TestMember {
             throw new IllegalStateException(id + " applies " + index + " after " + disk.applied);
         disk.applied = index;
         disk.appliedTerm = term;
-        if (autoApply) inputs.add(new Input.EntriesApplied<>(new Position.LogIndex(index)));
+        if (autoApply) inputs.add(new ActorInput.EntriesApplied<>(new Position.LogIndex(index)));
         serve();
     }
 
@@ -254,7 +254,7 @@ final class TestMember {
                                     chunk.number(),
                                     false,
                                     Bytes.EMPTY));
-            inputs.add(new Input.RecordsDurable<>(ticket));
+            inputs.add(new ActorInput.RecordsDurable<>(ticket));
             return;
         }
         disk.state.clear();
@@ -265,8 +265,8 @@ final class TestMember {
         disk.applied = chunk.index();
         disk.appliedTerm = chunk.term();
         disk.unfinished = java.util.Optional.empty();
-        inputs.add(new Input.RecordsDurable<>(ticket));
-        inputs.add(new Input.EntriesApplied<>(new Position.LogIndex(chunk.index())));
+        inputs.add(new ActorInput.RecordsDurable<>(ticket));
+        inputs.add(new ActorInput.EntriesApplied<>(new Position.LogIndex(chunk.index())));
     }
 
     /// The host discards its snapshots.
@@ -282,7 +282,7 @@ final class TestMember {
     /// Makes the oldest `count` records durable.
     void sync(int count) {
         long ticket = disk.sync(count);
-        if (ticket > 0) inputs.add(new Input.RecordsDurable<>(ticket));
+        if (ticket > 0) inputs.add(new ActorInput.RecordsDurable<>(ticket));
     }
 
     /// Processes all waiting inputs; returns whether there were any.
@@ -290,11 +290,12 @@ final class TestMember {
         boolean any = false;
         while (up) {
             if (autoSync && disk.hasPending()) sync();
-            Input<RaftMessage> input = inputs.poll();
+            ActorInput<RaftMessage> input = inputs.poll();
             if (input == null && isDue("flush")) input = due("flush");
             if (input == null) break;
             any = true;
-            if (input instanceof Input.RecordsDurable<RaftMessage>(long ticket)) release(ticket);
+            if (input instanceof ActorInput.RecordsDurable<RaftMessage>(long ticket))
+                release(ticket);
             step(input);
         }
         return any;
@@ -305,9 +306,9 @@ final class TestMember {
         return at != null && at <= cluster.nanos;
     }
 
-    private Input<RaftMessage> due(String timer) {
+    private ActorInput<RaftMessage> due(String timer) {
         timers.remove(timer);
-        return new Input.TimerFired<>(new Timer(timer));
+        return new ActorInput.TimerFired<>(new Timer(timer));
     }
 
     private void release(long ticket) {
@@ -344,11 +345,11 @@ final class TestMember {
 
     void ask(io.capstan.core.request.Request request) {
         if (request.operation() instanceof Command) commands.put(request.id(), cluster.nanos);
-        step(new Input.RequestReceived<>(request));
+        step(new ActorInput.RequestReceived<>(request));
     }
 
     void receive(ActorAddress from, RaftMessage message) {
-        step(new Input.MessageReceived<>(from, message));
+        step(new ActorInput.MessageReceived<>(from, message));
     }
 
     boolean leads() {

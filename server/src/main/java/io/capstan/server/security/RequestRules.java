@@ -31,7 +31,7 @@ import io.capstan.core.transaction.Attempt;
 import io.capstan.core.transaction.KeyRead;
 import io.capstan.core.transaction.LockMode;
 import io.capstan.core.transaction.PageRead;
-import io.capstan.core.transaction.ReadTarget;
+import io.capstan.core.transaction.RowsToRead;
 import io.capstan.node.catalog.Catalog;
 import java.util.List;
 import java.util.Optional;
@@ -115,17 +115,17 @@ final class RequestRules {
     private void read(TableEntry table, TransactionQuery.Read read) {
         read.lock().ifPresent(lock -> requireOwn(lock.attempt()));
         if (read.lock().filter(lock -> lock.mode() == LockMode.EXCLUSIVE).isPresent()) {
-            if (read.target() instanceof ReadTarget.Keys keys)
+            if (read.target() instanceof RowsToRead.Keys keys)
                 keys.keys().forEach(key -> require(WRITE, table, key));
             else require(Grant.on(WRITE, table.name()));
         }
         switch (read.target()) {
-            case ReadTarget.Keys keys -> keys.keys().forEach(key -> require(READ, table, key));
-            case ReadTarget.Page page -> {
+            case RowsToRead.Keys keys -> keys.keys().forEach(key -> require(READ, table, key));
+            case RowsToRead.Page page -> {
                 requireRange(table, page.keys().from(), page.keys().until());
                 requireRange(table, page.start(), page.keys().until());
             }
-            case ReadTarget.Recheck recheck ->
+            case RowsToRead.Recheck recheck ->
                     rows(table, new ReadWriteSet(recheck.keys(), recheck.pages(), List.of()));
         }
     }

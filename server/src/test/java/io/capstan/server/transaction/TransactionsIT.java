@@ -24,8 +24,8 @@ import io.capstan.core.request.Row;
 import io.capstan.core.request.TransactionQuery;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.LockMode;
-import io.capstan.core.transaction.ReadTarget;
 import io.capstan.core.transaction.ReadTime;
+import io.capstan.core.transaction.RowsToRead;
 import io.capstan.core.transaction.TransactionActivity;
 import io.capstan.core.transaction.TransactionLimits;
 import io.capstan.core.transaction.WaitPolicy;
@@ -301,7 +301,7 @@ class TransactionsIT {
         HybridTime future = HybridTime.ofMillis(System.currentTimeMillis() + 30_000);
         Operation read =
                 new TransactionQuery.Read(
-                        new ReadTarget.Keys(keys("k", 1)),
+                        new RowsToRead.Keys(keys("k", 1)),
                         ReadTime.exactly(future),
                         Optional.empty());
         assertThat(

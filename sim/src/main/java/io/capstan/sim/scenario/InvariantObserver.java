@@ -3,7 +3,7 @@ package io.capstan.sim.scenario;
 import io.capstan.core.Bytes;
 import io.capstan.core.actor.Actor;
 import io.capstan.core.actor.ActorAddress;
-import io.capstan.core.actor.Input;
+import io.capstan.core.actor.ActorInput;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Outcome;
@@ -50,7 +50,7 @@ final class InvariantObserver implements WorldObserver, HostObserver, VirtualTim
     public void eventOccurred(int place, String what) {}
 
     @Override
-    public void inputHandled(ActorAddress address, Actor<?> actor, Input<?> input) {
+    public void inputHandled(ActorAddress address, Actor<?> actor, ActorInput<?> input) {
         replicaInvariants.stepped(address, actor);
     }
 

@@ -4,7 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.actor.Actor;
 import io.capstan.core.actor.ActorAddress;
 import io.capstan.core.actor.ActorEvent;
-import io.capstan.core.actor.Input;
+import io.capstan.core.actor.ActorInput;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.log.FetchResult;
 import io.capstan.core.request.Command;
@@ -119,7 +119,7 @@ final class RunObserver implements WorldObserver, OperationObserver {
         }
 
         @Override
-        public void inputHandled(ActorAddress address, Actor<?> actor, Input<?> input) {
+        public void inputHandled(ActorAddress address, Actor<?> actor, ActorInput<?> input) {
             counters.events++;
             hash.add(
                     time.nanos(),
@@ -127,7 +127,9 @@ final class RunObserver implements WorldObserver, OperationObserver {
                     TraceDigest.kind(input),
                     address.shard().value(),
                     TraceDigest.of(input));
-            if (input instanceof Input.FetchCompleted<?>(long ticket, FetchResult.Chunk(var chunk))
+            if (input
+                            instanceof
+                            ActorInput.FetchCompleted<?>(long ticket, FetchResult.Chunk(var chunk))
                     && chunk.number() == 0) counters.snapshotsSent++;
             if (replicaInvariants.isPresent()) replicaInvariants.get().stepped(address, actor);
             if (lines.isPresent())

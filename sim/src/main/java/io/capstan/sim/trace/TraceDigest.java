@@ -1,7 +1,7 @@
 package io.capstan.sim.trace;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.actor.Input;
+import io.capstan.core.actor.ActorInput;
 import io.capstan.core.actor.Liveness;
 import io.capstan.core.actor.ResourcePressure;
 import io.capstan.core.id.RequestId;
@@ -33,39 +33,40 @@ public final class TraceDigest {
 
     /// For a received message only its type counts here, since its bytes were hashed with the
     /// frame.
-    public static long of(Input<?> input) {
+    public static long of(ActorInput<?> input) {
         return switch (input) {
-            case Input.MessageReceived<?>(var from, var message) ->
+            case ActorInput.MessageReceived<?>(var from, var message) ->
                     combine(from.node().value(), of(message.getClass()));
-            case Input.RequestReceived<?>(var request) -> combine(1, of(request.id()));
-            case Input.CallAnswered<?>(var id, var outcome) -> combine(of(id), of(outcome));
-            case Input.TimerFired<?>(var timer) -> timer.toString().hashCode();
-            case Input.RecordsDurable<?>(long ticket) -> ticket;
-            case Input.EntriesApplied<?>(var upTo, var _) -> of(upTo);
-            case Input.FetchCompleted<?>(long ticket, var answer) -> combine(ticket, of(answer));
-            case Input.PeerLivenessChanged<?>(var node, var liveness) ->
+            case ActorInput.RequestReceived<?>(var request) -> combine(1, of(request.id()));
+            case ActorInput.CallAnswered<?>(var id, var outcome) -> combine(of(id), of(outcome));
+            case ActorInput.TimerFired<?>(var timer) -> timer.toString().hashCode();
+            case ActorInput.RecordsDurable<?>(long ticket) -> ticket;
+            case ActorInput.EntriesApplied<?>(var upTo, var _) -> of(upTo);
+            case ActorInput.FetchCompleted<?>(long ticket, var answer) ->
+                    combine(ticket, of(answer));
+            case ActorInput.PeerLivenessChanged<?>(var node, var liveness) ->
                     combine(node.value(), of(liveness));
-            case Input.DescriptorChanged<?>(var descriptor) ->
+            case ActorInput.DescriptorChanged<?>(var descriptor) ->
                     combine(descriptor.shard().value(), descriptor.epoch());
-            case Input.PolicyChanged<?>(var change) -> change.step();
-            case Input.PressureChanged<?>(var pressure) -> of(pressure);
+            case ActorInput.PolicyChanged<?>(var change) -> change.step();
+            case ActorInput.PressureChanged<?>(var pressure) -> of(pressure);
         };
     }
 
     /// The number of an input's type.
-    public static int kind(Input<?> input) {
+    public static int kind(ActorInput<?> input) {
         return switch (input) {
-            case Input.MessageReceived<?> _ -> 1;
-            case Input.RequestReceived<?> _ -> 2;
-            case Input.CallAnswered<?> _ -> 3;
-            case Input.TimerFired<?> _ -> 4;
-            case Input.RecordsDurable<?> _ -> 5;
-            case Input.EntriesApplied<?> _ -> 6;
-            case Input.FetchCompleted<?> _ -> 7;
-            case Input.PeerLivenessChanged<?> _ -> 8;
-            case Input.DescriptorChanged<?> _ -> 9;
-            case Input.PressureChanged<?> _ -> 10;
-            case Input.PolicyChanged<?> _ -> 11;
+            case ActorInput.MessageReceived<?> _ -> 1;
+            case ActorInput.RequestReceived<?> _ -> 2;
+            case ActorInput.CallAnswered<?> _ -> 3;
+            case ActorInput.TimerFired<?> _ -> 4;
+            case ActorInput.RecordsDurable<?> _ -> 5;
+            case ActorInput.EntriesApplied<?> _ -> 6;
+            case ActorInput.FetchCompleted<?> _ -> 7;
+            case ActorInput.PeerLivenessChanged<?> _ -> 8;
+            case ActorInput.DescriptorChanged<?> _ -> 9;
+            case ActorInput.PressureChanged<?> _ -> 10;
+            case ActorInput.PolicyChanged<?> _ -> 11;
         };
     }
 

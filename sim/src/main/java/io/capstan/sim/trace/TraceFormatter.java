@@ -2,8 +2,8 @@ package io.capstan.sim.trace;
 
 import io.capstan.core.actor.Actor;
 import io.capstan.core.actor.ActorAddress;
+import io.capstan.core.actor.ActorInput;
 import io.capstan.core.actor.ActorStatus;
-import io.capstan.core.actor.Input;
 import java.util.Locale;
 import java.util.function.Consumer;
 
@@ -63,26 +63,28 @@ public final class TraceFormatter {
     }
 
     /// Describes an input.
-    public static String describe(Input<?> input) {
+    public static String describe(ActorInput<?> input) {
         return switch (input) {
-            case Input.MessageReceived<?>(var from, var message) ->
+            case ActorInput.MessageReceived<?>(var from, var message) ->
                     "from " + from.node() + ": " + message;
-            case Input.RequestReceived<?>(var request) ->
+            case ActorInput.RequestReceived<?>(var request) ->
                     "request "
                             + request.id()
                             + " "
                             + request.operation().getClass().getSimpleName();
-            case Input.CallAnswered<?>(var id, var outcome) -> "answered " + id + " " + outcome;
-            case Input.TimerFired<?>(var timer) -> "timer " + timer;
-            case Input.RecordsDurable<?>(long ticket) -> "durable up to ticket " + ticket;
-            case Input.EntriesApplied<?>(var upTo, var _) -> "applied up to " + upTo;
-            case Input.FetchCompleted<?>(long ticket, var answer) ->
+            case ActorInput.CallAnswered<?>(var id, var outcome) ->
+                    "answered " + id + " " + outcome;
+            case ActorInput.TimerFired<?>(var timer) -> "timer " + timer;
+            case ActorInput.RecordsDurable<?>(long ticket) -> "durable up to ticket " + ticket;
+            case ActorInput.EntriesApplied<?>(var upTo, var _) -> "applied up to " + upTo;
+            case ActorInput.FetchCompleted<?>(long ticket, var answer) ->
                     "fetched " + ticket + " " + answer.getClass().getSimpleName();
-            case Input.PeerLivenessChanged<?>(var node, var liveness) -> node + " is " + liveness;
-            case Input.PolicyChanged<?>(var change) ->
+            case ActorInput.PeerLivenessChanged<?>(var node, var liveness) ->
+                    node + " is " + liveness;
+            case ActorInput.PolicyChanged<?>(var change) ->
                     "policy change " + change.number() + " " + change.stage();
-            case Input.DescriptorChanged<?>(var descriptor) -> "descriptor " + descriptor;
-            case Input.PressureChanged<?>(var pressure) ->
+            case ActorInput.DescriptorChanged<?>(var descriptor) -> "descriptor " + descriptor;
+            case ActorInput.PressureChanged<?>(var pressure) ->
                     pressure.resource() + " is " + pressure.level();
         };
     }

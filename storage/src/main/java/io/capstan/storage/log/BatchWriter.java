@@ -21,7 +21,7 @@ import java.util.SortedMap;
 final class BatchWriter {
     private final Disk disk;
     private final LogOptions options;
-    private final SegmentTable segments;
+    private final SegmentUsage segments;
     private final SortedMap<ReplicaKey, ReplicaLog> replicas;
     private final DiskReserve reserve;
     private final SyncTracker syncs;

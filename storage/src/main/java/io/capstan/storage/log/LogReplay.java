@@ -25,7 +25,7 @@ final class LogReplay {
     private record MissingBatches(long batch, long mask) {}
 
     private final Disk disk;
-    private final SegmentTable segments = new SegmentTable();
+    private final SegmentUsage segments = new SegmentUsage();
     private final TreeMap<ReplicaKey, ReplicaLog> replicas = new TreeMap<>();
     private final List<MissingBatches> missingBatches = new ArrayList<>();
     private final List<String> problems = new ArrayList<>();
@@ -57,7 +57,7 @@ final class LogReplay {
         return replay;
     }
 
-    SegmentTable segments() {
+    SegmentUsage segments() {
         return segments;
     }
 

@@ -37,7 +37,7 @@ import java.util.SortedMap;
 public final class NodeLog {
     private final Disk disk;
     private final LogOptions options;
-    private final SegmentTable segments;
+    private final SegmentUsage segments;
     private final SortedMap<ReplicaKey, ReplicaLog> replicas;
     private final EntryReader reader;
     private final DiskReserve reserve;

@@ -12,10 +12,10 @@ import java.util.SortedMap;
 /// can restore it.
 final class RecordReplay {
     private final SortedMap<ReplicaKey, ReplicaLog> replicas;
-    private final SegmentTable segments;
+    private final SegmentUsage segments;
     private long count;
 
-    RecordReplay(SortedMap<ReplicaKey, ReplicaLog> replicas, SegmentTable segments) {
+    RecordReplay(SortedMap<ReplicaKey, ReplicaLog> replicas, SegmentUsage segments) {
         this.replicas = replicas;
         this.segments = segments;
     }

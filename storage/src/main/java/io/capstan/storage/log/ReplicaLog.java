@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// 3. A closed replica log stays closed and empty.
 public final class ReplicaLog {
     private final ReplicaKey key;
-    private final SegmentTable segments;
+    private final SegmentUsage segments;
     private final EntryIndex entries = new EntryIndex();
     private final TermStarts terms = new TermStarts();
     private final ArrayList<Long> configurations = new ArrayList<>();
@@ -43,7 +43,7 @@ public final class ReplicaLog {
     /// The last batch that showed that no earlier record is missing.
     private long lastBatchWithoutGap;
 
-    ReplicaLog(ReplicaKey key, SegmentTable segments) {
+    ReplicaLog(ReplicaKey key, SegmentUsage segments) {
         this.key = key;
         this.segments = segments;
     }

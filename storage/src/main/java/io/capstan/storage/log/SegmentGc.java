@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// more cheaply. Above twice the segment limit they are rewritten anyway.
 final class SegmentGc {
     private final NodeLog log;
-    private final SegmentTable segments;
+    private final SegmentUsage segments;
     private final EntryReader reader;
     private final LogOptions options;
     private long trimTicket;
@@ -24,7 +24,7 @@ final class SegmentGc {
     private boolean exhausted;
     private int exhaustedCount;
 
-    SegmentGc(NodeLog log, SegmentTable segments, EntryReader reader, LogOptions options) {
+    SegmentGc(NodeLog log, SegmentUsage segments, EntryReader reader, LogOptions options) {
         this.log = log;
         this.segments = segments;
         this.reader = reader;

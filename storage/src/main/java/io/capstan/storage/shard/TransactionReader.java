@@ -9,7 +9,7 @@ import io.capstan.core.shard.Partitioning;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.KeyRead;
 import io.capstan.core.transaction.PageRead;
-import io.capstan.core.transaction.ReadTarget;
+import io.capstan.core.transaction.RowsToRead;
 import io.capstan.core.transaction.TransactionLimits;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,7 +38,7 @@ public final class TransactionReader {
     }
 
     /// Reads a page, which ends at the routing key `shardEnd` at the latest.
-    public ScannedPage scan(ReadTarget.Page page, Bytes shardEnd) {
+    public ScannedPage scan(RowsToRead.Page page, Bytes shardEnd) {
         PageCollector collector = new PageCollector(page, shardEnd);
         view.scanFrom(page.start(), collector);
         PageRead read =
@@ -123,7 +123,7 @@ public final class TransactionReader {
         private final int limit;
         private long bytes;
 
-        PageCollector(ReadTarget.Page page, Bytes shardEnd) {
+        PageCollector(RowsToRead.Page page, Bytes shardEnd) {
             super(
                     page.keys(),
                     partitioning == Partitioning.RANGE

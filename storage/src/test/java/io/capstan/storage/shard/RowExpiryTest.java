@@ -16,7 +16,7 @@ import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.time.VectorClock;
-import io.capstan.core.transaction.ReadTarget;
+import io.capstan.core.transaction.RowsToRead;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -91,8 +91,8 @@ final class RowExpiryTest {
         for (int i = 1; i <= 2 * DeletedRanges.MIN_ROWS; i++) put(i, utf8("k" + i));
         apply(90, List.of(), List.of(new Mutation.Delete(KEY)));
         long digest = shard.digest();
-        ReadTarget.Page all =
-                new ReadTarget.Page(new KeyRange(Bytes.EMPTY, Bytes.EMPTY), Bytes.EMPTY, 100);
+        RowsToRead.Page all =
+                new RowsToRead.Page(new KeyRange(Bytes.EMPTY, Bytes.EMPTY), Bytes.EMPTY, 100);
         assertThat(shard.readerAt(EXPIRY).scan(all, Bytes.EMPTY).rows()).isEmpty();
         assertThat(shard.digest()).isEqualTo(digest);
     }

@@ -11,8 +11,8 @@ import io.capstan.core.request.Row;
 import io.capstan.core.request.TransactionQuery;
 import io.capstan.core.request.TransactionResult;
 import io.capstan.core.time.HybridTime;
-import io.capstan.core.transaction.ReadTarget;
 import io.capstan.core.transaction.ReadTime;
+import io.capstan.core.transaction.RowsToRead;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +27,7 @@ final class MultiShardRead {
     private final ShardCalls calls;
     private final Request request;
     private final TransactionQuery.Read read;
-    private final NavigableMap<ShardId, ReadTarget> unasked;
+    private final NavigableMap<ShardId, RowsToRead> unasked;
     private final ReadTime time;
     private final List<Row> rows = new ArrayList<>();
     private final List<Bytes> unread = new ArrayList<>();
@@ -72,7 +72,7 @@ final class MultiShardRead {
     }
 
     private void askNext() {
-        Map.Entry<ShardId, ReadTarget> next = unasked.pollFirstEntry();
+        Map.Entry<ShardId, RowsToRead> next = unasked.pollFirstEntry();
         calls.read(
                 request,
                 next.getKey(),

@@ -8,7 +8,7 @@ import io.capstan.core.request.ReadWriteSet;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.transaction.KeyRead;
 import io.capstan.core.transaction.PageRead;
-import io.capstan.core.transaction.ReadTarget;
+import io.capstan.core.transaction.RowsToRead;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -68,22 +68,22 @@ final class TableShards {
     }
 
     /// In the order of the shards' ids, so that all transactions lock in the same order.
-    NavigableMap<ShardId, ReadTarget> divide(ReadTarget target) {
-        TreeMap<ShardId, ReadTarget> divided = new TreeMap<>();
+    NavigableMap<ShardId, RowsToRead> divide(RowsToRead target) {
+        TreeMap<ShardId, RowsToRead> divided = new TreeMap<>();
         switch (target) {
-            case ReadTarget.Keys keys -> {
+            case RowsToRead.Keys keys -> {
                 Map<ShardId, List<Bytes>> byShard = new TreeMap<>();
                 for (Bytes key : keys.keys())
                     byShard.computeIfAbsent(ofKey(key), _ -> new ArrayList<>()).add(key);
-                byShard.forEach((shard, its) -> divided.put(shard, new ReadTarget.Keys(its)));
+                byShard.forEach((shard, its) -> divided.put(shard, new RowsToRead.Keys(its)));
             }
-            case ReadTarget.Page page -> divided.put(ofRoutingKey(page.start()), page);
-            case ReadTarget.Recheck recheck ->
+            case RowsToRead.Page page -> divided.put(ofRoutingKey(page.start()), page);
+            case RowsToRead.Recheck recheck ->
                     divide(new ReadWriteSet(recheck.keys(), recheck.pages(), List.of()))
                             .forEach((shard, its) ->
                                     divided.put(
                                             shard,
-                                            new ReadTarget.Recheck(
+                                            new RowsToRead.Recheck(
                                                     its.keyReads(), its.pageReads())));
         }
         return divided;

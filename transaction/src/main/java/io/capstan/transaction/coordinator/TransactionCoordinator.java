@@ -1,8 +1,8 @@
 package io.capstan.transaction.coordinator;
 
 import io.capstan.core.actor.Actor;
+import io.capstan.core.actor.ActorInput;
 import io.capstan.core.actor.ActorStatus;
-import io.capstan.core.actor.Input;
 import io.capstan.core.actor.Message;
 import io.capstan.core.actor.Outbox;
 import io.capstan.core.actor.Timer;
@@ -69,11 +69,11 @@ public final class TransactionCoordinator<M extends Message> implements Actor<M>
     }
 
     @Override
-    public void on(CurrentTime now, Input<M> input, Outbox<M> out) {
+    public void on(CurrentTime now, ActorInput<M> input, Outbox<M> out) {
         calls.startStep(now, out);
-        if (input instanceof Input.RequestReceived<M>(Request request))
+        if (input instanceof ActorInput.RequestReceived<M>(Request request))
             start(request, CATALOG_WAITS);
-        else if (input instanceof Input.CallAnswered<M>(RequestId id, Outcome outcome))
+        else if (input instanceof ActorInput.CallAnswered<M>(RequestId id, Outcome outcome))
             calls.answered(id, outcome);
         else {
             recoveries.forEach(Runnable::run);

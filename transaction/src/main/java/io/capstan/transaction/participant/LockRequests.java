@@ -12,7 +12,7 @@ import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.Attempt;
 import io.capstan.core.transaction.LockMode;
 import io.capstan.core.transaction.LockRequest;
-import io.capstan.core.transaction.ReadTarget;
+import io.capstan.core.transaction.RowsToRead;
 import io.capstan.core.transaction.TransactionActivity;
 import io.capstan.core.transaction.TransactionId;
 import io.capstan.core.transaction.TransactionLimits;
@@ -81,9 +81,9 @@ final class LockRequests {
         return owners.isEmpty();
     }
 
-    void lock(Request request, ReadTarget target, LockRequest lock) {
+    void lock(Request request, RowsToRead target, LockRequest lock) {
         ArrayDeque<WantedLock> wanted =
-                target instanceof ReadTarget.Keys(List<Bytes> keys)
+                target instanceof RowsToRead.Keys(List<Bytes> keys)
                         ? wanted(keys, access(lock.mode()))
                         : wanted(List.of(LockTable.WHOLE_SHARD), Access.READ);
         start(

@@ -17,7 +17,7 @@ import io.capstan.core.time.HybridTime;
 import io.capstan.core.time.TimeInterval;
 import io.capstan.core.transaction.Attempt;
 import io.capstan.core.transaction.LockRequest;
-import io.capstan.core.transaction.ReadTarget;
+import io.capstan.core.transaction.RowsToRead;
 import io.capstan.core.transaction.TransactionActivity;
 import io.capstan.core.transaction.WaitPolicy;
 import io.capstan.storage.shard.TransactionStateMachine;
@@ -172,7 +172,7 @@ public final class Participant {
         LockRequest lock = read.lock().orElse(null);
         if (lock == null
                 || lock.policy() != WaitPolicy.SKIP_LOCKED
-                || !(read.target() instanceof ReadTarget.Keys(List<Bytes> keys))) return List.of();
+                || !(read.target() instanceof RowsToRead.Keys(List<Bytes> keys))) return List.of();
         return keys.stream().filter(key -> !locks.holds(lock, key)).toList();
     }
 

@@ -15,7 +15,7 @@ import io.capstan.core.transaction.Attempt;
 import io.capstan.core.transaction.KeyRead;
 import io.capstan.core.transaction.LockRequest;
 import io.capstan.core.transaction.PageRead;
-import io.capstan.core.transaction.ReadTarget;
+import io.capstan.core.transaction.RowsToRead;
 import io.capstan.storage.shard.PreparedParts;
 import io.capstan.storage.shard.ShardStore;
 import io.capstan.storage.shard.TransactionReader;
@@ -40,21 +40,21 @@ final class SnapshotReads {
     }
 
     /// Why this shard cannot answer the read; empty if it can.
-    Optional<Outcome> refusal(ReadTarget target) {
+    Optional<Outcome> refusal(RowsToRead target) {
         ShardDescriptor shard = context.store().descriptor();
         boolean isHere =
                 switch (target) {
-                    case ReadTarget.Keys keys ->
+                    case RowsToRead.Keys keys ->
                             keys.keys().stream()
                                     .allMatch(key ->
                                             shard.range()
                                                     .contains(
                                                             shard.partitioning().routingKey(key)));
-                    case ReadTarget.Page page ->
+                    case RowsToRead.Page page ->
                             shard.range().contains(page.start())
                                     && (shard.partitioning() != Partitioning.RANGE
                                             || page.keys().contains(page.start()));
-                    case ReadTarget.Recheck _ -> true;
+                    case RowsToRead.Recheck _ -> true;
                 };
         return isHere
                 ? Optional.empty()
@@ -68,9 +68,9 @@ final class SnapshotReads {
 
     /// `skipped`: the keys to leave out because others have locked them.
     void read(Request request, TransactionQuery.Read read, List<Bytes> skipped) {
-        ReadTarget target =
-                read.target() instanceof ReadTarget.Keys(List<Bytes> keys) && !skipped.isEmpty()
-                        ? new ReadTarget.Keys(
+        RowsToRead target =
+                read.target() instanceof RowsToRead.Keys(List<Bytes> keys) && !skipped.isEmpty()
+                        ? new RowsToRead.Keys(
                                 keys.stream().filter(key -> !skipped.contains(key)).toList())
                         : read.target();
         new PendingRead(request, read, target, skipped).run();
@@ -78,7 +78,7 @@ final class SnapshotReads {
 
     private final class PendingRead implements Runnable {
         private final Request request;
-        private final ReadTarget target;
+        private final RowsToRead target;
         private final List<Bytes> skipped;
         private final HybridTime lockSnapshot;
         private HybridTime time;
@@ -87,7 +87,7 @@ final class SnapshotReads {
         PendingRead(
                 Request request,
                 TransactionQuery.Read read,
-                ReadTarget target,
+                RowsToRead target,
                 List<Bytes> skipped) {
             this.request = request;
             this.target = target;
@@ -122,9 +122,9 @@ final class SnapshotReads {
                                 + "; use a shorter transaction, or a table with a longer version_age");
             TransactionReader reader = store.readerAt(time);
             return switch (target) {
-                case ReadTarget.Keys keys -> get(reader, keys.keys());
-                case ReadTarget.Page page -> scan(reader, page);
-                case ReadTarget.Recheck recheck ->
+                case RowsToRead.Keys keys -> get(reader, keys.keys());
+                case RowsToRead.Page page -> scan(reader, page);
+                case RowsToRead.Recheck recheck ->
                         answer(
                                 List.of(),
                                 Optional.empty(),
@@ -151,7 +151,7 @@ final class SnapshotReads {
                     differsFromSnapshot(reads, List.of()));
         }
 
-        private Outcome scan(TransactionReader reader, ReadTarget.Page page) {
+        private Outcome scan(TransactionReader reader, RowsToRead.Page page) {
             TransactionReader.ScannedPage found =
                     reader.scan(page, context.store().descriptor().range().until());
             return answer(
@@ -184,14 +184,14 @@ final class SnapshotReads {
                 || !context.oldestReadableTime().isAfter(time);
     }
 
-    private Optional<Attempt> preparedWriter(ReadTarget target, HybridTime time) {
+    private Optional<Attempt> preparedWriter(RowsToRead target, HybridTime time) {
         PreparedParts prepared = context.store().transactions().prepared();
         if (prepared.isEmpty()) return Optional.empty();
         return switch (target) {
-            case ReadTarget.Keys keys -> prepared.writerOf(keys.keys(), time);
-            case ReadTarget.Page page ->
+            case RowsToRead.Keys keys -> prepared.writerOf(keys.keys(), time);
+            case RowsToRead.Page page ->
                     prepared.writerIn(page.keys().from(), page.keys().until(), time);
-            case ReadTarget.Recheck recheck ->
+            case RowsToRead.Recheck recheck ->
                     prepared.writerOf(recheck.keys().stream().map(KeyRead::key).toList(), time)
                             .or(() ->
                                     recheck.pages().stream()

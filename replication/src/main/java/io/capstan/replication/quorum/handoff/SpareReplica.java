@@ -2,8 +2,8 @@ package io.capstan.replication.quorum.handoff;
 
 import io.capstan.core.actor.ActorAddress;
 import io.capstan.core.actor.ActorEvent;
+import io.capstan.core.actor.ActorInput;
 import io.capstan.core.actor.ActorStatus;
-import io.capstan.core.actor.Input;
 import io.capstan.core.actor.Liveness;
 import io.capstan.core.actor.Outbox;
 import io.capstan.core.actor.Replica;
@@ -50,31 +50,33 @@ public final class SpareReplica implements Replica<QuorumMessage> {
     }
 
     @Override
-    public void on(CurrentTime now, Input<QuorumMessage> input, Outbox<QuorumMessage> out) {
+    public void on(CurrentTime now, ActorInput<QuorumMessage> input, Outbox<QuorumMessage> out) {
         state.beginStep(now, out);
         if (!opened) open();
         switch (input) {
-            case Input.MessageReceived<QuorumMessage>(ActorAddress from, QuorumMessage message) ->
+            case ActorInput.MessageReceived<QuorumMessage>(
+                            ActorAddress from,
+                            QuorumMessage message) ->
                     received(from, message);
-            case Input.RequestReceived<QuorumMessage>(Request request) -> refuse(request);
-            case Input.TimerFired<QuorumMessage>(Timer timer) -> {
+            case ActorInput.RequestReceived<QuorumMessage>(Request request) -> refuse(request);
+            case ActorInput.TimerFired<QuorumMessage>(Timer timer) -> {
                 if (timer.equals(QuorumState.HINTS)) hintReplay.timerFired();
             }
-            case Input.RecordsDurable<QuorumMessage>(long ticket) -> hintLog.persisted(ticket);
-            case Input.EntriesApplied<QuorumMessage>(Position upTo, var _) ->
+            case ActorInput.RecordsDurable<QuorumMessage>(long ticket) -> hintLog.persisted(ticket);
+            case ActorInput.EntriesApplied<QuorumMessage>(Position upTo, var _) ->
                     hintLog.applied(upTo.index());
-            case Input.FetchCompleted<QuorumMessage>(long ticket, FetchResult answer) ->
+            case ActorInput.FetchCompleted<QuorumMessage>(long ticket, FetchResult answer) ->
                     fetched(ticket, answer);
-            case Input.PeerLivenessChanged<QuorumMessage>(NodeId node, Liveness liveness) -> {
+            case ActorInput.PeerLivenessChanged<QuorumMessage>(NodeId node, Liveness liveness) -> {
                 state.livenessChanged(node, liveness);
                 if (liveness == Liveness.ALIVE) hintReplay.memberRecovered();
             }
-            case Input.PressureChanged<QuorumMessage>(ResourcePressure pressure) ->
+            case ActorInput.PressureChanged<QuorumMessage>(ResourcePressure pressure) ->
                     state.pressureChanged(pressure);
-            case Input.DescriptorChanged<QuorumMessage>(ShardDescriptor row) -> adopt(row);
-            case Input.PolicyChanged<QuorumMessage>(PolicyChange change) ->
+            case ActorInput.DescriptorChanged<QuorumMessage>(ShardDescriptor row) -> adopt(row);
+            case ActorInput.PolicyChanged<QuorumMessage>(PolicyChange change) ->
                     state.policyChanged(change);
-            case Input.CallAnswered<QuorumMessage>(RequestId _, Outcome _) -> {}
+            case ActorInput.CallAnswered<QuorumMessage>(RequestId _, Outcome _) -> {}
         }
     }
 

@@ -60,18 +60,18 @@ final class CatalogDifference {
         if (stored) return;
         transaction.put(
                 keyspace, StorageKeys.catalogEntry(entry.oid()), CatalogCodec.encode(entry));
-        if (entry instanceof TableDefinition table && VersionRow.existsFor(table))
-            VersionRow.of(table).write(transaction);
+        if (entry instanceof TableDefinition table && TableVersionRow.existsFor(table))
+            TableVersionRow.of(table).write(transaction);
     }
 
     private void removeUnused(CatalogEntry old) {
         CatalogEntry now = after.entry(old.oid()).orElse(null);
         if (now == null) transaction.delete(keyspace, StorageKeys.catalogEntry(old.oid()));
         if (old instanceof TableDefinition table
-                && VersionRow.existsFor(table)
+                && TableVersionRow.existsFor(table)
                 && !(now instanceof TableDefinition stayed
                         && stayed.storage().keyspace().equals(table.storage().keyspace())))
-            VersionRow.of(table).delete(transaction);
+            TableVersionRow.of(table).delete(transaction);
         if (old instanceof SequenceDefinition sequence
                 && !(now instanceof SequenceDefinition kept
                         && kept.counterId() == sequence.counterId())) {

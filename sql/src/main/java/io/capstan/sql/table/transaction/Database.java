@@ -43,7 +43,7 @@ public final class Database {
     private final CatalogCache cache;
     private final WaitLimit waitLimit;
     private final LongSupplier unixMicros;
-    private final SequencedSet<VersionRow> recentlyWritten = new LinkedHashSet<>();
+    private final SequencedSet<TableVersionRow> recentlyWritten = new LinkedHashSet<>();
     private long publishedVersion = -1;
     private int nextId;
     private int reservedUntil;
@@ -138,11 +138,11 @@ public final class Database {
     }
 
     /// Only tables in the catalog's keyspace, which one request can read together.
-    Set<VersionRow> recentlyWritten() {
+    Set<TableVersionRow> recentlyWritten() {
         return recentlyWritten;
     }
 
-    void noteWritten(VersionRow table) {
+    void noteWritten(TableVersionRow table) {
         if (table.keyspace().equals(keyspace)) recentlyWritten.addLast(table);
         if (recentlyWritten.size() > MAX_RECENT_TABLES) recentlyWritten.removeFirst();
     }

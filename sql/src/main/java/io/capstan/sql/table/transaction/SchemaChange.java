@@ -26,7 +26,7 @@ public final class SchemaChange {
     private final KvTransaction transaction;
     private final Catalog base;
     private final boolean seesLaterCommits;
-    private final Map<VersionRow, Integer> fences = new LinkedHashMap<>();
+    private final Map<TableVersionRow, Integer> fences = new LinkedHashMap<>();
     private final Map<Integer, String> newStorage = new LinkedHashMap<>();
     private final Set<Integer> recordedAsGarbage = new TreeSet<>();
 
@@ -67,7 +67,7 @@ public final class SchemaChange {
                                     + "\"")
                     .withDetail("Its writers cannot be paused, because it has no transactions.");
         }
-        VersionRow row = VersionRow.of(table);
+        TableVersionRow row = TableVersionRow.of(table);
         if (base.entry(table.oid()).isEmpty() || fences.containsKey(row)) return;
         int fenceId = database.newId();
         database.runSeparately(separate -> row.setFence(separate, fenceId));

@@ -28,10 +28,10 @@ final class SchemaChecks {
     private final Database database;
     private final KvTransaction store;
     private final Isolation isolation;
-    private final List<VersionRow> written = new ArrayList<>();
-    private final Set<VersionRow> readSerializably = new LinkedHashSet<>();
-    private final Set<VersionRow> verified = new LinkedHashSet<>();
-    private List<VersionRow> guessed = List.of();
+    private final List<TableVersionRow> written = new ArrayList<>();
+    private final Set<TableVersionRow> readSerializably = new LinkedHashSet<>();
+    private final Set<TableVersionRow> verified = new LinkedHashSet<>();
+    private List<TableVersionRow> guessed = List.of();
     private long trustedUntilMicros;
     private boolean verifiedInStatement;
     private boolean everVerified;
@@ -47,11 +47,11 @@ final class SchemaChecks {
     }
 
     /// The tables whose definitions the transaction's writes rely on.
-    List<VersionRow> written() {
+    List<TableVersionRow> written() {
         return Collections.unmodifiableList(written);
     }
 
-    void addWritten(VersionRow row) {
+    void addWritten(TableVersionRow row) {
         if (written.contains(row)) return;
         written.add(row);
         if (!isRecent()) verified.remove(row);
@@ -59,8 +59,8 @@ final class SchemaChecks {
 
     /// TRUNCATE and rewrites change what a table holds without touching the keys that were read.
     void addRead(TableDefinition table) {
-        if (isolation == Isolation.SERIALIZABLE && VersionRow.existsFor(table))
-            readSerializably.add(VersionRow.of(table));
+        if (isolation == Isolation.SERIALIZABLE && TableVersionRow.existsFor(table))
+            readSerializably.add(TableVersionRow.of(table));
     }
 
     void keepFirstWritten(int count) {
@@ -83,7 +83,7 @@ final class SchemaChecks {
     }
 
     /// Whether rows of this table can be locked without a check.
-    boolean isTrusted(VersionRow table, Catalog catalog) {
+    boolean isTrusted(TableVersionRow table, Catalog catalog) {
         return written.contains(table)
                 && verified.containsAll(written)
                 && isRecent()
@@ -117,7 +117,7 @@ final class SchemaChecks {
     }
 
     private void expectTables(Catalog catalog, boolean inBlock) {
-        for (VersionRow row : written) if (!verified.contains(row)) row.expect(store);
+        for (TableVersionRow row : written) if (!verified.contains(row)) row.expect(store);
         if (!inBlock || trustedUntilMicros != 0) return;
         trustedUntilMicros = database.unixMicros() + TRUST_MICROS;
         guessed =
@@ -136,10 +136,10 @@ final class SchemaChecks {
     }
 
     /// Adds the conditions of the commit, and returns their tables.
-    List<VersionRow> expectAtCommit() {
+    List<TableVersionRow> expectAtCommit() {
         if (written.isEmpty()) return List.of();
         written.forEach(database::noteWritten);
-        List<VersionRow> all =
+        List<TableVersionRow> all =
                 Stream.concat(written.stream(), readSerializably.stream()).distinct().toList();
         all.forEach(row -> row.expect(store));
         return all;

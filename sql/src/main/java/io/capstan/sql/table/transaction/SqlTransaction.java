@@ -89,7 +89,7 @@ public final class SqlTransaction {
     public RowStore rows(TableDefinition table) {
         Keyspace keyspace = table.storage().keyspace();
         checks.addRead(table);
-        if (keyspace.transactional()) return new TransactionalRows(this, VersionRow.of(table));
+        if (keyspace.transactional()) return new TransactionalRows(this, TableVersionRow.of(table));
         if (inBlock) throw QuorumRows.refusalInBlock(table);
         verifyCatalogAtAnyReplica();
         return quorumRows.computeIfAbsent(
@@ -110,8 +110,8 @@ public final class SqlTransaction {
 
     /// Lets the commit fail if the table's definition has changed by then.
     public void dependOn(TableDefinition table) {
-        if (schemaChange == null && VersionRow.existsFor(table))
-            checks.addWritten(VersionRow.of(table));
+        if (schemaChange == null && TableVersionRow.existsFor(table))
+            checks.addWritten(TableVersionRow.of(table));
     }
 
     /// Runs a read that also verifies the catalog and new dependencies.
@@ -119,7 +119,7 @@ public final class SqlTransaction {
         return checks.verifyWith(committed, inBlock, read);
     }
 
-    <T extends @Nullable Object> T lock(VersionRow table, Function<KvTransaction, T> lock) {
+    <T extends @Nullable Object> T lock(TableVersionRow table, Function<KvTransaction, T> lock) {
         T result = checks.isTrusted(table, committed) ? lock.apply(store) : read(lock);
         holdsLocks = true;
         return result;
@@ -172,7 +172,7 @@ public final class SqlTransaction {
 
     /// Returns to the state before a statement whose expectation failed, and removes the cause.
     public void recover(Savepoint beforeStatement) {
-        List<VersionRow> suspects = List.copyOf(checks.written());
+        List<TableVersionRow> suspects = List.copyOf(checks.written());
         boolean guessed = checks.forgetGuesses();
         rollbackTo(beforeStatement);
         store.beginStatement();
@@ -191,7 +191,7 @@ public final class SqlTransaction {
         return true;
     }
 
-    private void awaitSchemaChange(List<VersionRow> suspects) {
+    private void awaitSchemaChange(List<TableVersionRow> suspects) {
         Consumer<KvTransaction> removeFences =
                 separate -> {
                     separate.lock(
@@ -205,7 +205,7 @@ public final class SqlTransaction {
                                     separate.get(database.keyspace(), StorageKeys.CATALOG_VERSION));
                     suspects.stream()
                             .filter(row -> row.isCurrentIn(newest))
-                            .sorted(Comparator.comparingInt(VersionRow::tableOid))
+                            .sorted(Comparator.comparingInt(TableVersionRow::tableOid))
                             .forEach(row -> row.removeAnyFence(separate));
                 };
         if (!holdsLocks) database.runSeparately(removeFences);
@@ -259,7 +259,7 @@ public final class SqlTransaction {
     }
 
     private void commitRows() {
-        List<VersionRow> dependencies = checks.expectAtCommit();
+        List<TableVersionRow> dependencies = checks.expectAtCommit();
         try {
             store.commit();
         } catch (KvException failure) {

@@ -12,7 +12,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The keyspace of a table inside a transaction.
-record TransactionalRows(SqlTransaction transaction, VersionRow table) implements RowStore {
+record TransactionalRows(SqlTransaction transaction, TableVersionRow table) implements RowStore {
     @Override
     public List<@Nullable Bytes> getAll(List<Bytes> keys) {
         if (keys.isEmpty()) return new ArrayList<>();

@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The row that writers of a table expect when they commit. It holds the table's version. A fence
 /// is any other value.
-record VersionRow(int tableOid, String keyspace, long version) {
-    static VersionRow of(TableDefinition table) {
-        return new VersionRow(table.oid(), table.storage().keyspace().name(), table.version());
+record TableVersionRow(int tableOid, String keyspace, long version) {
+    static TableVersionRow of(TableDefinition table) {
+        return new TableVersionRow(table.oid(), table.storage().keyspace().name(), table.version());
     }
 
     /// Quorum tables have no commits to check, and key-value tables no definition to change.

@@ -5,7 +5,7 @@ import java.util.TreeMap;
 
 /// The segments of the log and how many live entries each of them has. A segment without live
 /// entries can be deleted, the oldest first.
-final class SegmentTable {
+final class SegmentUsage {
     /// The state of one segment.
     private static final class Segment {
         private long bytes;

@@ -4,10 +4,10 @@ import static io.capstan.core.wire.TransactionCodecs.KEY_READ;
 import static io.capstan.core.wire.TransactionCodecs.PAGE_READ;
 import static io.capstan.core.wire.TransactionCodecs.RANGE;
 
-import io.capstan.core.transaction.ReadTarget;
+import io.capstan.core.transaction.RowsToRead;
 
 /// Encodes what a transaction reads.
-public enum ReadTargetCodec implements Codec<ReadTarget> {
+public enum RowsToReadCodec implements Codec<RowsToRead> {
     INSTANCE;
 
     private static final int KEYS = 1;
@@ -15,19 +15,19 @@ public enum ReadTargetCodec implements Codec<ReadTarget> {
     private static final int RECHECK = 3;
 
     @Override
-    public void write(ReadTarget value, WireWriter out) {
+    public void write(RowsToRead value, WireWriter out) {
         switch (value) {
-            case ReadTarget.Keys keys -> {
+            case RowsToRead.Keys keys -> {
                 out.u8(KEYS);
                 ListCodec.write(keys.keys(), BytesCodec.INSTANCE, out);
             }
-            case ReadTarget.Page page -> {
+            case RowsToRead.Page page -> {
                 out.u8(PAGE);
                 RANGE.write(page.keys(), out);
                 out.bytes(page.start());
                 out.varint(page.limit());
             }
-            case ReadTarget.Recheck recheck -> {
+            case RowsToRead.Recheck recheck -> {
                 out.u8(RECHECK);
                 ListCodec.write(recheck.keys(), KEY_READ, out);
                 ListCodec.write(recheck.pages(), PAGE_READ, out);
@@ -36,13 +36,13 @@ public enum ReadTargetCodec implements Codec<ReadTarget> {
     }
 
     @Override
-    public ReadTarget read(WireReader in) {
+    public RowsToRead read(WireReader in) {
         int kind = in.u8();
         return switch (kind) {
-            case KEYS -> new ReadTarget.Keys(ListCodec.read(in, BytesCodec.INSTANCE));
-            case PAGE -> new ReadTarget.Page(RANGE.read(in), in.bytes(), in.varintAsInt());
+            case KEYS -> new RowsToRead.Keys(ListCodec.read(in, BytesCodec.INSTANCE));
+            case PAGE -> new RowsToRead.Page(RANGE.read(in), in.bytes(), in.varintAsInt());
             case RECHECK ->
-                    new ReadTarget.Recheck(
+                    new RowsToRead.Recheck(
                             ListCodec.read(in, KEY_READ), ListCodec.read(in, PAGE_READ));
             default -> throw new MalformedDataException("unknown kind of read target: " + kind);
         };

@@ -21,7 +21,7 @@ import java.util.Optional;
 /// Keeps the policies of a client's [Table] objects current, because the client chooses the default
 /// level of a read and whether a transaction waits. While any table is open, it reads the cluster's
 /// policy changes at intervals; if that fails, the tables keep what they have.
-final class OpenTables {
+final class TablePolicyRefresher {
     private static final Duration REFRESH_INTERVAL = Duration.ofSeconds(5);
 
     /// The newest known entry of one table, shared by all its [Table] objects.
@@ -49,7 +49,7 @@ final class OpenTables {
     private final ClientEventLoop loop;
     private final Map<TableId, WeakReference<SharedEntry>> tables = new HashMap<>();
 
-    OpenTables(CapstanClient client, ClientEventLoop loop) {
+    TablePolicyRefresher(CapstanClient client, ClientEventLoop loop) {
         this.client = client;
         this.loop = loop;
     }
