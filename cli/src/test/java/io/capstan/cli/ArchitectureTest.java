@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.TestFactory;
 /// what pure code may use. The test is in this module because the command depends on all others.
 ///
 /// A new module needs an entry in [#ALLOWED_IMPORTS], and in [#PURE] if the simulator runs it.
+@Tag("slow")
 class ArchitectureTest {
     /// The modules that each module may import, besides the JDK and third-party libraries.
     private static final Map<String, List<String>> ALLOWED_IMPORTS = new LinkedHashMap<>();

@@ -17,8 +17,10 @@ import io.capstan.core.trace.TraceContext;
 import java.util.Collections;
 import java.util.List;
 import java.util.zip.CRC32C;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class FrameCodecTest {
     private static final Frame.Header HEADER =
             new Frame.Header(

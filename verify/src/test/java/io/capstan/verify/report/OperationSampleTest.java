@@ -6,9 +6,11 @@ import io.capstan.sim.workload.ClientOperation;
 import io.capstan.verify.record.RunHistory;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The selection of operations that the page shows.
+@Tag("slow")
 class OperationSampleTest {
     @Test
     void aShortRunIsShownWhole() {
