@@ -21,6 +21,7 @@
     <module>node</module>
     <module>client</module>
     <module>sql</module>
+    <module>sqlstore</module>
     <module>gateway</module>
     <module>backup</module>
     <module>checker</module>
@@ -84,6 +85,7 @@
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-node</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-client</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-sql</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.capstan</groupId><artifactId>capstan-sqlstore</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-gateway</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-backup</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-checker</artifactId><version>${project.version}</version></dependency>

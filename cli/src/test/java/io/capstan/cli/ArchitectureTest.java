@@ -47,6 +47,7 @@ class ArchitectureTest {
         ALLOWED_IMPORTS.put("checker", List.of("core"));
         ALLOWED_IMPORTS.put("client", List.of("core"));
         ALLOWED_IMPORTS.put("sql", List.of("core"));
+        ALLOWED_IMPORTS.put("sqlstore", withTransitiveImports("sql", "client"));
         ALLOWED_IMPORTS.put("gateway", withTransitiveImports("sql"));
         ALLOWED_IMPORTS.put(
                 "node",
@@ -58,7 +59,7 @@ class ArchitectureTest {
                         "storage",
                         "transaction"));
         ALLOWED_IMPORTS.put("sim", withTransitiveImports("node", "client", "checker"));
-        ALLOWED_IMPORTS.put("server", withTransitiveImports("node", "client", "gateway"));
+        ALLOWED_IMPORTS.put("server", withTransitiveImports("node", "sqlstore", "gateway"));
         ALLOWED_IMPORTS.put("bench", withTransitiveImports("sim"));
         ALLOWED_IMPORTS.put("verify", withTransitiveImports("client", "sim", "checker"));
         ALLOWED_IMPORTS.put("console", withTransitiveImports("verify", "server"));

@@ -3,14 +3,14 @@ package io.capstan.server.postgres;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.LocalNode;
 import io.capstan.core.trace.TraceContext;
-import io.capstan.server.postgres.store.ClusterStore;
-import io.capstan.server.postgres.store.Keyspaces;
 import io.capstan.server.security.Caller;
 import io.capstan.server.security.NodeSecurity;
 import io.capstan.sql.api.OpenSessionRequest;
 import io.capstan.sql.api.SqlClient;
 import io.capstan.sql.api.SqlSession;
 import io.capstan.sql.session.Engine;
+import io.capstan.sqlstore.ClusterStore;
+import io.capstan.sqlstore.Keyspaces;
 import java.util.Optional;
 import java.util.function.Supplier;
 

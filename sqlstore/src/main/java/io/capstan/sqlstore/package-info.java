@@ -1,6 +1,6 @@
 /// Implements the SQL engine's port, `io.capstan.sql.store`, with the Java client. A keyspace is a
-/// table of the cluster. Start with [io.capstan.server.postgres.store.ClusterStore].
+/// table of the cluster. Start with [io.capstan.sqlstore.ClusterStore].
 @NullMarked
-package io.capstan.server.postgres.store;
+package io.capstan.sqlstore;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,4 @@
-package io.capstan.server.postgres.store;
+package io.capstan.sqlstore;
 
 import static io.capstan.core.transaction.LockMode.EXCLUSIVE;
 import static io.capstan.core.transaction.LockMode.SHARED;

@@ -1,4 +1,4 @@
-package io.capstan.server.postgres.store;
+package io.capstan.sqlstore;
 
 import io.capstan.client.net.CapstanException;
 import io.capstan.core.request.ErrorCode;

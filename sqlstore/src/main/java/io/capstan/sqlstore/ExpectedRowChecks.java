@@ -1,4 +1,4 @@
-package io.capstan.server.postgres.store;
+package io.capstan.sqlstore;
 
 import static java.util.Objects.requireNonNull;
 

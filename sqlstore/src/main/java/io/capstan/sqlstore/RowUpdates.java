@@ -1,4 +1,4 @@
-package io.capstan.server.postgres.store;
+package io.capstan.sqlstore;
 
 import io.capstan.core.Bytes;
 import io.capstan.sql.store.Isolation;
