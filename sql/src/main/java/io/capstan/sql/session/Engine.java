@@ -1,5 +1,6 @@
 package io.capstan.sql.session;
 
+import io.capstan.core.access.Grant;
 import io.capstan.sql.access.AccessPolicy;
 import io.capstan.sql.api.OpenSessionRequest;
 import io.capstan.sql.api.SqlClient;
@@ -37,7 +38,7 @@ public final class Engine {
             SqlClient client,
             Optional<AccessPolicy> policy) {
         StoreErrors.run(() -> requireDatabase(store, request.database()));
-        var settings = new Settings(request, client);
+        var settings = new Settings(request, client, () -> isAdministrator(request.user(), policy));
         var deadline = new StatementDeadline(environment, settings, client);
         var database =
                 new Database(
@@ -59,6 +60,10 @@ public final class Engine {
                                             store, name, catalogs, limit, environment::unixMicros))
                             .run();
         return finished;
+    }
+
+    private static boolean isAdministrator(String user, Optional<AccessPolicy> policy) {
+        return policy.isEmpty() || policy.get().roles().permissions(user).include(Grant.EVERYTHING);
     }
 
     private static void requireDatabase(KvDatabase store, String name) {

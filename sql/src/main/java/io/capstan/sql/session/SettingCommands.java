@@ -4,11 +4,11 @@ import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.session.setting.Setting;
+import io.capstan.sql.session.setting.SettingDefinition;
 import io.capstan.sql.session.setting.Settings;
 import io.capstan.sql.syntax.Command;
 import io.capstan.sql.system.SystemSession;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -22,7 +22,7 @@ record SettingCommands(SessionContext context) {
     }
 
     private static String value(Command.Set set) {
-        Setting setting = Setting.find(set.name()).orElse(null);
+        SettingDefinition setting = Setting.find(set.name()).orElse(null);
         if (setting == Setting.SEARCH_PATH)
             return set.values().stream().map(Identifiers::quote).collect(Collectors.joining(", "));
         if (setting != Setting.DATE_STYLE && set.values().size() > 1)
@@ -48,7 +48,7 @@ record SettingCommands(SessionContext context) {
     }
 
     List<SystemSession.Setting> all() {
-        return Arrays.stream(Setting.values())
+        return Setting.all().stream()
                 .map(setting ->
                         new SystemSession.Setting(
                                 setting.sqlName(),

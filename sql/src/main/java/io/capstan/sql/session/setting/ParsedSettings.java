@@ -26,7 +26,7 @@ public record ParsedSettings(
 
     static ParsedSettings of(Function<Setting, String> values) {
         Function<Setting, Long> millis =
-                setting -> Units.MILLISECONDS.parse(setting, values.apply(setting));
+                setting -> (long) Amount.TIMEOUT.parse(setting, values.apply(setting));
         return new ParsedSettings(
                 TimeZones.parse(values.apply(Setting.TIME_ZONE)),
                 values.apply(Setting.INTERVAL_STYLE).equals("iso_8601"),
@@ -34,8 +34,10 @@ public record ParsedSettings(
                         values.apply(Setting.SEARCH_PATH),
                         values.apply(Setting.SESSION_AUTHORIZATION)),
                 SettingType.level(values.apply(Setting.CONSISTENCY)).orElse(null),
-                Units.KILOBYTES.parse(
-                                Setting.STATEMENT_MEMORY, values.apply(Setting.STATEMENT_MEMORY))
+                (long)
+                                Amount.STATEMENT_MEMORY.parse(
+                                        Setting.STATEMENT_MEMORY,
+                                        values.apply(Setting.STATEMENT_MEMORY))
                         << 10,
                 millis.apply(Setting.STATEMENT_TIMEOUT),
                 millis.apply(Setting.LOCK_TIMEOUT),

@@ -8,18 +8,19 @@ import static io.capstan.sql.session.setting.SettingType.READ_ONLY;
 import static io.capstan.sql.session.setting.SettingType.fixed;
 import static io.capstan.sql.session.setting.SettingType.oneOf;
 
-import io.capstan.sql.error.SqlErrors;
-import io.capstan.sql.error.SqlException;
-import io.capstan.sql.error.SqlState;
-import java.util.Arrays;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
-/// Every built-in setting, with its name, its initial value and the values that it accepts. Many
-/// exist because clients set or read them; those accept only what Capstan really does.
+/// The built-in settings, each with its name, its initial value and the values that it accepts.
+/// Many exist because clients set or read them; those accept only what Capstan really does.
 @SuppressWarnings("ImmutableEnumChecker") // a SettingType has no state
-public enum Setting {
+public enum Setting implements SettingDefinition {
     APPLICATION_NAME("application_name", "", ANY_TEXT, "The client's name."),
+    ARRAY_NULLS("array_nulls", "on", SettingType.FIXED_BOOLEAN, "NULL in an array is a null."),
     BYTEA_OUTPUT("bytea_output", "hex", fixed("hex"), "How bytea is printed."),
     CONSISTENCY(
             "capstan.consistency",
@@ -67,6 +68,7 @@ public enum Setting {
             "off",
             BOOLEAN,
             "Whether new transactions are read-only."),
+    ESCAPE_WARNING("escape_string_warning", "on", BOOLEAN, "No effect: strings are standard."),
     EXTRA_FLOAT_DIGITS(
             "extra_float_digits",
             "1",
@@ -86,17 +88,21 @@ public enum Setting {
     INTEGER_DATETIMES("integer_datetimes", "on", READ_ONLY, "Times are counts of microseconds."),
     INTERVAL_STYLE(
             "IntervalStyle", "postgres", SettingType.INTERVAL_STYLE, "How intervals are printed."),
-    IS_SUPERUSER("is_superuser", "on", READ_ONLY, "Always on; see pg_roles.rolsuper."),
+    IS_SUPERUSER("is_superuser", "on", READ_ONLY, "Whether the user may administer everything."),
     PASSWORD_ENCRYPTION(
             "password_encryption", "scram-sha-256", READ_ONLY, "How passwords are stored."),
-    JIT("jit", "off", SettingType.FIXED_BOOLEAN, "Queries are not compiled."),
     LC_COLLATE("lc_collate", "C", READ_ONLY, "Text is ordered by its bytes."),
     LC_CTYPE("lc_ctype", "C", READ_ONLY, "The locale of character classes."),
     LC_MESSAGES("lc_messages", "C", fixed("c|posix|en_.*"), "Messages are in English."),
     LOCK_TIMEOUT("lock_timeout", "0", DURATION, "How long a statement may wait for one lock."),
     MAX_IDENTIFIER_LENGTH("max_identifier_length", "63", READ_ONLY, "The most bytes in a name."),
     MAX_INDEX_KEYS("max_index_keys", "32", READ_ONLY, "The most columns in an index."),
-    ROLE("role", "none", fixed("none"), "There are no roles to switch to."),
+    REPLICATION_ROLE(
+            "session_replication_role",
+            "origin",
+            fixed("origin"),
+            "Foreign keys are always checked."),
+    ROLE("role", "none", ANY_TEXT, "A session has the privileges of the user who connected."),
     ROW_SECURITY("row_security", "on", BOOLEAN, "No effect: there are no row policies."),
     SEARCH_PATH("search_path", "\"$user\", public", ANY_TEXT, "The schemas of unqualified names."),
     SERVER_ENCODING("server_encoding", "UTF8", READ_ONLY, "The character set of stored text."),
@@ -104,23 +110,15 @@ public enum Setting {
             "server_version", "15.0", READ_ONLY, "The PostgreSQL version that Capstan follows."),
     SERVER_VERSION_NUMBER(
             "server_version_num", "150000", READ_ONLY, "The same version as a number."),
-    SESSION_AUTHORIZATION("session_authorization", "", fixed("(?!)"), "The connected user."),
+    SESSION_AUTHORIZATION(
+            "session_authorization", "", ANY_TEXT, "A session belongs to the user who connected."),
     STANDARD_STRINGS(
             "standard_conforming_strings",
             "on",
             SettingType.FIXED_BOOLEAN,
             "A backslash in '...' is an ordinary character."),
     STATEMENT_TIMEOUT("statement_timeout", "0", DURATION, "How long a statement may run."),
-    SYNCHRONIZE_SCANS(
-            "synchronize_seqscans",
-            "off",
-            SettingType.FIXED_BOOLEAN,
-            "Every scan starts at the first row."),
-    SYNCHRONOUS_COMMIT(
-            "synchronous_commit",
-            "on",
-            SettingType.FIXED_BOOLEAN,
-            "Every commit waits until it is durable."),
+    TEMP_TABLESPACES("temp_tablespaces", "", fixed(""), "There are no tablespaces."),
     TIME_ZONE(
             "TimeZone",
             "UTC",
@@ -157,6 +155,8 @@ public enum Setting {
                     STANDARD_STRINGS,
                     TIME_ZONE);
 
+    private static final SortedMap<String, SettingDefinition> BY_NAME = byName();
+
     private final String sqlName;
     private final String initialValue;
     private final SettingType type;
@@ -169,37 +169,39 @@ public enum Setting {
         this.description = description;
     }
 
-    public static Optional<Setting> find(String name) {
-        return Arrays.stream(values())
-                .filter(setting -> setting.sqlName.equalsIgnoreCase(name))
-                .findFirst();
+    public static Optional<SettingDefinition> find(String name) {
+        return Optional.ofNullable(BY_NAME.get(name));
     }
 
+    /// With the tuning settings, in the order of their names.
+    public static Collection<SettingDefinition> all() {
+        return BY_NAME.values();
+    }
+
+    private static SortedMap<String, SettingDefinition> byName() {
+        SortedMap<String, SettingDefinition> all = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        for (Setting setting : values()) all.put(setting.sqlName, setting);
+        for (TuningSetting setting : TuningSetting.all()) all.put(setting.sqlName(), setting);
+        return Collections.unmodifiableSortedMap(all);
+    }
+
+    @Override
     public String sqlName() {
         return sqlName;
     }
 
+    @Override
     public String initialValue() {
         return initialValue;
     }
 
+    @Override
     public String description() {
         return description;
     }
 
-    String normalize(String value) {
+    @Override
+    public String normalize(String value) {
         return type.normalize(this, value);
-    }
-
-    SqlException invalid(String value) {
-        return SqlErrors.of(
-                SqlState.INVALID_PARAMETER_VALUE,
-                "invalid value for parameter \"%s\": \"%s\"",
-                sqlName,
-                value);
-    }
-
-    SqlException unsupported(String value) {
-        return SqlException.unsupported(sqlName + " = '" + value + "'").withDetail(description);
     }
 }

@@ -6,9 +6,12 @@ import io.capstan.core.consistency.ParseResult;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.type.time.TimeZones;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// The values that a setting accepts.
 @FunctionalInterface
@@ -18,8 +21,8 @@ interface SettingType {
     SettingType FIXED_BOOLEAN =
             (setting, value) ->
                     fixed(setting.initialValue()).normalize(setting, onOrOff(setting, value));
-    SettingType DURATION = Units.MILLISECONDS::normalize;
-    SettingType MEMORY = Units.KILOBYTES::normalize;
+    SettingType DURATION = Amount.TIMEOUT;
+    SettingType MEMORY = Amount.STATEMENT_MEMORY;
     SettingType ISOLATION =
             oneOf("serializable", "repeatable read", "read committed", "read uncommitted");
     SettingType ENCODING =
@@ -52,12 +55,14 @@ interface SettingType {
 
     SettingType TIME_ZONE =
             (_, value) -> {
-                String id = TimeZones.parse(value).getId();
-                return id.equalsIgnoreCase(value) ? id : value;
+                ZoneId zone = TimeZones.parse(value);
+                if (zone instanceof ZoneOffset offset && value.matches("[+-]?[\\d.]+"))
+                    return posixName(offset);
+                return zone.getId().equalsIgnoreCase(value) ? zone.getId() : value;
             };
 
     /// Returns the value as SHOW prints it, or throws if it is not accepted.
-    String normalize(Setting setting, String value);
+    String normalize(SettingDefinition setting, String value);
 
     /// Accepts only the initial value, in any spelling that the pattern matches.
     static SettingType fixed(String spellings) {
@@ -80,6 +85,18 @@ interface SettingType {
                                                         + "."));
     }
 
+    /// Accepts the choices, and on and off in their usual spellings.
+    static SettingType switchOr(String... choices) {
+        SettingType words =
+                oneOf(
+                        Stream.concat(Stream.of(choices), Stream.of("on", "off"))
+                                .toArray(String[]::new));
+        return (setting, value) ->
+                value.matches("(?i)true|false|yes|no|1|0")
+                        ? onOrOff(setting, value)
+                        : words.normalize(setting, value);
+    }
+
     static Optional<Consistency> level(String value) {
         if (value.isEmpty()) return Optional.empty();
         return switch (LevelChoice.parseLevel(value)) {
@@ -89,10 +106,17 @@ interface SettingType {
         };
     }
 
-    private static String onOrOff(Setting setting, String value) {
+    /// A POSIX zone counts westwards, so 2.5 hours west of Greenwich is `<-02:30>+02:30`.
+    private static String posixName(ZoneOffset offset) {
+        if (offset.equals(ZoneOffset.UTC)) return "<+00>-00";
+        String east = offset.getId().replaceFirst(":00$", "");
+        return "<" + east + ">" + (east.startsWith("-") ? "+" : "-") + east.substring(1);
+    }
+
+    private static String onOrOff(SettingDefinition setting, String value) {
         return switch (value.toLowerCase(Locale.ROOT)) {
-            case "on", "true", "t", "yes", "y", "1" -> "on";
-            case "off", "false", "f", "no", "n", "0" -> "off";
+            case "on", "true", "tru", "tr", "t", "yes", "ye", "y", "1" -> "on";
+            case "off", "of", "false", "fals", "fal", "fa", "f", "no", "n", "0" -> "off";
             default ->
                     throw SqlErrors.of(
                             SqlState.INVALID_PARAMETER_VALUE,

@@ -12,6 +12,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The values of one session's settings. A rollback undoes SET, and SET LOCAL ends with its
@@ -30,13 +31,17 @@ public final class Settings {
             Map<String, String> session, Map<String, String> effective, ParsedSettings parsed) {}
 
     private final SqlClient client;
+    private final String user;
+    private final BooleanSupplier isAdministrator;
     private final Snapshot atConnection;
     private Snapshot atTransactionStart;
     private Snapshot current;
     private boolean modesFixed;
 
-    public Settings(OpenSessionRequest request, SqlClient client) {
+    public Settings(OpenSessionRequest request, SqlClient client, BooleanSupplier isAdministrator) {
         this.client = client;
+        this.user = request.user();
+        this.isAdministrator = isAdministrator;
         Map<String, String> values = new TreeMap<>();
         request.settings()
                 .forEach((name, value) -> values.put(canonicalName(name), normalize(name, value)));
@@ -45,7 +50,7 @@ public final class Settings {
         atTransactionStart = atConnection;
         current = atConnection;
         for (Setting setting : Setting.REPORTED)
-            client.parameterChanged(setting.sqlName(), valueIn(values, setting));
+            client.parameterChanged(setting.sqlName(), get(setting));
     }
 
     /// The name as SHOW spells it. Throws if there can be no such setting.
@@ -59,13 +64,14 @@ public final class Settings {
         return current.parsed();
     }
 
-    public String get(Setting setting) {
+    public String get(SettingDefinition setting) {
         String value = current.effective().get(setting.sqlName());
         if (value != null) return value;
         if (setting == Setting.TRANSACTION_ISOLATION)
             return valueIn(atTransactionStart.session(), Setting.DEFAULT_ISOLATION);
         if (setting == Setting.TRANSACTION_READ_ONLY)
             return valueIn(atTransactionStart.session(), Setting.DEFAULT_READ_ONLY);
+        if (setting == Setting.IS_SUPERUSER) return isAdministrator.getAsBoolean() ? "on" : "off";
         return setting.initialValue();
     }
 
@@ -104,7 +110,7 @@ public final class Settings {
     /// Sets a value; null resets it to the one that the connection started with.
     public void set(String name, @Nullable String value, boolean local) {
         String key = canonicalName(name);
-        Setting setting = Setting.find(name).orElse(null);
+        SettingDefinition setting = Setting.find(name).orElse(null);
         String normalized =
                 value != null
                         ? normalize(name, value)
@@ -154,12 +160,12 @@ public final class Settings {
         Map<String, String> old = current.effective();
         current = snapshot;
         for (Setting setting : Setting.REPORTED) {
-            if (!get(setting).equals(valueIn(old, setting)))
+            if (!valueIn(current.effective(), setting).equals(valueIn(old, setting)))
                 client.parameterChanged(setting.sqlName(), get(setting));
         }
     }
 
-    private void refuseChangeOfMode(Setting setting) {
+    private void refuseChangeOfMode(SettingDefinition setting) {
         SqlState state = SqlState.ACTIVE_SQL_TRANSACTION;
         if (setting == Setting.TRANSACTION_ISOLATION)
             throw new SqlException(
@@ -183,13 +189,20 @@ public final class Settings {
                 session, effective, ParsedSettings.of(setting -> valueIn(effective, setting)));
     }
 
-    private static String normalize(String name, String value) {
+    private String normalize(String name, String value) {
         if (name.length() + value.length() > MAX_SETTING_CHARACTERS)
             throw SqlErrors.of(
                     SqlState.CONFIGURATION_LIMIT_EXCEEDED,
                     "a setting can have at most %s characters",
                     MAX_SETTING_CHARACTERS);
-        return Setting.find(name).map(setting -> setting.normalize(value)).orElse(value);
+        SettingDefinition setting = Setting.find(name).orElse(null);
+        if (setting == null) return value;
+        boolean namesUser =
+                setting == Setting.SESSION_AUTHORIZATION
+                        || (setting == Setting.ROLE && !value.equals(setting.initialValue()));
+        if (namesUser && !value.equals(user))
+            throw setting.unsupported(value).withHint("Connect as " + value + ".");
+        return setting.normalize(value);
     }
 
     private static String valueIn(Map<String, String> values, Setting setting) {

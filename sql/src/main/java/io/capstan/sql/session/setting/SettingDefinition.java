@@ -1,0 +1,29 @@
+package io.capstan.sql.session.setting;
+
+import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
+
+/// A built-in setting: a [Setting], or a [TuningSetting] that has no effect.
+public sealed interface SettingDefinition permits Setting, TuningSetting {
+    String sqlName();
+
+    String initialValue();
+
+    String description();
+
+    /// Returns the value as SHOW prints it, or throws if it is not accepted.
+    String normalize(String value);
+
+    default SqlException invalid(String value) {
+        return SqlErrors.of(
+                SqlState.INVALID_PARAMETER_VALUE,
+                "invalid value for parameter \"%s\": \"%s\"",
+                sqlName(),
+                value);
+    }
+
+    default SqlException unsupported(String value) {
+        return SqlException.unsupported(sqlName() + " = '" + value + "'").withDetail(description());
+    }
+}
