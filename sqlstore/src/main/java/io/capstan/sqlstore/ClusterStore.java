@@ -42,13 +42,14 @@ public final class ClusterStore implements KvDatabase {
     private final CapstanClient client;
     private final Keyspaces keyspaces;
     private final Runnable onWrite;
-    private final RowUpdates updates = new RowUpdates(this);
+    private final RowUpdates updates;
 
     /// Creates a store that calls `onWrite` when a transaction that has written commits.
     public ClusterStore(CapstanClient client, Keyspaces keyspaces, Runnable onWrite) {
         this.client = client;
         this.keyspaces = keyspaces;
         this.onWrite = onWrite;
+        updates = new RowUpdates(this, client.runtime());
     }
 
     @Override

@@ -9,7 +9,7 @@ import io.capstan.core.time.HybridTime;
 import io.capstan.sql.store.Isolation;
 import io.capstan.sql.store.KvException;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -26,7 +26,7 @@ final class ExpectedRowChecks {
     private final Keyspaces keyspaces;
     private final StepWaiter waiter;
     private final boolean hasOneSnapshot;
-    private final Map<Expected, HybridTime> verifiedVersions = new HashMap<>();
+    private final Map<Expected, HybridTime> verifiedVersions = new LinkedHashMap<>();
     private List<Expected> pending = new ArrayList<>();
 
     ExpectedRowChecks(

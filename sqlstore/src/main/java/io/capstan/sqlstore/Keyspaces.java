@@ -24,7 +24,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +39,7 @@ public final class Keyspaces {
                     .orElse(Consistency.EVENTUAL)
                     .withDeadline(Duration.ofMillis(600));
 
-    private static final long POLL_NANOS = 20_000_000;
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
     private final CapstanClient client;
     private final Map<String, Table> tables = new ConcurrentHashMap<>();
@@ -109,11 +108,12 @@ public final class Keyspaces {
 
     /// A new cluster writes its founders into the catalog, all at once, just after it has a leader.
     private int nodeCount() {
-        long untilNanos = System.nanoTime() + CapstanClient.DEFAULT_DEADLINE.toNanos();
-        while (System.nanoTime() < untilNanos) {
+        long untilNanos =
+                client.runtime().monotonicNanos() + CapstanClient.DEFAULT_DEADLINE.toNanos();
+        while (client.runtime().monotonicNanos() < untilNanos) {
             int count = client.nodes().size();
             if (count > 0) return count;
-            LockSupport.parkNanos(POLL_NANOS);
+            client.runtime().sleep(POLL_INTERVAL);
         }
         throw new KvException(
                 KvException.Kind.UNAVAILABLE, "the cluster is still being created; retry later");

@@ -1,5 +1,6 @@
 package io.capstan.sqlstore;
 
+import io.capstan.client.net.ClientRuntime;
 import io.capstan.core.Bytes;
 import io.capstan.sql.store.Isolation;
 import io.capstan.sql.store.KvDatabase;
@@ -10,8 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -28,14 +28,19 @@ final class RowUpdates {
     private static final class Batch {
         final List<Function<@Nullable Bytes, Bytes>> changes = new ArrayList<>();
         final List<@Nullable Bytes> valuesBefore = new ArrayList<>();
-        final CountDownLatch ended = new CountDownLatch(1);
-        boolean committed;
+        final CompletableFuture<Boolean> committed;
+
+        Batch(ClientRuntime runtime) {
+            committed = runtime.newFuture();
+        }
     }
 
     private final KvDatabase store;
+    private final ClientRuntime runtime;
     private final Map<Address, Batch> open = new HashMap<>();
 
-    RowUpdates(KvDatabase store) {
+    RowUpdates(KvDatabase store, ClientRuntime runtime) {
+        this.runtime = runtime;
         this.store = store;
     }
 
@@ -46,23 +51,23 @@ final class RowUpdates {
             Batch batch;
             int position;
             synchronized (this) {
-                batch = open.computeIfAbsent(row, _ -> new Batch());
+                batch = open.computeIfAbsent(row, _ -> new Batch(runtime));
                 position = batch.changes.size();
                 batch.changes.add(change);
             }
             if (position == 0) lead(row, batch, limit);
-            else while (!endsSoon(batch)) limit.check();
-            if (batch.committed) return batch.valuesBefore.get(position);
+            else while (!StepWaiter.endsWithin(batch.committed, CHECK_MILLIS)) limit.check();
+            if (batch.committed.join()) return batch.valuesBefore.get(position);
         }
     }
 
     private void lead(Address row, Batch batch, WaitLimit limit) {
         try {
             commit(row, batch, store.begin(Isolation.READ_COMMITTED, false, null, limit));
-            batch.committed = true;
+            batch.committed.complete(true);
         } finally {
             close(row, batch);
-            batch.ended.countDown();
+            batch.committed.complete(false);
         }
     }
 
@@ -84,14 +89,5 @@ final class RowUpdates {
 
     private synchronized void close(Address row, Batch batch) {
         open.remove(row, batch);
-    }
-
-    private static boolean endsSoon(Batch batch) {
-        try {
-            return batch.ended.await(CHECK_MILLIS, TimeUnit.MILLISECONDS);
-        } catch (InterruptedException _) {
-            // Sessions are stopped through their limit, never by an interrupt.
-            return false;
-        }
     }
 }

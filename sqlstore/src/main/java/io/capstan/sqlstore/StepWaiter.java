@@ -75,7 +75,7 @@ final class StepWaiter {
         }
     }
 
-    private static boolean endsWithin(CompletionStage<?> step, long millis) {
+    static boolean endsWithin(CompletionStage<?> step, long millis) {
         try {
             step.toCompletableFuture().get(millis, TimeUnit.MILLISECONDS);
             return true;

@@ -65,7 +65,7 @@ public final class CapstanClient implements AutoCloseable {
     private final Transactions transactions;
     private final TablePolicyRefresher policyRefresher;
     private final ClusterAdministration administration = new ClusterAdministration(this);
-    private final NodeNames names = new NodeNames(this);
+    private final NodeNames names;
 
     /// Creates a client, which connects at its first request. `contacts`: some of the cluster's
     /// nodes, at least one.
@@ -92,6 +92,12 @@ public final class CapstanClient implements AutoCloseable {
         this.level = level;
         policyRefresher = new TablePolicyRefresher(this, connection);
         transactions = new Transactions(this, connection, deadline);
+        names = new NodeNames(this);
+    }
+
+    /// For code beside the client that must run in the simulator too.
+    public ClientRuntime runtime() {
+        return connection.runtime();
     }
 
     /// Runs the program in a serializable transaction and commits it. After a conflict or a
@@ -109,7 +115,7 @@ public final class CapstanClient implements AutoCloseable {
     /// Like [#transact], for a program that does not block.
     public <T> CompletionStage<T> transactAsync(
             TransactionOptions options, Function<Transaction, CompletionStage<T>> program) {
-        return Transactions.retrying(
+        return transactions.retrying(
                 begin(options),
                 transaction ->
                         program.apply(transaction)

@@ -99,8 +99,14 @@ public final class ClientBuilder {
     /// Creates a client of a node in this process, which is then its only contact. Each request
     /// belongs to the trace that `callerTrace` gives on the thread that submits it.
     public CapstanClient buildFor(LocalNode node, Supplier<TraceContext> callerTrace) {
+        return buildFor(node, new NettyRuntime(node.loop()), callerTrace);
+    }
+
+    /// The same with clocks and a loop of the caller's choice, as the simulator needs it.
+    public CapstanClient buildFor(
+            NodeLink node, ClientRuntime runtime, Supplier<TraceContext> callerTrace) {
         return new CapstanClient(
-                new ClientEventLoop(node, callerTrace, options, total), deadline, level);
+                new ClientEventLoop(node, runtime, callerTrace, options, total), deadline, level);
     }
 
     /// Creates the client, which connects at its first request.

@@ -25,6 +25,7 @@ import io.capstan.core.transaction.TransactionId;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.epoll.Epoll;
@@ -33,8 +34,6 @@ import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
-import io.netty.util.concurrent.Future;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -45,7 +44,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -53,7 +51,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /// Runs a session ([ClientCore]) on an event loop of its own, with a [connection][NodeConnection]
 /// to each contact. The client of a [LocalNode] runs on that node's loop instead.
@@ -77,10 +74,10 @@ final class ClientEventLoop implements NodeConnection.Listener, AutoCloseable {
     /// Empty if the loop is a node's.
     private final Optional<EventLoopGroup> ownGroup;
 
-    private final io.netty.channel.EventLoop loop;
+    private final ClientRuntime runtime;
     private final Supplier<TraceContext> callerTrace;
     private final LongFunction<TransactionId> transactionIds;
-    private final long origin = System.nanoTime();
+    private final long origin;
 
     /// When everything that this client does must be over, on the clock of [#now].
     private final long endNanos;
@@ -95,7 +92,7 @@ final class ClientEventLoop implements NodeConnection.Listener, AutoCloseable {
     private boolean drainScheduled;
     private boolean closed;
     private long timerNanos = Long.MAX_VALUE;
-    private @Nullable Future<?> timer;
+    private Runnable cancelTimer = () -> {};
 
     /// `total`: how long all requests together may take; empty: each has its own deadline alone.
     ClientEventLoop(
@@ -113,7 +110,9 @@ final class ClientEventLoop implements NodeConnection.Listener, AutoCloseable {
                         epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
         ownGroup = Optional.of(group);
         callerTrace = () -> TraceContext.NONE;
-        loop = group.next();
+        EventLoop loop = group.next();
+        runtime = new NettyRuntime(loop);
+        origin = runtime.monotonicNanos();
         Bootstrap common =
                 new Bootstrap()
                         .group(group)
@@ -140,7 +139,8 @@ final class ClientEventLoop implements NodeConnection.Listener, AutoCloseable {
     }
 
     ClientEventLoop(
-            LocalNode node,
+            NodeLink node,
+            ClientRuntime runtime,
             Supplier<TraceContext> callerTrace,
             ClientOptions options,
             Optional<Duration> total) {
@@ -148,8 +148,12 @@ final class ClientEventLoop implements NodeConnection.Listener, AutoCloseable {
         endNanos = total.map(Duration::toNanos).orElse(Long.MAX_VALUE);
         ownGroup = Optional.empty();
         this.callerTrace = callerTrace;
-        loop = node.loop();
-        SessionSecret secret = SessionSecret.random();
+        this.runtime = runtime;
+        origin = runtime.monotonicNanos();
+        SessionSecret secret =
+                new SessionSecret(
+                        Bytes.ofLong(runtime.randomLong())
+                                .concat(Bytes.ofLong(runtime.randomLong())));
         NodeId sender = secret.endpoint();
         NodeId contact = new NodeId(FIRST_CONTACT);
         core = newCore(secret, List.of(contact), options);
@@ -158,8 +162,8 @@ final class ClientEventLoop implements NodeConnection.Listener, AutoCloseable {
         node.connect(sender, frame -> received(contact, frame));
     }
 
-    private static LongFunction<TransactionId> countedIds() {
-        AtomicLong nonces = new AtomicLong(new SecureRandom().nextLong());
+    private LongFunction<TransactionId> countedIds() {
+        AtomicLong nonces = new AtomicLong(runtime.randomLong());
         return nowMillis -> new TransactionId(nowMillis, nonces.incrementAndGet());
     }
 
@@ -168,13 +172,12 @@ final class ClientEventLoop implements NodeConnection.Listener, AutoCloseable {
         return transactionIds.apply(nowMillis);
     }
 
-    private static ClientCore newCore(
-            SessionSecret secret, List<NodeId> ids, ClientOptions options) {
+    private ClientCore newCore(SessionSecret secret, List<NodeId> ids, ClientOptions options) {
         return new ClientCore(
                 secret.endpoint(),
                 secret.clientId(),
                 ids,
-                new Randomness(new SecureRandom().nextLong()),
+                new Randomness(runtime.randomLong()),
                 options);
     }
 
@@ -190,16 +193,18 @@ final class ClientEventLoop implements NodeConnection.Listener, AutoCloseable {
     /// From any thread: runs the task on the loop after the delay, unless the client is closed.
     void schedule(Duration delay, Runnable task) {
         try {
-            var unused =
-                    loop.schedule(
-                            () -> {
-                                if (!closed) task.run();
-                            },
-                            delay.toNanos(),
-                            TimeUnit.NANOSECONDS);
+            runtime.schedule(
+                    delay,
+                    () -> {
+                        if (!closed) task.run();
+                    });
         } catch (RejectedExecutionException e) {
             // The client is closed.
         }
+    }
+
+    ClientRuntime runtime() {
+        return runtime;
     }
 
     TraceContext callerTrace() {
@@ -209,9 +214,9 @@ final class ClientEventLoop implements NodeConnection.Listener, AutoCloseable {
     /// The same as a part of this trace, unless that is none.
     CompletableFuture<RequestResult> submit(ClientRequest given, TraceContext trace) {
         ClientRequest request = withTrace(given, trace);
-        CompletableFuture<RequestResult> future = new CompletableFuture<>();
+        CompletableFuture<RequestResult> future = runtime.newFuture();
         try {
-            loop.execute(() -> {
+            runtime.execute(() -> {
                 if (closed) {
                     future.complete(ended(closed(), 0));
                     return;
@@ -225,7 +230,7 @@ final class ClientEventLoop implements NodeConnection.Listener, AutoCloseable {
                         endNanos == Long.MAX_VALUE
                                 ? request
                                 : request.within(Duration.ofNanos(endNanos - now));
-                long ticket = core.submit(now, System.currentTimeMillis(), bounded);
+                long ticket = core.submit(now, runtime.wallMillis(), bounded);
                 pending.put(ticket, future);
                 if (request.ask() instanceof Query && ++unsentReads >= MAX_UNSENT_READS)
                     sendFrames();
@@ -234,9 +239,7 @@ final class ClientEventLoop implements NodeConnection.Listener, AutoCloseable {
         } catch (RejectedExecutionException e) {
             future.complete(ended(closed(), 0));
         }
-        // A loop that is just ending can accept a task and never run it.
-        if (loop.isShutdown())
-            loop.terminationFuture().addListener(unused -> future.complete(ended(closed(), 0)));
+        runtime.ifLoopEnds(() -> future.complete(ended(closed(), 0)));
         return future;
     }
 
@@ -279,8 +282,8 @@ final class ClientEventLoop implements NodeConnection.Listener, AutoCloseable {
     /// From any thread.
     HybridTime clusterTime() {
         // A local client reads its node's own clock, and need not wait for the loop.
-        if (ownGroup.isEmpty()) return HybridTime.ofMillis(System.currentTimeMillis());
-        return onLoop(() -> core.clusterTime(now(), System.currentTimeMillis()));
+        if (ownGroup.isEmpty()) return HybridTime.ofMillis(runtime.wallMillis());
+        return onLoop(() -> core.clusterTime(now(), runtime.wallMillis()));
     }
 
     /// From any thread.
@@ -288,34 +291,30 @@ final class ClientEventLoop implements NodeConnection.Listener, AutoCloseable {
         return onLoop(core::hasHeardFromNode);
     }
 
-    private <T> T onLoop(Callable<T> question) {
+    private <T> T onLoop(Supplier<T> question) {
+        return runtime.isOnLoop() ? question.get() : CapstanClient.await(askLoop(question));
+    }
+
+    private <T> CompletableFuture<T> askLoop(Supplier<T> question) {
+        CompletableFuture<T> answer = runtime.newFuture();
+        Runnable refuse = () -> answer.completeExceptionally(CapstanException.of(closed()));
         try {
-            if (loop.inEventLoop()) return question.call();
-            var answer = loop.submit(question);
-            if (loop.isShutdown()) throw new RejectedExecutionException();
-            return answer.syncUninterruptibly().getNow();
+            var unused = answer.completeAsync(question, runtime::execute);
         } catch (RejectedExecutionException e) {
-            throw CapstanException.of(closed());
-        } catch (Exception e) {
-            throw new IllegalStateException(e);
+            refuse.run();
         }
+        runtime.ifLoopEnds(refuse);
+        return answer;
     }
 
     /// From any thread: adds this token to the session and returns the session's own; fails with
     /// the reason if that is impossible.
     CompletableFuture<String> importSession(SessionTokenText.ClusterToken token) {
-        CompletableFuture<String> future = new CompletableFuture<>();
-        try {
-            loop.execute(() -> {
-                Optional<Outcome.Refused> refusal = core.importSession(token);
-                if (refusal.isEmpty()) future.complete(core.exportSession());
-                else future.completeExceptionally(CapstanException.of(refusal.get()));
-            });
-        } catch (RejectedExecutionException e) {
-            future.completeExceptionally(CapstanException.of(closed()));
-        }
-        if (loop.isShutdown()) future.completeExceptionally(CapstanException.of(closed()));
-        return future;
+        return askLoop(() -> {
+            Optional<Outcome.Refused> refusal = core.importSession(token);
+            if (refusal.isPresent()) throw CapstanException.of(refusal.get());
+            return core.exportSession();
+        });
     }
 
     @Override
@@ -352,7 +351,7 @@ final class ClientEventLoop implements NodeConnection.Listener, AutoCloseable {
     private void drainSoon() {
         if (drainScheduled) return;
         drainScheduled = true;
-        loop.execute(this::drain);
+        runtime.execute(this::drain);
     }
 
     private void drain() {
@@ -404,9 +403,9 @@ final class ClientEventLoop implements NodeConnection.Listener, AutoCloseable {
     /// Keeps one timer at the earliest requested time; when it fires, it is set again as needed.
     private void setTimer(long nanos) {
         if (nanos >= timerNanos || nanos == Long.MAX_VALUE) return;
-        if (timer != null) timer.cancel(false);
+        cancelTimer.run();
         timerNanos = nanos;
-        timer = loop.schedule(this::elapsed, Math.max(0, nanos - now()), TimeUnit.NANOSECONDS);
+        cancelTimer = runtime.schedule(Duration.ofNanos(Math.max(0, nanos - now())), this::elapsed);
     }
 
     private void elapsed() {
@@ -422,15 +421,15 @@ final class ClientEventLoop implements NodeConnection.Listener, AutoCloseable {
     }
 
     private long now() {
-        return System.nanoTime() - origin;
+        return runtime.monotonicNanos() - origin;
     }
 
     @Override
     public void close() {
-        Invariant.check(!loop.inEventLoop(), "a client closed from its own thread");
-        if (loop.isShuttingDown()) return;
+        Invariant.check(!runtime.isOnLoop(), "a client closed from its own thread");
+        if (ownGroup.filter(EventLoopGroup::isShuttingDown).isPresent()) return;
         try {
-            loop.execute(() -> {
+            runtime.execute(() -> {
                 // Whatever is submitted from now on is refused, also what another thread has put
                 // into the loop's queue already.
                 closed = true;

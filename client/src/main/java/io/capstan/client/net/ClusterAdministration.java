@@ -21,7 +21,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /// Carries out a client's operations on the cluster as a whole. [CapstanClient] documents them.
@@ -92,7 +91,7 @@ record ClusterAdministration(CapstanClient client) {
         while (latest.filter(change -> change.number() == begun.number() && change.isRunning())
                 .isPresent()) {
             progress.accept(catalog().progress(latest.orElseThrow()));
-            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+            client.runtime().sleep(POLL_INTERVAL);
             if (Thread.currentThread().isInterrupted()) throw notAwaited("interrupted");
             latest = catalog().policyChange(begun.table());
         }

@@ -9,7 +9,6 @@ import io.capstan.core.trace.TraceContext;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -30,7 +29,7 @@ final class EventLoopPort implements TransactionPort {
 
     @Override
     public long monotonicNanos() {
-        return System.nanoTime();
+        return connection.runtime().monotonicNanos();
     }
 
     @Override
@@ -49,8 +48,7 @@ final class EventLoopPort implements TransactionPort {
     /// Not on the event loop: a task must also run after the client is closed, to end its step.
     @Override
     public void schedule(Duration delay, Runnable task) {
-        CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, Runnable::run)
-                .execute(() -> run(task));
+        connection.runtime().scheduleOutsideLoop(delay, () -> run(task));
     }
 
     synchronized void run(Runnable step) {
@@ -71,7 +69,7 @@ final class EventLoopPort implements TransactionPort {
 
     synchronized <T> CompletionStage<T> start(Supplier<AsyncResult<T>> step) {
         stepTrace = connection.callerTrace();
-        CompletableFuture<T> future = new CompletableFuture<>();
+        CompletableFuture<T> future = connection.runtime().newFuture();
         AsyncResult.from(step)
                 .whenDone(
                         future::complete,

@@ -4,7 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.id.NodeId;
 
 /// The connection to a node in this process. It is always open, so no frame ever waits for it.
-record LocalConnection(LocalNode node, NodeId client) implements ContactConnection {
+record LocalConnection(NodeLink node, NodeId client) implements ContactConnection {
     @Override
     public void send(Bytes frame) {
         node.send(client, frame);

@@ -29,15 +29,16 @@ final class NodeNames {
 
     private final CapstanClient client;
     private volatile SortedMap<NodeId, String> known = Collections.emptySortedMap();
-    private volatile long pauseUntilNanos = System.nanoTime();
+    private volatile long pauseUntilNanos;
 
     NodeNames(CapstanClient client) {
         this.client = client;
+        pauseUntilNanos = client.runtime().monotonicNanos();
     }
 
     /// Completes once the names of the nodes in the evidence are known, or cannot be found.
     CompletionStage<NodeNames> load(ReplicaEvidence evidence) {
-        if (isKnown(evidence) || System.nanoTime() - pauseUntilNanos < 0)
+        if (isKnown(evidence) || client.runtime().monotonicNanos() - pauseUntilNanos < 0)
             return CompletableFuture.completedStage(this);
         return client.systemTable()
                 .pageAsync(
@@ -48,7 +49,8 @@ final class NodeNames {
                         LOOKUP_OPTIONS)
                 .handle((page, unused) -> {
                     if (page != null) learn(page);
-                    if (!isKnown(evidence)) pauseUntilNanos = System.nanoTime() + PAUSE_NANOS;
+                    if (!isKnown(evidence))
+                        pauseUntilNanos = client.runtime().monotonicNanos() + PAUSE_NANOS;
                     return this;
                 });
     }

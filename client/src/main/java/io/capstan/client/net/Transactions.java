@@ -88,7 +88,7 @@ public final class Transactions {
             TableEntry table,
             List<Mutation> writes,
             Function<TransactionOptions, CompletionStage<HybridTime>> afterAbort) {
-        long startNanos = System.nanoTime();
+        long startNanos = connection.runtime().monotonicNanos();
         TransactionId id = connection.newTransactionId(clusterMillis());
         return connection
                 .submit(SmallBatch.request(id, table, writes, requestDeadline))
@@ -104,9 +104,11 @@ public final class Transactions {
                 });
     }
 
-    private static TransactionOptions restOfDeadline(long startNanos) {
+    private TransactionOptions restOfDeadline(long startNanos) {
         Duration rest =
-                TransactionOptions.DEFAULT.deadline().minusNanos(System.nanoTime() - startNanos);
+                TransactionOptions.DEFAULT
+                        .deadline()
+                        .minusNanos(connection.runtime().monotonicNanos() - startNanos);
         return TransactionOptions.DEFAULT.withDeadline(
                 Duration.ofMillis(Math.max(1, rest.toMillis())));
     }
@@ -135,10 +137,11 @@ public final class Transactions {
     }
 
     /// Runs a program that ends with the commit, again after each conflict or deadlock.
-    static <T> CompletionStage<T> retrying(
+    <T> CompletionStage<T> retrying(
             Transaction transaction, Function<Transaction, CompletionStage<T>> program) {
-        return CompletableFuture.completedFuture(transaction)
-                .thenCompose(program)
+        CompletableFuture<Transaction> begun = connection.runtime().newFuture();
+        begun.complete(transaction);
+        return begun.thenCompose(program)
                 .exceptionallyCompose(failure ->
                         transaction
                                 .rollbackAsync()

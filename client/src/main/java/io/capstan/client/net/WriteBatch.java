@@ -61,7 +61,7 @@ public final class WriteBatch {
 
     private CompletionStage<HybridTime> commitAsTransaction(
             List<TableWrite> all, TransactionOptions options) {
-        return Transactions.retrying(
+        return transactions.retrying(
                 transactions.begin(options),
                 transaction -> {
                     for (TableWrite each : all) transaction.write(each.table(), each.write());
