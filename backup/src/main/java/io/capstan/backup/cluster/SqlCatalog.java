@@ -12,6 +12,7 @@ import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.TableStorage;
 import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.table.transaction.KeyspaceNames;
+import io.capstan.sql.table.transaction.StorageCleaner;
 import io.capstan.sql.table.transaction.StorageKeys;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +28,11 @@ import org.jspecify.annotations.Nullable;
 /// engine cannot take restored rows for garbage.
 public final class SqlCatalog {
     private static final List<Bytes> VISIBLE_PREFIXES =
-            List.of(StorageKeys.CATALOG_VERSION, StorageKeys.CATALOG_ENTRIES, StorageKeys.GARBAGE);
+            List.of(
+                    StorageKeys.CATALOG_VERSION,
+                    StorageKeys.CATALOG_ENTRIES,
+                    StorageKeys.GARBAGE,
+                    StorageCleaner.EPOCH);
 
     private final Map<Bytes, Bytes> rows = new TreeMap<>();
 
@@ -37,7 +42,7 @@ public final class SqlCatalog {
         for (SavedRow row = saved.next();
                 row != null && row.routingKey().startsWith(internal);
                 row = saved.next())
-            if (isCatalogRow(row))
+            if (isCatalogRow(row) && !row.routingKey().equals(StorageCleaner.EPOCH))
                 rows.put(
                         row.routingKey(),
                         renamed(row.routingKey(), row.values().getFirst().bytes(), newName));

@@ -14,15 +14,36 @@ import java.util.Map;
 
 /// Removes the rows that DROP, TRUNCATE, table rewrites and aborted loads leave behind. It can stop
 /// at any point, and several can run at once.
+///
+/// Invariant: it deletes only while its claim holds, however long it was delayed. Only a restore
+/// makes claimed storage useful again, and a restore first deletes the [#EPOCH].
+///
+/// The garbage record alone would not do. Say the cleaner claims storage 7 and pauses. A restore
+/// brings back an equal record, or a new database of that name records a 7 that it is loading.
 public final class StorageCleaner {
+    /// The catalog's version at the first claim since the database was created or restored. All
+    /// cleaners share it, so they do not stop each other.
+    public static final Bytes EPOCH = StorageKeys.prefix(0).concat(Bytes.utf8("c"));
+
     private final Database database;
 
     public StorageCleaner(Database database) {
         this.database = database;
     }
 
-    /// The garbage records, and the catalog at the same moment.
-    private record Garbage(List<KvPage.Entry> records, Catalog catalog) {}
+    /// The garbage records, and the catalog and the epoch at the same moment.
+    private record Garbage(List<KvPage.Entry> records, Catalog catalog, Bytes epoch) {}
+
+    /// The right to remove the storage that one record names.
+    private record Claim(KvPage.Entry record, Bytes epoch) {
+        int storageId() {
+            return record.key().intAt(StorageKeys.GARBAGE.length());
+        }
+
+        String keyspace() {
+            return record.value().utf8();
+        }
+    }
 
     /// Returns whether all is removed. It stops while a schema change runs, because that may be
     /// loading recorded storage.
@@ -40,12 +61,12 @@ public final class StorageCleaner {
     private void remove(Garbage garbage) {
         Map<Integer, String> used = SchemaChange.storageOf(garbage.catalog());
         for (KvPage.Entry record : garbage.records()) {
-            int storageId = record.key().intAt(StorageKeys.GARBAGE.length());
-            String keyspace = record.value().utf8();
+            var claim = new Claim(record, garbage.epoch());
+            String keyspace = claim.keyspace();
             if (!keyspace.equals(database.keyspace()) && !used.containsValue(keyspace))
-                database.store().dropKeyspace(keyspace);
-            else if (!used.containsKey(storageId)) removeRows(keyspace, storageId);
-            database.runSeparately(separate -> separate.delete(database.keyspace(), record.key()));
+                dropKeyspace(claim);
+            else if (!used.containsKey(claim.storageId())) removeRows(claim);
+            deleteIfHeld(claim, database.keyspace(), List.of(record));
         }
     }
 
@@ -65,25 +86,58 @@ public final class StorageCleaner {
                         KvTransaction.LockMode.EXCLUSIVE);
         transaction.beginStatement();
         Catalog catalog = database.readCatalog(transaction, version);
-        return new Garbage(
-                records(transaction),
-                CatalogDifference.write(database, transaction, catalog, catalog));
+        Catalog raised = CatalogDifference.write(database, transaction, catalog, catalog);
+        Bytes epoch = transaction.get(database.keyspace(), EPOCH);
+        if (epoch == null) {
+            epoch = Bytes.ofLong(raised.version());
+            transaction.put(database.keyspace(), EPOCH, epoch);
+        }
+        return new Garbage(records(transaction), raised, epoch);
     }
 
-    private void removeRows(String keyspace, int storageId) {
+    private void dropKeyspace(Claim claim) {
+        if (isHeld(claim)) database.store().dropKeyspace(claim.keyspace());
+    }
+
+    private void removeRows(Claim claim) {
         KvDatabase store = database.store();
+        String keyspace = claim.keyspace();
         boolean quorum =
                 store.keyspaces().stream()
                         .anyMatch(found -> found.name().equals(keyspace) && !found.transactional());
         KvScan all =
-                KvScan.ofPrefix(keyspace, StorageKeys.prefix(storageId), KvCursor.MAX_PAGE_ROWS);
-        new KvCursor(scan -> store.scan(scan, quorum ? null : Consistency.LINEARIZABLE), all)
-                .forEachPage(page -> {
-                    database.waitLimit().check();
-                    if (quorum) page.forEach(row -> store.delete(keyspace, row.key(), null));
-                    else
-                        database.runSeparately(separate ->
-                                page.forEach(row -> separate.delete(keyspace, row.key())));
-                });
+                KvScan.ofPrefix(
+                        keyspace, StorageKeys.prefix(claim.storageId()), KvCursor.MAX_PAGE_ROWS);
+        var rows =
+                new KvCursor(
+                        scan -> store.scan(scan, quorum ? null : Consistency.LINEARIZABLE), all);
+        for (var page = rows.nextPage(); !page.isEmpty(); page = rows.nextPage()) {
+            database.waitLimit().check();
+            if (!(quorum ? isHeld(claim) : deleteIfHeld(claim, keyspace, page))) return;
+            if (quorum) page.forEach(row -> store.delete(keyspace, row.key(), null));
+        }
+    }
+
+    private boolean deleteIfHeld(Claim claim, String keyspace, List<KvPage.Entry> rows) {
+        return database.computeSeparately(separate -> {
+            if (!requireHeld(claim, separate)) return false;
+            rows.forEach(row -> separate.delete(keyspace, row.key()));
+            return true;
+        });
+    }
+
+    private boolean isHeld(Claim claim) {
+        return deleteIfHeld(claim, database.keyspace(), List.of());
+    }
+
+    /// Returns whether the claim holds, and lets the transaction commit only if it still does then.
+    private boolean requireHeld(Claim claim, KvTransaction transaction) {
+        KvPage.Entry record = claim.record();
+        if (!transaction
+                .getAll(database.keyspace(), List.of(EPOCH, record.key()))
+                .equals(List.of(claim.epoch(), record.value()))) return false;
+        transaction.expect(database.keyspace(), EPOCH, claim.epoch());
+        transaction.expect(database.keyspace(), record.key(), record.value());
+        return true;
     }
 }

@@ -1,0 +1,57 @@
+package io.capstan.sql.table;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.capstan.core.Bytes;
+import io.capstan.sql.session.TestDatabase;
+import io.capstan.sql.store.KvPage;
+import io.capstan.sql.store.KvScan;
+import io.capstan.sql.store.MemoryKvDatabase;
+import io.capstan.sql.table.transaction.StorageCleaner;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// A cleaner that is overtaken by a restore.
+class StorageCleanerTest {
+    private static final String KEYSPACE = "sql.capstan";
+
+    private final TestDatabase db = new TestDatabase();
+    private final MemoryKvDatabase store = db.store();
+
+    /// The cleaner's commits are its claim, then for table and index the rows and the record.
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 4})
+    void restoredRowsSurviveADelayedCleaner(int commitsBeforeRestore) {
+        db.execute("create table t (a int primary key, b int unique); insert into t values (1, 2)");
+        List<KvPage.Entry> saved = rows();
+        db.execute("drop table t");
+        restoreAfter(commitsBeforeRestore, saved);
+        db.execute("vacuum");
+        assertThat(db.connect().rows("select a from t where b = 2")).containsExactly("1");
+    }
+
+    @Test
+    void anEqualRecordThatARestoreBringsBackIsClaimedAnew() {
+        db.execute("create table t (a int primary key); insert into t values (1); drop table t");
+        restoreAfter(2, rows());
+        db.execute("vacuum");
+        assertThat(rows()).allMatch(row -> row.key().intAt(0) == 0);
+    }
+
+    private void restoreAfter(int commits, List<KvPage.Entry> saved) {
+        for (int i = 0; i < commits; i++) store.beforeNextCommit(() -> {});
+        store.beforeNextCommit(() -> {
+            rows().forEach(row -> store.delete(KEYSPACE, row.key(), null));
+            saved.stream()
+                    .filter(row -> !row.key().equals(StorageCleaner.EPOCH))
+                    .forEach(row -> store.put(KEYSPACE, row.key(), row.value(), null));
+        });
+    }
+
+    private List<KvPage.Entry> rows() {
+        return store.scan(new KvScan(KEYSPACE, Bytes.EMPTY, Bytes.EMPTY, 100, null), null)
+                .entries();
+    }
+}
