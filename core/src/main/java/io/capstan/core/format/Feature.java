@@ -31,7 +31,11 @@ public enum Feature {
     POLICY_CHANGES(5),
 
     /// Records in the store and in snapshots that hold the commits of several transactions.
-    GROUPED_COMMITS(6);
+    GROUPED_COMMITS(6),
+
+    /// A shard's state and its snapshots record since when it has all versions of its rows. An
+    /// older program would remove versions without updating the record.
+    GC_HORIZON(7);
 
     private final int since;
 
