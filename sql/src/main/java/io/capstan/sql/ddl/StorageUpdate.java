@@ -44,6 +44,7 @@ final class StorageUpdate {
 
     void run() {
         ForeignKeyIndexes.update(edit);
+        context.transaction().excludeWritersOfUsedTables();
         List<TableDefinition> surviving =
                 before.tables().stream()
                         .filter(old -> edit.catalog().entry(old.oid()).isPresent())

@@ -58,10 +58,9 @@ record TableCreation(SchemaEdit edit) {
         for (TableColumn column : NewColumns.ofQuery(query, create.columns()))
             table = table.with(column);
         edit.put(table);
-        return create.withData()
-                ? OptionalLong.of(
-                        fill(table, query.open(bound.start(edit.context(), new Object[0]))))
-                : OptionalLong.empty();
+        if (!create.withData()) return OptionalLong.empty();
+        edit.context().useRows(bound.relations());
+        return OptionalLong.of(fill(table, query.open(bound.start(edit.context(), new Object[0]))));
     }
 
     private long fill(TableDefinition table, RowCursor source) {

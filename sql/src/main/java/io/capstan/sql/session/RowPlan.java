@@ -95,6 +95,7 @@ final class RowPlan implements Plan {
                     body instanceof Writing(DmlPlan plan)
                             ? plan.command()
                             : bound.locksRows() ? "SELECT FOR UPDATE" : "SELECT");
+        context.useRows(bound.relations());
         return bound.start(context, parameters);
     }
 

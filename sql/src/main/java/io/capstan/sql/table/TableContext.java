@@ -1,8 +1,10 @@
 package io.capstan.sql.table;
 
+import io.capstan.sql.relation.Relation;
 import io.capstan.sql.relation.StatementContext;
 import io.capstan.sql.table.transaction.Sequences;
 import io.capstan.sql.table.transaction.SqlTransaction;
+import java.util.List;
 
 /// What reading a stored table needs of the session. Every [StatementContext] that reaches this
 /// package is one.
@@ -13,4 +15,12 @@ public interface TableContext extends StatementContext {
 
     /// The names of the transaction's present catalog.
     CatalogNamespace names();
+
+    /// Announces the relations of a statement before its first read, so that all its reads have the
+    /// same snapshot.
+    default void useRows(List<Relation> relations) {
+        for (Relation relation : relations) {
+            if (relation instanceof StoredTable table) transaction().useRows(table.definition());
+        }
+    }
 }

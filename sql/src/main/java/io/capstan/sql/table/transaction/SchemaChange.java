@@ -76,6 +76,14 @@ public final class SchemaChange {
         transaction.beginStatement();
     }
 
+    /// [#excludeWriters] if `edited` has changed or dropped the table. Quorum tables are left out,
+    /// since no transaction includes their rows.
+    void excludeWritersIfChanged(int tableOid, Catalog edited) {
+        if (base.entry(tableOid).orElse(null) instanceof TableDefinition table
+                && TableVersionRow.existsFor(table)
+                && !table.equals(edited.entry(tableOid).orElse(null))) excludeWriters(table);
+    }
+
     boolean canLoad(List<Integer> storageIds) {
         return !storageIds.isEmpty() && loadable.containsAll(storageIds);
     }

@@ -11,8 +11,11 @@ import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvTransaction;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +48,7 @@ public final class SqlTransaction {
     private final @Nullable Consistency level;
     private final SchemaChecks checks;
     private final Map<Keyspace, QuorumRows> quorumRows = new LinkedHashMap<>();
+    private final Set<Integer> usedTableOids = new LinkedHashSet<>();
     private Catalog committed;
     private @Nullable Catalog edited;
     private @Nullable SchemaChange schemaChange;
@@ -86,7 +90,30 @@ public final class SqlTransaction {
         store.beginStatement();
     }
 
+    /// Notes that the statement reads or writes the table's rows. If the transaction has changed
+    /// the table, that keeps its writers out, and may move the snapshot.
+    public void useRows(TableDefinition table) {
+        usedTableOids.add(table.oid());
+        if (schemaChange != null) schemaChange.excludeWritersIfChanged(table.oid(), catalog());
+    }
+
+    /// For a schema statement: keeps out the writers of changed tables whose rows were used
+    /// earlier. In a block that includes dropped and truncated tables, where a write would vanish.
+    public void excludeWritersOfUsedTables() {
+        SchemaChange change = Objects.requireNonNull(schemaChange);
+        for (TableDefinition table : committed.tables()) {
+            if (usedTableOids.contains(table.oid()) || (inBlock && discardsRowsOf(table)))
+                change.excludeWritersIfChanged(table.oid(), catalog());
+        }
+    }
+
+    private boolean discardsRowsOf(TableDefinition table) {
+        return !(catalog().entry(table.oid()).orElse(null) instanceof TableDefinition now
+                && now.storage().id() == table.storage().id());
+    }
+
     public RowStore rows(TableDefinition table) {
+        useRows(table);
         Keyspace keyspace = table.storage().keyspace();
         checks.addRead(table);
         if (keyspace.transactional()) return new TransactionalRows(this, TableVersionRow.of(table));
@@ -100,6 +127,7 @@ public final class SqlTransaction {
     /// buffer if nobody else can see the storage and no savepoint can undo the write.
     public WriteTarget writeTarget(TableDefinition table, List<Integer> storageIds, boolean large) {
         if (schemaChange == null) return rows(table);
+        useRows(table);
         if (large && schemaChange.canLoad(storageIds)) {
             schemaChange.recordAsGarbage(storageIds);
             return new BulkLoad(database, table.storage().keyspace().name());
