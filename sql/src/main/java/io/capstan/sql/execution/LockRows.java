@@ -39,6 +39,7 @@ public record LockRows(
 
     @Override
     public Cursor newCursor(Execution execution, int demand) {
+        for (KeyLookup lock : locks) lock.table().reader(execution).prepareToLock();
         var batch =
                 new ReadAheadBatches(
                         input.open(execution, Filter.withSpareRows(demand)),

@@ -20,6 +20,9 @@ public interface TableReader {
     /// For each key of a unique index, its row or null.
     List<@Nullable Object @Nullable []> lookup(Index index, List<Object[]> keys, BitSet columns);
 
+    /// Announces [#lock] before the rows are searched, which saves a round trip.
+    default void prepareToLock() {}
+
     /// Locks rows by primary key. Returns, for each key, all columns of the newest version of its
     /// row, or null if there is no such row or it was skipped.
     List<@Nullable Object @Nullable []> lock(List<Object[]> primaryKeys, RowLock lock);

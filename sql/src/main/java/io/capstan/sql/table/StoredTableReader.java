@@ -77,6 +77,11 @@ record StoredTableReader(StoredTable table, RowStore store) implements TableRead
     }
 
     @Override
+    public void prepareToLock() {
+        store.prepareToLock();
+    }
+
+    @Override
     public List<@Nullable Object @Nullable []> lock(List<Object[]> primaryKeys, RowLock lock) {
         List<Bytes> keys = encode(primaryKeys);
         try {

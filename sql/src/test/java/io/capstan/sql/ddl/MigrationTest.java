@@ -99,4 +99,32 @@ class MigrationTest {
         app.execute("insert into t values (2, 20)");
         assertThat(admin.outcome("drop table old; commit")).isEqualTo("40001");
     }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "alter table t alter v type numeric",
+                "alter table t add u uuid default gen_random_uuid()",
+                "alter table t drop constraint t_pkey",
+                "alter table t set (replicas = 5)",
+                "truncate t",
+                "drop table t"
+            })
+    void theHolderOfARowLockFailsOnceTheRowHasMoved(String change) {
+        TestDatabase scanner = app.connect();
+        app.execute("begin; select from t where id = 1 for share");
+        scanner.execute("begin isolation level repeatable read; table t for share");
+        admin.execute(change);
+        assertThat(app.outcome("insert into log values (1); commit")).isEqualTo("40001");
+        assertThat(scanner.outcome("insert into log values (1); commit")).isEqualTo("40001");
+    }
+
+    @Test
+    void aRowLockWaitsForARewrite() {
+        admin.execute("begin; alter table t alter v type numeric");
+        var lock = app.blockedOutcome("begin; table t for update");
+        admin.execute("commit");
+        assertThat(lock.join()).isEqualTo("SELECT 1");
+        assertThat(admin.outcome("table t for update nowait")).isEqualTo("55P03");
+    }
 }

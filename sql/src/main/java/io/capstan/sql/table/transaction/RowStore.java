@@ -16,6 +16,9 @@ public interface RowStore extends WriteTarget {
     /// A scan whose result must still be the same at the commit.
     KvPage scanVerified(KvScan scan);
 
+    /// Announces locks, so that the read that finds their rows also verifies the table's version.
+    default void prepareToLock() {}
+
     /// The newest values; null also for a row that was skipped because it is locked.
     List<@Nullable Bytes> lock(List<Bytes> keys, RowLock lock);
 

@@ -116,7 +116,7 @@ public final class SqlTransaction {
         useRows(table);
         Keyspace keyspace = table.storage().keyspace();
         checks.addRead(table);
-        if (keyspace.transactional()) return new TransactionalRows(this, TableVersionRow.of(table));
+        if (keyspace.transactional()) return new TransactionalRows(this, table);
         if (inBlock) throw QuorumRows.refusalInBlock(table);
         verifyCatalogAtAnyReplica();
         return quorumRows.computeIfAbsent(
@@ -147,8 +147,11 @@ public final class SqlTransaction {
         return checks.verifyWith(committed, inBlock, read);
     }
 
-    <T extends @Nullable Object> T lock(TableVersionRow table, Function<KvTransaction, T> lock) {
-        T result = checks.isTrusted(table, committed) ? lock.apply(store) : read(lock);
+    <T extends @Nullable Object> T lock(TableDefinition table, Function<KvTransaction, T> lock) {
+        T result =
+                checks.isTrusted(TableVersionRow.of(table), committed)
+                        ? lock.apply(store)
+                        : read(lock);
         holdsLocks = true;
         return result;
     }

@@ -2,6 +2,7 @@ package io.capstan.sql.table.transaction;
 
 import io.capstan.core.Bytes;
 import io.capstan.sql.relation.RowLock;
+import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvScan;
@@ -12,11 +13,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The keyspace of a table inside a transaction.
-record TransactionalRows(SqlTransaction transaction, TableVersionRow table) implements RowStore {
+record TransactionalRows(SqlTransaction transaction, TableDefinition table) implements RowStore {
     @Override
     public List<@Nullable Bytes> getAll(List<Bytes> keys) {
         if (keys.isEmpty()) return new ArrayList<>();
-        return transaction.read(store -> store.getAll(table.keyspace(), keys));
+        return transaction.read(store -> store.getAll(keyspace(), keys));
     }
 
     @Override
@@ -38,18 +39,25 @@ record TransactionalRows(SqlTransaction transaction, TableVersionRow table) impl
         return values;
     }
 
+    /// A rewrite moves the rows to keys that the locks do not cover.
+    @Override
+    public void prepareToLock() {
+        transaction.dependOn(table);
+    }
+
     private List<@Nullable Bytes> acquire(List<Bytes> keys, RowLock lock) {
+        prepareToLock();
         var mode =
                 lock.exclusive() ? KvTransaction.LockMode.EXCLUSIVE : KvTransaction.LockMode.SHARED;
         if (lock.waitPolicy() == RowLock.WaitPolicy.WAIT && !keys.isEmpty()) {
-            return transaction.lock(table, store -> store.lockAll(table.keyspace(), keys, mode));
+            return transaction.lock(table, store -> store.lockAll(keyspace(), keys, mode));
         }
         List<@Nullable Bytes> values = new ArrayList<>();
         for (Bytes key : keys) {
             try {
                 values.add(
                         transaction.<@Nullable Bytes>lock(
-                                table, store -> store.lockNoWait(table.keyspace(), key, mode)));
+                                table, store -> store.lockNoWait(keyspace(), key, mode)));
             } catch (KvException failure) {
                 boolean skips = lock.waitPolicy() == RowLock.WaitPolicy.SKIP_LOCKED;
                 if (!skips || failure.kind() != KvException.Kind.LOCK_NOT_AVAILABLE) throw failure;
@@ -62,8 +70,12 @@ record TransactionalRows(SqlTransaction transaction, TableVersionRow table) impl
     @Override
     public void write(Map<Bytes, @Nullable Bytes> values) {
         values.forEach((key, value) -> {
-            if (value == null) transaction.store().delete(table.keyspace(), key);
-            else transaction.store().put(table.keyspace(), key, value);
+            if (value == null) transaction.store().delete(keyspace(), key);
+            else transaction.store().put(keyspace(), key, value);
         });
+    }
+
+    private String keyspace() {
+        return table.storage().keyspace().name();
     }
 }
