@@ -48,7 +48,7 @@ public final class RowReader {
             throws IOException {
         DecodedInput text = new DecodedInput(in, options.encoding(), options.returnEndsLines());
         Format form = options.form(name).orElse(null);
-        if (form == null) form = guess(text.beginning());
+        if (form == null) form = FormatChoice.of(text.beginning(), options);
         if (form == Format.JSON) {
             if (options.saysHowFieldsAreWritten())
                 throw new MalformedRow(
@@ -63,13 +63,6 @@ public final class RowReader {
                             ? new ColumnRows(fields, options)
                             : new PairRows(fields, form, text.encoding(), options);
         }
-    }
-
-    /// Looks at the first line that is not blank.
-    private static Format guess(String beginning) {
-        String first = beginning.strip().lines().findFirst().orElse("");
-        if (first.startsWith("{") || first.matches("\\[\\s*(\\{.*)?")) return Format.JSON;
-        return first.indexOf('\t') >= 0 ? Format.TAB : Format.CSV;
     }
 
     /// The line in which the last row begins, from 1.

@@ -68,6 +68,29 @@ class RowReaderTest {
                 .containsExactly(row("a", "1"), row("bé", "x\ty"), row("c", ""));
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "k,\"a\tb\"",
+                "k;\"a\tb\"",
+                "k,a\tb",
+                "\"a\tb\",v",
+                "k,\"a\tb\nc\"",
+                "\"a\tb\nc\",v"
+            })
+    void aFirstRowOfTwoFormatsNeedsTheFormat(String text) throws IOException {
+        refused(text, "--format csv or --format tab");
+        assertThat(read(text, "--format", "CSV")).hasSize(1).asString().doesNotContain("\"");
+    }
+
+    @Test
+    void aFirstRowOfOneFormatNeedsNoOption() throws IOException {
+        assertThat(read("k\ta,b")).containsExactly(row("k", "a,b"));
+        assertThat(read("k|1\t\"a,b")).containsExactly(row("k|1", "\"a,b"));
+        assertThat(read("a,b,c\tv")).containsExactly(row("a,b,c", "v"));
+        assertThat(read("k,\"a\tb\"", "--separator", ",")).containsExactly(row("k", "a\tb"));
+    }
+
     @Test
     void nonUtf8BytesAreUnchanged() throws IOException {
         byte[] line = {(byte) 0xff, '\t', (byte) 0x80, 0, '\n'};
