@@ -125,7 +125,7 @@ public final class CertCommand {
                     "Lists and checks the certificates of a folder; exits with 1 if one is"
                             + " unusable.",
             mixinStandardHelpOptions = true)
-    int show(@Mixin FolderOption folder) throws GeneralSecurityException {
+    int show(@Mixin FolderOption folder) {
         return new CertificateListing(folder.path).print(terminal);
     }
 

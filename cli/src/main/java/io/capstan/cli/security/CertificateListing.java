@@ -11,16 +11,14 @@ import io.capstan.server.port.IoErrorText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
-import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Shows the certificates of a folder, and checks them as nodes and clients do.
@@ -30,24 +28,31 @@ final class CertificateListing {
     private final Path folder;
     private final TextTable table = new TextTable("file", "name", "valid until", "state", "hosts");
     private final List<String> problems = new ArrayList<>();
+    private final Set<String> warnings = new LinkedHashSet<>();
 
     CertificateListing(Path folder) {
         this.folder = folder;
     }
 
     /// Returns the exit code.
-    int print(Terminal terminal) throws CertificateParsingException {
+    int print(Terminal terminal) {
         CertificateFiles authority = CertificateFiles.ofAuthority(folder);
-        for (X509Certificate each : authority.readCertificates()) add(authority, each);
+        for (X509Certificate each : authority.readCertificates()) {
+            add(authority, each, each);
+            authority.expiryWarning(each).ifPresent(warnings::add);
+        }
         for (CertificateFiles files : issued()) {
             try {
-                add(files, new TlsContext(folder, Optional.of(files)).certificate());
+                TlsContext loaded = new TlsContext(folder, Optional.of(files));
+                add(files, loaded.certificate(), loaded.firstToExpire());
+                warnings.addAll(loaded.warnings());
             } catch (CredentialsException e) {
                 table.row(files.certificate().toString(), "", "", "unusable", "");
                 problems.add(String.valueOf(e.getMessage()));
             }
         }
         table.lines().forEach(terminal.out()::println);
+        warnings.forEach(terminal.out()::println);
         problems.forEach(terminal.out()::println);
         return problems.isEmpty() ? ExitCode.OK : ExitCode.FAILED;
     }
@@ -67,21 +72,18 @@ final class CertificateListing {
         }
     }
 
-    private void add(CertificateFiles files, X509Certificate certificate)
-            throws CertificateParsingException {
-        Optional<String> problem = Certificates.validityProblem(certificate);
+    /// `firstToExpire`: the certificate of the chain that limits its validity.
+    private void add(
+            CertificateFiles files, X509Certificate holder, X509Certificate firstToExpire) {
+        Optional<String> problem = Certificates.validityProblem(firstToExpire);
         problem.ifPresent(why -> problems.add(files.certificate() + " " + why));
-        Collection<List<?>> hosts =
-                Objects.requireNonNullElse(certificate.getSubjectAlternativeNames(), List.of());
         table.row(
                 files.certificate().toString(),
-                Certificates.commonName(certificate),
-                Certificates.expiry(certificate).toString(),
+                Certificates.commonName(holder),
+                Certificates.expiry(firstToExpire).toString(),
                 problem.isPresent()
                         ? "unusable"
-                        : Certificates.expiresSoon(certificate) ? "expires soon" : "ok",
-                hosts.stream()
-                        .map(host -> String.valueOf(host.get(1)))
-                        .collect(Collectors.joining(" ")));
+                        : Certificates.expiresSoon(firstToExpire) ? "expires soon" : "ok",
+                String.join(" ", Certificates.hosts(holder)));
     }
 }

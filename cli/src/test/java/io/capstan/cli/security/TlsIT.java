@@ -12,6 +12,7 @@ import io.capstan.client.net.security.CertificateFiles;
 import io.capstan.client.net.security.Credentials;
 import io.capstan.client.net.security.SessionSecret;
 import io.capstan.client.net.security.TlsContext;
+import io.capstan.console.access.ClusterAccess;
 import io.capstan.core.Bytes;
 import io.capstan.core.id.ClusterId;
 import io.capstan.core.id.NodeId;
@@ -23,6 +24,8 @@ import io.capstan.core.wire.ConnectionFrames;
 import io.capstan.core.wire.Envelope;
 import io.capstan.core.wire.Frame;
 import io.capstan.core.wire.FrameCodec;
+import io.capstan.server.RestartableNode;
+import io.capstan.server.admin.PeerHttp;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -157,6 +160,21 @@ class TlsIT {
                                         cluster.certs.toString())
                                 .text())
                 .contains("CAP-1901", "localhost");
+    }
+
+    @Test
+    void nodesReachAdminPortsUnderAnyName() throws Exception {
+        RestartableNode node = cluster.nodes.nodes().getFirst();
+        String unnamed = "localhost:" + cluster.admin().port();
+        try (var console = new ClusterAccess(node)) {
+            assertThat(console.callAdmin(unnamed, "/status", "")).isPresent();
+        }
+        var peers = new PeerHttp(node.runner().security());
+        var request = HttpRequest.newBuilder(peers.uri(unnamed, "/status")).build();
+        try (HttpClient http = peers.client()) {
+            assertThat(http.send(request, HttpResponse.BodyHandlers.discarding()).statusCode())
+                    .isEqualTo(200);
+        }
     }
 
     @Test

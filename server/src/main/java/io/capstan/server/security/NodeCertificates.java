@@ -7,7 +7,6 @@ import io.capstan.client.net.security.TlsContext;
 import io.capstan.server.port.PortFailure;
 import io.capstan.server.telemetry.Telemetry;
 import java.nio.file.Path;
-import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -58,9 +57,7 @@ final class NodeCertificates implements AutoCloseable {
         }
         if (Instant.now().isBefore(nextWarning)) return;
         nextWarning = Instant.now().plus(WARNING_INTERVAL);
-        warnOfExpiry(CertificateFiles.ofNode(folder), current.certificate());
-        current.authorities()
-                .forEach(each -> warnOfExpiry(CertificateFiles.ofAuthority(folder), each));
+        current.warnings().forEach(telemetry::logCertificateProblem);
     }
 
     private void use(TlsContext renewed) {
@@ -70,17 +67,7 @@ final class NodeCertificates implements AutoCloseable {
                 "loaded the certificates in "
                         + folder
                         + ", valid until "
-                        + Certificates.expiry(renewed.certificate()));
-    }
-
-    private void warnOfExpiry(CertificateFiles files, X509Certificate certificate) {
-        if (Certificates.expiresSoon(certificate))
-            telemetry.logCertificateProblem(
-                    files.certificate()
-                            + " expires at "
-                            + Certificates.expiry(certificate)
-                            + "; renew it with: capstan cert "
-                            + files.command());
+                        + Certificates.expiry(renewed.firstToExpire()));
     }
 
     @Override

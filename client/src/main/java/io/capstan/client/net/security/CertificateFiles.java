@@ -17,17 +17,14 @@ import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
-import java.util.Base64;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.Objects;
+import java.util.Optional;
 
 /// A certificate and its private key, under the names that they have in a folder of certificates.
 ///
 /// @param command the subcommand of `capstan cert` that creates them
 public record CertificateFiles(Path certificate, Path key, String command) {
-    private static final Pattern KEY =
-            Pattern.compile("-----BEGIN PRIVATE KEY-----([^-]+)-----END PRIVATE KEY-----");
 
     /// The rest of a longer file is ignored.
     private static final int MAX_FILE_BYTES = 1 << 20;
@@ -67,18 +64,22 @@ public record CertificateFiles(Path certificate, Path key, String command) {
 
     /// The key, which must belong to the file's first certificate.
     public PrivateKey readKey(X509Certificate first) {
-        Matcher pem = KEY.matcher(new String(read(key), UTF_8));
-        if (!pem.find()) throw unusable(key + " is not an unencrypted PKCS #8 key in PEM format");
+        String text = new String(read(key), UTF_8);
+        if (text.contains("ENCRYPTED"))
+            throw new CredentialsException(
+                    key
+                            + " is encrypted; replace it with the output of: openssl pkcs8 -topk8 -nocrypt -in "
+                            + key);
         requirePrivate();
         try {
+            PKCS8EncodedKeySpec encoded = PemKeys.read(text, first.getPublicKey());
             PrivateKey found =
                     KeyFactory.getInstance(first.getPublicKey().getAlgorithm())
-                            .generatePrivate(
-                                    new PKCS8EncodedKeySpec(
-                                            Base64.getMimeDecoder().decode(pem.group(1))));
+                            .generatePrivate(encoded);
             if (Certificates.isPair(found, first.getPublicKey())) return found;
         } catch (GeneralSecurityException | IllegalArgumentException e) {
-            throw unusable(key + " is damaged, or not an EC or RSA key for " + certificate);
+            throw unusable(
+                    key + " is damaged, or not an EC or RSA key in PEM format for " + certificate);
         }
         throw unusable(key + " is not the key of " + certificate);
     }
@@ -109,7 +110,55 @@ public record CertificateFiles(Path certificate, Path key, String command) {
     }
 
     CredentialsException unusable(String why) {
-        return new CredentialsException(
-                why + "; copy the right file there, or create it with: capstan cert " + command);
+        boolean isTaken = Files.exists(certificate) || Files.exists(key);
+        String remedy =
+                isTaken && isOfAuthority()
+                        ? ", or start anew in another folder with: capstan cert create-ca --certs "
+                                + folder()
+                                + "-new"
+                        : ", or create it " + creation(command, isTaken);
+        return new CredentialsException(why + "; copy the right file there" + remedy);
+    }
+
+    /// When a certificate of this file expires, and how to replace it; empty unless that is soon.
+    public Optional<String> expiryWarning(X509Certificate one) {
+        if (!Certificates.expiresSoon(one)) return Optional.empty();
+        String expires = " expires at " + Certificates.expiry(one) + "; ";
+        if (isOfAuthority())
+            return Optional.of(
+                    certificate
+                            + expires
+                            + "create a new authority with: capstan cert create-ca --certs "
+                            + folder()
+                            + "-new; append its ca.crt to every ca.crt, then renew all certificates from it");
+        if (Certificates.isOfAuthority(one))
+            return Optional.of(
+                    "the intermediate certificate '"
+                            + Certificates.commonName(one)
+                            + "' in "
+                            + certificate
+                            + expires
+                            + "get a new chain from its issuer");
+        String hosts = String.join(" ", Certificates.hosts(one)).replaceAll("\\*\\S*", "'$0'");
+        String renewal =
+                Certificates.isOfNode(one) && !hosts.isEmpty()
+                        ? command.replace("HOST", hosts)
+                        : command;
+        return Optional.of(certificate + expires + "renew it " + creation(renewal, true));
+    }
+
+    private String creation(String subcommand, boolean overwrites) {
+        String start = "with: capstan cert " + subcommand + (overwrites ? " --overwrite" : "");
+        return isOfAuthority() || Files.exists(ofAuthority(folder()).key())
+                ? start + " --certs " + folder()
+                : start + " --certs FOLDER_WITH_CA_KEY --out " + folder();
+    }
+
+    private boolean isOfAuthority() {
+        return equals(ofAuthority(folder()));
+    }
+
+    private Path folder() {
+        return Objects.requireNonNullElse(certificate.getParent(), Path.of(""));
     }
 }

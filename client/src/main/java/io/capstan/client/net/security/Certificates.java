@@ -8,6 +8,7 @@ import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import javax.naming.InvalidNameException;
@@ -48,6 +49,22 @@ public final class Certificates {
                     && commonName(certificate).equals(NODE_NAME);
         } catch (CertificateParsingException e) {
             return false;
+        }
+    }
+
+    static boolean isOfAuthority(X509Certificate certificate) {
+        return certificate.getBasicConstraints() >= 0;
+    }
+
+    /// The host names and IP addresses for which it is valid.
+    public static List<String> hosts(X509Certificate certificate) {
+        try {
+            Collection<List<?>> names = certificate.getSubjectAlternativeNames();
+            return names == null
+                    ? List.of()
+                    : names.stream().map(name -> String.valueOf(name.get(1))).toList();
+        } catch (CertificateParsingException e) {
+            return List.of();
         }
     }
 

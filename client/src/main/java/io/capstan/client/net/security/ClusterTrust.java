@@ -9,6 +9,7 @@ import java.security.cert.CertPathValidatorException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.Optional;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
@@ -21,8 +22,13 @@ final class ClusterTrust extends X509ExtendedTrustManager {
     }
 
     private final X509ExtendedTrustManager jdk;
+    private final boolean checksHostNames;
 
-    ClusterTrust(List<X509Certificate> authorities) throws GeneralSecurityException, IOException {
+    /// A node does not check host names: it accepts every node at any address, its own at loopback
+    /// too.
+    ClusterTrust(List<X509Certificate> authorities, boolean checksHostNames)
+            throws GeneralSecurityException, IOException {
+        this.checksHostNames = checksHostNames;
         KeyStore store = KeyStore.getInstance("JKS");
         store.load(null, null);
         for (X509Certificate authority : authorities)
@@ -32,12 +38,16 @@ final class ClusterTrust extends X509ExtendedTrustManager {
         jdk = (X509ExtendedTrustManager) factory.getTrustManagers()[0];
     }
 
-    private static void check(X509Certificate holder, Validation validation)
+    private static void check(X509Certificate[] chain, Validation validation)
             throws CertificateException {
         try {
             validation.run();
         } catch (CertificateException e) {
-            throw refusal(holder, Certificates.validityProblem(holder).orElseGet(() -> reason(e)));
+            for (X509Certificate each : chain) {
+                Optional<String> problem = Certificates.validityProblem(each);
+                if (problem.isPresent()) throw refusal(each, problem.get());
+            }
+            throw refusal(chain[0], reason(e));
         }
     }
 
@@ -54,10 +64,11 @@ final class ClusterTrust extends X509ExtendedTrustManager {
                 : "does not fit: " + failure.getMessage();
     }
 
-    private static void checkNode(X509Certificate holder, Validation validation)
+    private static void checkNode(X509Certificate[] chain, Validation validation)
             throws CertificateException {
-        if (!Certificates.isOfNode(holder)) throw refusal(holder, "is not a node's certificate");
-        check(holder, validation);
+        if (!Certificates.isOfNode(chain[0]))
+            throw refusal(chain[0], "is not a node's certificate");
+        check(chain, validation);
     }
 
     /// The name is not verified yet, and ends up in logs.
@@ -69,37 +80,39 @@ final class ClusterTrust extends X509ExtendedTrustManager {
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type)
             throws CertificateException {
-        check(chain[0], () -> jdk.checkClientTrusted(chain, type));
+        check(chain, () -> jdk.checkClientTrusted(chain, type));
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket)
             throws CertificateException {
-        check(chain[0], () -> jdk.checkClientTrusted(chain, type, socket));
+        check(chain, () -> jdk.checkClientTrusted(chain, type, socket));
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine)
             throws CertificateException {
-        check(chain[0], () -> jdk.checkClientTrusted(chain, type, engine));
+        check(chain, () -> jdk.checkClientTrusted(chain, type, engine));
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String type)
             throws CertificateException {
-        checkNode(chain[0], () -> jdk.checkServerTrusted(chain, type));
+        checkNode(chain, () -> jdk.checkServerTrusted(chain, type));
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket)
             throws CertificateException {
-        checkNode(chain[0], () -> jdk.checkServerTrusted(chain, type, socket));
+        if (checksHostNames) checkNode(chain, () -> jdk.checkServerTrusted(chain, type, socket));
+        else checkServerTrusted(chain, type);
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine)
             throws CertificateException {
-        checkNode(chain[0], () -> jdk.checkServerTrusted(chain, type, engine));
+        if (checksHostNames) checkNode(chain, () -> jdk.checkServerTrusted(chain, type, engine));
+        else checkServerTrusted(chain, type);
     }
 
     @Override

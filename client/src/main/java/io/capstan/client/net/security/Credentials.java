@@ -73,12 +73,12 @@ public final class Credentials {
         return tls;
     }
 
-    /// An engine that accepts only a node whose certificate names this host.
+    /// An engine that accepts only a node. For a user, its certificate must also name this host.
     public SSLEngine engineFor(String host, int port) {
         SSLEngine engine = tls().jdk().createSSLEngine(host, port);
         engine.setUseClientMode(true);
         SSLParameters parameters = TlsContext.parameters();
-        if (!isOfNode()) parameters.setEndpointIdentificationAlgorithm("HTTPS");
+        parameters.setEndpointIdentificationAlgorithm("HTTPS");
         engine.setSSLParameters(parameters);
         return engine;
     }

@@ -10,6 +10,7 @@ import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
+import java.util.Optional;
 
 /// Turns passwords into verifiers the way PostgreSQL does, so that its clients can log in.
 public final class Passwords {
@@ -44,7 +45,20 @@ public final class Passwords {
             return TlsServerEndpoint.getChannelBindingHash(node);
         } catch (GeneralSecurityException e) {
             throw new CredentialsException(
-                    "passwords need a node's certificate that is signed with ECDSA or RSA", e);
+                    "the node's certificate is signed with "
+                            + node.getSigAlgName()
+                            + ", so logins with a password and channel binding fail; have an authority with an EC or RSA key sign it",
+                    e);
+        }
+    }
+
+    /// Why [#channelBinding] fails; empty if it works.
+    public static Optional<String> bindingProblem(X509Certificate node) {
+        try {
+            channelBinding(node);
+            return Optional.empty();
+        } catch (CredentialsException e) {
+            return Optional.ofNullable(e.getMessage());
         }
     }
 

@@ -8,6 +8,9 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.KeyManager;
@@ -35,7 +38,7 @@ public final class TlsContext {
         authorities = CertificateFiles.ofAuthority(folder).readCertificates();
         chain = own.map(CertificateFiles::readCertificates).orElse(List.of());
         try {
-            ClusterTrust trust = new ClusterTrust(authorities);
+            ClusterTrust trust = new ClusterTrust(authorities, !isOfNode());
             jdk = SSLContext.getInstance("TLSv1.3");
             jdk.init(
                     own.isPresent() ? keys(own.get(), trust) : new KeyManager[0],
@@ -53,8 +56,7 @@ public final class TlsContext {
         X509Certificate[] certificates = chain.toArray(X509Certificate[]::new);
         try {
             trust.checkClientTrusted(certificates, "UNKNOWN");
-            if (files.equals(CertificateFiles.ofNode(folder)))
-                trust.checkServerTrusted(certificates, "UNKNOWN");
+            if (isOfNode()) trust.checkServerTrusted(certificates, "UNKNOWN");
         } catch (CertificateException e) {
             throw files.unusable(files.certificate() + ": " + e.getMessage());
         }
@@ -65,6 +67,28 @@ public final class TlsContext {
         KeyManagerFactory factory = KeyManagerFactory.getInstance("SunX509");
         factory.init(store, new char[0]);
         return factory.getKeyManagers();
+    }
+
+    private boolean isOfNode() {
+        return own.equals(Optional.of(CertificateFiles.ofNode(folder)));
+    }
+
+    /// What still works but needs attention: certificates that expire soon, anywhere in the chain,
+    /// and one that rules out passwords.
+    public List<String> warnings() {
+        List<String> warnings = new ArrayList<>();
+        for (X509Certificate each : authorities)
+            CertificateFiles.ofAuthority(folder).expiryWarning(each).ifPresent(warnings::add);
+        for (X509Certificate each : chain)
+            own.orElseThrow().expiryWarning(each).ifPresent(warnings::add);
+        if (isOfNode()) Passwords.bindingProblem(certificate()).ifPresent(warnings::add);
+        return warnings;
+    }
+
+    /// The certificate of the chain that expires first. From then on the other side refuses the
+    /// whole chain.
+    public X509Certificate firstToExpire() {
+        return Collections.min(chain, Comparator.comparing(Certificates::expiry));
     }
 
     /// The present content of the files; empty if it is the same.
