@@ -62,6 +62,7 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
@@ -120,7 +121,10 @@ class AccessIT {
                 .contains("CAP-1904", "capstan user list");
         cluster.run("role drop readers");
         assertThat(cluster.run("kv get a --table orders" + asAnn).text()).contains("CAP-1903");
-        cluster.awaitAudit("done: AddGrant[role=readers, grant=read on orders]");
+        cluster.awaitAudit("done: grant read on orders to readers");
+        cluster.awaitAudit("done: set the password of ann");
+        cluster.awaitAudit(
+                "done: create table events with consistency=linearizable, partitioning=range");
         cluster.awaitAudit("\"event\":\"request_refused\",\"user\":\"ann\"");
     }
 
@@ -290,6 +294,36 @@ class AccessIT {
     }
 
     @Test
+    void theStorageOfSqlCanBeReadButNotWrittenWithGrantsOnAllTables() {
+        cluster.root.createTable("sql.raw", TablePolicy.DEFAULT);
+        Credentials writer =
+                cluster.user(
+                        "writer",
+                        Grant.on(READ, "*"),
+                        Grant.on(WRITE, "*"),
+                        Grant.on(Privilege.CREATE, "*"));
+        try (CapstanClient client = cluster.client(writer)) {
+            Table raw = client.table("sql.raw");
+            Table orders = client.table("orders");
+            assertThat(raw.get(OWN)).isEmpty();
+            orders.put(OWN, OWN);
+            assertThatThrownBy(() -> raw.put(OWN, OWN))
+                    .hasMessageContaining("capstan grant administer --table '*' --to writer");
+            assertDenied(() -> raw.delete(OWN));
+            assertDenied(() -> client.batch().put(orders, OWN, OWN).put(raw, OWN, OWN).commit());
+            assertDenied(() -> client.transact(transaction -> transaction.getForUpdate(raw, OWN)));
+            assertDenied(() -> client.createTable("sql.raw.table_1", TablePolicy.DEFAULT));
+            assertDenied(
+                    client,
+                    raw.entry().id(),
+                    ShardId.NONE,
+                    new Command.EvaluatedWrite(TAG, List.of(new Mutation.Put(OWN, OWN))));
+        }
+        assertThat(cluster.root.table("sql.raw").get(OWN)).isEmpty();
+        cluster.root.dropTable("sql.raw");
+    }
+
+    @Test
     void onlyAdministratorsReadVerifiers() {
         try (CapstanClient client = cluster.client(cluster.user("analyst", Grant.on(READ, "*")))) {
             assertThat(client.tables()).isNotEmpty();
@@ -324,6 +358,14 @@ class AccessIT {
                     .hasMessageContainingAll("CAP-1902", "wrong password, or no user " + user);
         assertThatThrownBy(() -> logIn(right)).hasMessageContaining("too many failed logins");
         cluster.awaitAudit("\"event\":\"login_refused\",\"user\":\"bob\"");
+    }
+
+    @Test
+    void allNodesAnswerAnUnknownUserWithTheSameSalt() {
+        Stream<Bytes> salts =
+                cluster.nodes.nodes().stream()
+                        .map(node -> node.runner().security().orElseThrow().logins().salt("ghost"));
+        assertThat(salts.distinct()).hasSize(1);
     }
 
     @Test

@@ -10,7 +10,8 @@ import java.util.stream.Stream;
 ///
 /// `tables` is the name of a key-value table, or `DATABASE/SCHEMA/TABLE` for SQL. A final `*`
 /// stands for any rest of such a name. Only [#ALL_TABLES] covers both kinds, `system`, and the
-/// key-value tables in which SQL stores its rows.
+/// key-value tables in which SQL stores its rows. Those also hold catalogs and index entries, so
+/// anything but reading them needs [#EVERYTHING].
 public record Grant(Privilege privilege, String tables, Bytes prefix) {
     public static final String ALL_TABLES = "*";
 
@@ -44,12 +45,21 @@ public record Grant(Privilege privilege, String tables, Bytes prefix) {
 
     boolean appliesTo(Privilege needed, String name) {
         if (privilege != needed && privilege != Privilege.ADMINISTER) return false;
+        if (name.startsWith(SQL_STORAGE)) return includes(onSqlStorage(needed));
         if (tables.equals(ALL_TABLES) || tables.equals(name)) return true;
         return tables.endsWith("*")
                 && name.regionMatches(0, tables, 0, tables.length() - 1)
                 && name.contains("/") == tables.contains("/")
-                && !name.startsWith(SQL_STORAGE)
                 && !name.equals(MONITORING.tables);
+    }
+
+    /// What an administrator must grant to allow this.
+    public Grant grantable() {
+        return tables.startsWith(SQL_STORAGE) ? onSqlStorage(privilege) : this;
+    }
+
+    private static Grant onSqlStorage(Privilege needed) {
+        return needed == Privilege.READ ? on(needed, ALL_TABLES) : EVERYTHING;
     }
 
     /// Why this cannot be granted; empty if it can.

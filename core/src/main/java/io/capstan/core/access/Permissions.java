@@ -30,16 +30,24 @@ public record Permissions(List<Grant> grants) {
 
     /// Tells a user what is missing, and how to get it. Keys are left out, because logs get it too.
     public static String denial(String user, Grant missing) {
+        Grant advised = missing.grantable();
         return "user "
                 + user
                 + " lacks the privilege "
-                + missing.privilege().word()
-                + (missing.prefix().isEmpty() ? " on " : " for these keys of ")
-                + missing.tables()
+                + advised.privilege().word()
+                + (advised.prefix().isEmpty() ? " on " : " for these keys of ")
+                + advised.tables()
+                + (advised.equals(missing)
+                        ? ""
+                        : ", which is needed to "
+                                + missing.privilege().word()
+                                + " "
+                                + missing.tables()
+                                + " outside SQL")
                 + "; an administrator can run: capstan grant "
-                + missing.privilege().word()
+                + advised.privilege().word()
                 + " --table '"
-                + missing.tables()
+                + advised.tables()
                 + "' --to "
                 + user;
     }

@@ -21,6 +21,9 @@ public sealed interface RoleChange {
     /// Also removes the narrower grants of the same privilege.
     record RemoveGrant(String role, Grant grant) implements RoleChange {}
 
+    /// Leaves the narrower grants.
+    record RemoveExactGrant(String role, Grant grant) implements RoleChange {}
+
     record AddMembership(String role, String memberOf) implements RoleChange {}
 
     record RemoveMembership(String role, String memberOf) implements RoleChange {}

@@ -14,6 +14,7 @@ enum RoleChangeCodec implements Codec<RoleChange> {
     private static final int REMOVE_GRANT = 6;
     private static final int ADD_MEMBERSHIP = 7;
     private static final int REMOVE_MEMBERSHIP = 8;
+    private static final int REMOVE_EXACT_GRANT = 9;
 
     @Override
     public void write(RoleChange value, WireWriter out) {
@@ -27,6 +28,8 @@ enum RoleChangeCodec implements Codec<RoleChange> {
             case RoleChange.AddGrant add -> RoleCodec.writeGrant(add.grant(), out.u8(ADD_GRANT));
             case RoleChange.RemoveGrant remove ->
                     RoleCodec.writeGrant(remove.grant(), out.u8(REMOVE_GRANT));
+            case RoleChange.RemoveExactGrant remove ->
+                    RoleCodec.writeGrant(remove.grant(), out.u8(REMOVE_EXACT_GRANT));
             case RoleChange.AddMembership add -> out.u8(ADD_MEMBERSHIP).text(add.memberOf());
             case RoleChange.RemoveMembership remove ->
                     out.u8(REMOVE_MEMBERSHIP).text(remove.memberOf());
@@ -44,6 +47,8 @@ enum RoleChangeCodec implements Codec<RoleChange> {
             case SET_PASSWORD -> new RoleChange.SetPassword(role, RoleCodec.readPassword(in));
             case ADD_GRANT -> new RoleChange.AddGrant(role, RoleCodec.readGrant(in));
             case REMOVE_GRANT -> new RoleChange.RemoveGrant(role, RoleCodec.readGrant(in));
+            case REMOVE_EXACT_GRANT ->
+                    new RoleChange.RemoveExactGrant(role, RoleCodec.readGrant(in));
             case ADD_MEMBERSHIP -> new RoleChange.AddMembership(role, in.text());
             case REMOVE_MEMBERSHIP -> new RoleChange.RemoveMembership(role, in.text());
             default -> throw new MalformedDataException("unknown kind of role change: " + kind);

@@ -39,4 +39,13 @@ class GrantTest {
     void whatCanNameNoTableCannotBeGranted(String tables) {
         assertThat(Grant.on(Privilege.READ, tables).problem()).isPresent();
     }
+
+    @ParameterizedTest
+    @CsvSource({"READ, true", "WRITE, false", "CREATE, false", "ADMINISTER, true"})
+    void onlyAdministratorsChangeTheStorageOfSql(Privilege privilege, boolean allowed) {
+        Grant needed = Grant.on(privilege, "sql.shop");
+        assertThat(Grant.on(privilege, "*").includes(needed)).isEqualTo(allowed);
+        assertThat(needed.grantable().problem()).isEmpty();
+        assertThat(needed.grantable().includes(needed)).isTrue();
+    }
 }

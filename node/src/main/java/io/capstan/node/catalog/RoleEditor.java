@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// Applies changes to a copy of the roles.
@@ -68,7 +69,9 @@ final class RoleEditor {
             case RoleChange.AddGrant(_, Grant grant) ->
                     refusal(grant).or(() -> put(role.withGrants(plus(role.grants(), grant))));
             case RoleChange.RemoveGrant(_, Grant grant) ->
-                    refusal(grant).or(() -> revoke(role, grant));
+                    refusal(grant).or(() -> revoke(role, grant, grant::includes));
+            case RoleChange.RemoveExactGrant(_, Grant grant) ->
+                    refusal(grant).or(() -> revoke(role, grant, grant::equals));
             case RoleChange.AddMembership(_, String other) -> addMembership(role, other);
             case RoleChange.RemoveMembership(_, String other) ->
                     roles.containsKey(other) ? put(withoutMembership(role, other)) : unknown(other);
@@ -82,11 +85,11 @@ final class RoleEditor {
     }
 
     /// A revocation that a wider grant makes useless must not seem to have worked.
-    private Optional<Outcome.Refused> revoke(Role role, Grant revoked) {
+    private Optional<Outcome.Refused> revoke(Role role, Grant revoked, Predicate<Grant> isRemoved) {
         List<Grant> kept =
                 role.grants().stream()
                         .filter(held ->
-                                held.privilege() != revoked.privilege() || !revoked.includes(held))
+                                held.privilege() != revoked.privilege() || !isRemoved.test(held))
                         .toList();
         for (Grant held : kept)
             if (held.includes(revoked))

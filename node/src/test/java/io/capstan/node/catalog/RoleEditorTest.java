@@ -62,4 +62,14 @@ class RoleEditorTest {
         apply(new RoleChange.RemoveGrant("readers", Grant.on(Privilege.READ, "*")));
         assertThat(editor.result().permissions("ann").grants()).isEmpty();
     }
+
+    @Test
+    void anExactRevocationLeavesNarrowerGrants() {
+        Grant own = Grant.on(Privilege.ADMINISTER, "shop/own/*");
+        apply(
+                new RoleChange.AddGrant("ann", own),
+                new RoleChange.AddGrant("ann", Grant.EVERYTHING),
+                new RoleChange.RemoveExactGrant("ann", Grant.EVERYTHING));
+        assertThat(editor.result().permissions("ann").grants()).containsExactly(own, ORDERS);
+    }
 }

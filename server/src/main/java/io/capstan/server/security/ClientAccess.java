@@ -42,7 +42,7 @@ public final class ClientAccess implements AccessControl {
         }
     }
 
-    private record Change(Caller caller, AdminOperation operation) {}
+    private record Change(Caller caller, AdminOperation operation, List<String> descriptions) {}
 
     private final RoleCache roles;
     private final AuditLog audit;
@@ -117,7 +117,11 @@ public final class ClientAccess implements AccessControl {
                         AuditLog.Event.REQUEST_REFUSED, session.caller(), refusal.get().message());
         } else if (request.operation() instanceof AdminOperation operation) {
             // Its client may be gone by the time of the outcome.
-            Change earlier = openChanges.put(request.id(), new Change(session.caller(), operation));
+            List<String> descriptions =
+                    new ChangeDescriptions(catalog, request.shard()).of(operation);
+            Change earlier =
+                    openChanges.put(
+                            request.id(), new Change(session.caller(), operation, descriptions));
             if (earlier != null && !earlier.operation().equals(operation))
                 auditChange(earlier, "unknown");
             if (openChanges.size() > MAX_OPEN_CHANGES)
@@ -157,11 +161,7 @@ public final class ClientAccess implements AccessControl {
     }
 
     private void auditChange(Change change, String outcome) {
-        List<?> parts =
-                change.operation() instanceof AdminOperation.ChangeRoles all
-                        ? all.changes()
-                        : List.of(change.operation());
-        for (Object part : parts)
+        for (String part : change.descriptions())
             audit.record(AuditLog.Event.CHANGE, change.caller(), outcome + ": " + part);
     }
 

@@ -8,8 +8,10 @@ import io.capstan.core.Bytes;
 import io.capstan.core.access.PasswordVerifier;
 import io.capstan.core.access.Role;
 import io.capstan.core.access.RoleNames;
+import io.capstan.core.id.ClusterId;
 import io.capstan.server.port.ConnectionRefused;
 import io.capstan.server.port.RefusalReason;
+import io.capstan.server.telemetry.LatestStatus;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
 import java.util.Optional;
@@ -20,10 +22,12 @@ public final class Logins {
 
     private final RoleCache roles;
     private final AuditLog audit;
+    private final LatestStatus status;
     private final LoginThrottle throttle = new LoginThrottle();
     private final byte[] secret = ScramFunctions.salt(SECRET_BYTES, new SecureRandom());
 
-    Logins(RoleCache roles, AuditLog audit) {
+    Logins(RoleCache roles, AuditLog audit, LatestStatus status) {
+        this.status = status;
         this.roles = roles;
         this.audit = audit;
     }
@@ -59,6 +63,8 @@ public final class Logins {
     public ScramExchange startScram(
             Peer peer, String user, boolean bindsChannel, String clientFirst) {
         var own = (X509Certificate) peer.session().getLocalCertificates()[0];
+        Optional<String> problem = Passwords.bindingProblem(own).filter(_ -> bindsChannel);
+        if (problem.isPresent()) throw new ConnectionRefused(RefusalReason.LOGIN, problem.get());
         Bytes binding = bindsChannel ? Bytes.wrap(Passwords.channelBinding(own)) : Bytes.EMPTY;
         return new ScramExchange(claim(peer, user), verifier(user), binding, clientFirst);
     }
@@ -74,28 +80,40 @@ public final class Logins {
         Optional<String> problem = RoleNames.problem(user);
         if (problem.isPresent()) throw refusal(peer.as(""), problem.get());
         if (!roles.isLoaded() && !peer.certifiedName().equals(Optional.of(RoleNames.ROOT)))
-            throw new ConnectionRefused(
-                    RefusalReason.STARTING,
-                    "the node has not read the users yet; retry, or use another node");
+            throw starting();
         return peer.as(user);
     }
 
     /// An unknown user gets a verifier that no password matches, and so the same answers as others.
     private PasswordVerifier verifier(String user) {
-        Bytes salt =
-                Bytes.wrap(
-                        ScramFunctions.hmac(Passwords.MECHANISM, secret, user.getBytes(UTF_8)),
-                        0,
-                        Passwords.SALT_BYTES);
+
         return roles.current()
                 .user(user)
                 .flatMap(Role::password)
                 .orElse(
                         new PasswordVerifier(
                                 PasswordVerifier.MIN_ITERATIONS,
-                                salt,
+                                salt(user),
                                 Bytes.wrap(secret),
                                 Bytes.wrap(secret)));
+    }
+
+    /// The salt of a user without a password. Like a real one it is the same on all nodes and after
+    /// restarts. Its key is the cluster's random id, which a client learns only after its login,
+    /// when it can list the users anyway.
+    public Bytes salt(String user) {
+        ClusterId cluster = status.latest().orElseThrow(Logins::starting).status().cluster();
+        byte[] key = Bytes.ofLong(cluster.value()).toArray();
+        return Bytes.wrap(
+                ScramFunctions.hmac(Passwords.MECHANISM, key, user.getBytes(UTF_8)),
+                0,
+                Passwords.SALT_BYTES);
+    }
+
+    private static ConnectionRefused starting() {
+        return new ConnectionRefused(
+                RefusalReason.STARTING,
+                "the node has not read the users yet; retry, or use another node");
     }
 
     /// Checks the limit and counts in one step, so that parallel connections get no more guesses.

@@ -22,7 +22,7 @@ public final class NodeSecurity implements PortSecurity, AutoCloseable {
         certificates = new NodeCertificates(certificateFolder, telemetry);
         tls = new NodeTls(certificates::current, telemetry);
         audit = new AuditLog(dataFolder);
-        logins = new Logins(roles, audit);
+        logins = new Logins(roles, audit, telemetry.latestStatus());
         access = new ClientAccess(roles, audit);
     }
 

@@ -1,0 +1,107 @@
+package io.capstan.server.security;
+
+import io.capstan.core.access.RoleChange;
+import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.id.ReplicaId;
+import io.capstan.core.id.ShardId;
+import io.capstan.core.policy.PolicyOptions;
+import io.capstan.core.request.AdminOperation;
+import io.capstan.core.request.AdminOperation.MemberChange;
+import io.capstan.core.shard.Member;
+import io.capstan.node.catalog.Catalog;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/// Describes administrative operations for the audit log, with the names that users know.
+///
+/// @param shard the shard to which the request went, if any
+record ChangeDescriptions(Catalog catalog, ShardId shard) {
+    /// One line for each change.
+    List<String> of(AdminOperation operation) {
+        return switch (operation) {
+            case AdminOperation.ChangeRoles roles ->
+                    roles.changes().stream().map(ChangeDescriptions::of).toList();
+            case AdminOperation.ChangeMembers members ->
+                    members.changes().stream().map(this::of).toList();
+            case AdminOperation.CreateTable create ->
+                    List.of("create table " + create.name() + " with " + options(create.policy()));
+            case AdminOperation.AlterTable alter ->
+                    List.of("alter table " + alter.name() + " to " + options(alter.to()));
+            case AdminOperation.DropTable drop -> List.of("drop table " + drop.name());
+            case AdminOperation.TransferLeadership transfer ->
+                    List.of(
+                            "transfer the leadership of "
+                                    + shardName()
+                                    + " to "
+                                    + nodeOf(transfer.to()));
+            case AdminOperation.ReplaceNode replace ->
+                    List.of(
+                            "replace node "
+                                    + catalog.nameOf(replace.node())
+                                    + " with "
+                                    + catalog.nameOf(replace.replacement()));
+            case AdminOperation.RemoveNode remove ->
+                    List.of("remove node " + catalog.nameOf(remove.node()));
+            case AdminOperation.RaiseVersion raise ->
+                    List.of("raise the cluster version to " + raise.version());
+        };
+    }
+
+    private static String of(RoleChange change) {
+        String role = change.role();
+        return switch (change) {
+            case RoleChange.Create create ->
+                    (create.canLogIn() ? "create user " : "create role ") + role;
+            case RoleChange.Drop _ -> "drop user or role " + role;
+            case RoleChange.SetLogin set ->
+                    (set.canLogIn() ? "allow" : "forbid") + " logins of " + role;
+            case RoleChange.SetPassword set ->
+                    (set.password().isPresent() ? "set" : "remove") + " the password of " + role;
+            case RoleChange.AddGrant add -> "grant " + add.grant() + " to " + role;
+            case RoleChange.RemoveGrant remove -> "revoke " + remove.grant() + " from " + role;
+            case RoleChange.RemoveExactGrant remove ->
+                    "revoke only " + remove.grant() + " from " + role;
+            case RoleChange.AddMembership add -> "grant role " + add.memberOf() + " to " + role;
+            case RoleChange.RemoveMembership remove ->
+                    "revoke role " + remove.memberOf() + " from " + role;
+        };
+    }
+
+    private String of(MemberChange change) {
+        String what =
+                switch (change) {
+                    case MemberChange.AddVoter(Member added) ->
+                            "add a voter on " + catalog.nameOf(added.node()) + " to ";
+                    case MemberChange.AddLearner(Member added) ->
+                            "add a learner on " + catalog.nameOf(added.node()) + " to ";
+                    case MemberChange.Remove _, MemberChange.RemoveLost _ ->
+                            "remove " + nodeOf(change.replica()) + " from ";
+                };
+        return what + shardName();
+    }
+
+    private static String options(TablePolicy policy) {
+        return PolicyOptions.toOptions(policy).entrySet().stream()
+                .map(Map.Entry::toString)
+                .collect(Collectors.joining(", "));
+    }
+
+    private String shardName() {
+        return "shard "
+                + shard
+                + catalog.shard(shard)
+                        .flatMap(known -> catalog.table(known.table()))
+                        .map(table -> " of " + table.name())
+                        .orElse("");
+    }
+
+    private String nodeOf(ReplicaId replica) {
+        return catalog.shard(shard).stream()
+                .flatMap(known -> known.members().stream())
+                .filter(member -> member.replica().equals(replica))
+                .map(member -> catalog.nameOf(member.node()))
+                .findFirst()
+                .orElse("replica " + replica);
+    }
+}
