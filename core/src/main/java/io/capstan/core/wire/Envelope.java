@@ -72,6 +72,9 @@ public record Envelope(
     /// the host.
     public static final int LOGIN = 12;
 
+    /// A node asks where the system group is, or answers that. It is alone in its frame.
+    public static final int SYSTEM_GROUP = 13;
+
     /// A message that concerns no shard and no request.
     public static Envelope ofNode(int kind, Bytes body) {
         return new Envelope(

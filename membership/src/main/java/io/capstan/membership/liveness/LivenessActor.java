@@ -14,6 +14,7 @@ import io.capstan.core.time.CurrentTime;
 import io.capstan.membership.swim.SwimMember;
 import io.capstan.membership.swim.SwimMessage;
 import io.capstan.membership.swim.SwimOptions;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Locale;
 import java.util.Optional;
@@ -102,6 +103,12 @@ public final class LivenessActor implements Actor<LivenessMessage> {
     public Liveness liveness(NodeId node) {
         PeerState peer = peers.of(node);
         return peer == null ? Liveness.ALIVE : peer.liveness();
+    }
+
+    /// For how long this node has known the other one and has not considered it dead.
+    public Duration aliveFor(NodeId node) {
+        PeerState peer = peers.of(node);
+        return Duration.ofNanos(peer == null ? 0 : peer.aliveForNanos(nowNanos));
     }
 
     /// The state of every peer, ascending by id.

@@ -19,6 +19,7 @@ final class PeerState {
     private boolean linked;
     private Liveness liveness = Liveness.ALIVE;
     private long sinceNanos;
+    private long notDeadSinceNanos;
     private long incarnation;
     private long sequence;
     private long catalogVersion;
@@ -31,6 +32,7 @@ final class PeerState {
         this.bounds = bounds;
         detector = new PhiAccrualDetector(bounds, nowNanos);
         sinceNanos = nowNanos;
+        notDeadSinceNanos = nowNanos;
         sendingSinceNanos = nowNanos;
     }
 
@@ -116,7 +118,13 @@ final class PeerState {
         return sinceNanos;
     }
 
+    /// For how long the peer has been known and not dead; a suspicion does not count against it.
+    long aliveForNanos(long nowNanos) {
+        return liveness == Liveness.DEAD ? 0 : nowNanos - notDeadSinceNanos;
+    }
+
     void setLiveness(Liveness next, long nowNanos) {
+        if (liveness == Liveness.DEAD) notDeadSinceNanos = nowNanos;
         liveness = next;
         sinceNanos = nowNanos;
     }

@@ -50,7 +50,7 @@ public final class BootstrapRows {
                 ShardDescriptorCodec.INSTANCE.encode(systemShard(initialCluster)));
         rows.put(
                 CatalogKeys.table(SYSTEM_NAME),
-                TableEntryCodec.INSTANCE.encode(systemTable(initialCluster)));
+                TableEntryCodec.INSTANCE.encode(systemTable(initialCluster.systemNodes().size())));
         rows.put(CatalogKeys.NEXT_TABLE, Bytes.ofLong(FIRST_FREE_TABLE));
         rows.put(CatalogKeys.NEXT_SHARD, Bytes.ofLong(FIRST_FREE_SHARD));
         rows.put(CatalogKeys.CLUSTER_VERSION, Bytes.ofLong(FIRST_CLUSTER_VERSION));
@@ -72,13 +72,13 @@ public final class BootstrapRows {
                 Configuration.ofVoters(members.stream().map(Member::replica).toList()));
     }
 
-    private static TableEntry systemTable(InitialCluster initialCluster) {
+    static TableEntry systemTable(int replicas) {
         return new TableEntry(
                 TableId.SYSTEM,
                 SYSTEM_NAME,
                 new TablePolicy(
                         "raft",
-                        initialCluster.systemNodes().size(),
+                        replicas,
                         1,
                         Partitioning.RANGE,
                         Duration.ofMinutes(10),

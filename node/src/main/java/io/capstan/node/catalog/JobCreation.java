@@ -8,6 +8,7 @@ import io.capstan.core.catalog.JobEntry.Work;
 import io.capstan.core.catalog.JobEntryCodec;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.id.NodeId;
+import io.capstan.core.id.ShardId;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
@@ -100,7 +101,9 @@ record JobCreation(JobEntry job, List<Condition> conditions, List<Mutation> muta
         if (!alive.test(replacement))
             return unsuitable("node " + name + " is not alive; start it, or choose another one");
         for (ShardDescriptor shard : catalog.shards())
-            if (shard.holdsRowsOn(node) && hasVoter(shard, replacement))
+            if (shard.holdsRowsOn(node)
+                    && hasVoter(shard, replacement)
+                    && !hasOtherVoters(catalog, shard, node))
                 return unsuitable(
                         "node "
                                 + name
@@ -112,6 +115,19 @@ record JobCreation(JobEntry job, List<Condition> conditions, List<Mutation> muta
                                 + " remove "
                                 + catalog.nameOf(node));
         return Optional.empty();
+    }
+
+    /// The system group may have grown onto a node that was started as a replacement. That is no
+    /// obstacle if the group still survives a failure afterwards.
+    private static boolean hasOtherVoters(Catalog catalog, ShardDescriptor shard, NodeId leaving) {
+        return shard.shard().equals(ShardId.SYSTEM)
+                && SystemGroup.sizeWithout(catalog, leaving) > 1;
+    }
+
+    /// Whether the shard gives up its replica on this node without a successor ([SystemGroup]).
+    static boolean isShrinking(Catalog catalog, ShardDescriptor shard, NodeId leaving) {
+        return shard.shard().equals(ShardId.SYSTEM)
+                && !SystemGroup.needsSuccessor(catalog, leaving);
     }
 
     private static Optional<Outcome.Refused> unsuitable(String why) {
@@ -133,6 +149,7 @@ record JobCreation(JobEntry job, List<Condition> conditions, List<Mutation> muta
                     "node " + name + " is the last node of its cluster and cannot be removed");
         for (ShardDescriptor shard : catalog.shards()) {
             if (!shard.holdsRowsOn(node)) continue;
+            if (!places.isEmpty() && isShrinking(catalog, shard, node)) continue;
             if (places.stream().anyMatch(place -> !hasVoter(shard, place))) continue;
             int voters = shard.configuration().voters().size();
             return refused(

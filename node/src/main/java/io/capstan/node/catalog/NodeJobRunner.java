@@ -15,6 +15,7 @@ import io.capstan.core.catalog.NodeEntryCodec;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.id.ShardId;
+import io.capstan.core.id.TableId;
 import io.capstan.core.policy.PolicyChange;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Condition;
@@ -40,7 +41,7 @@ import java.util.function.Function;
 /// table by the rows it was derived from. So a crash only costs time, and two nodes that both
 /// believe to lead do no harm. The runner also adds missing spares ([SparePlacement]), and moves
 /// replicas off a removed node that a shard still names because of a manual member change. And it
-/// advances changes of policies ([PolicyChangeStep]).
+/// advances changes of policies ([PolicyChangeStep]), and resizes the [SystemGroup].
 ///
 /// Invariants
 /// 1. At most one change per shard is in progress from here, and at most [#MAX_MOVES] in all.
@@ -59,6 +60,9 @@ public final class NodeJobRunner implements CatalogActor {
 
     private static final Duration PAUSE = Duration.ofMillis(250);
 
+    /// The pause while only the system group waits for nodes.
+    private static final Duration LONG_PAUSE = Duration.ofSeconds(1);
+
     /// Stands among the numbers of jobs for the change of the cluster's version; jobs count from 1.
     /// The policy change of a table has the negated id of the table.
     private static final long OF_VERSION = 0;
@@ -70,6 +74,7 @@ public final class NodeJobRunner implements CatalogActor {
     private final Function<NodeId, Liveness> liveness;
     private final NodeId self;
     private final MemberVersions members;
+    private final SystemGroup systemGroup;
     private final SortedMap<RequestId, PendingMove> moves = new TreeMap<>();
     private final SortedMap<RequestId, Long> pendingWrites = new TreeMap<>();
     private final SortedMap<ShardId, Long> changedEpochs = new TreeMap<>();
@@ -83,7 +88,9 @@ public final class NodeJobRunner implements CatalogActor {
             SystemTableRequests calls,
             NodeId self,
             Function<NodeId, Liveness> liveness,
+            Function<NodeId, Duration> aliveFor,
             MemberVersions members) {
+        systemGroup = new SystemGroup(catalog, self, liveness, aliveFor);
         this.catalog = catalog;
         this.calls = calls;
         this.self = self;
@@ -107,14 +114,16 @@ public final class NodeJobRunner implements CatalogActor {
 
     /// Whether this node has a job to run.
     public boolean hasWork() {
-        return leading
-                && catalog.version() > 0
-                && (catalog.jobs().stream().anyMatch(JobEntry::isRunning)
-                        || !catalog.runningPolicyChanges().isEmpty()
-                        || catalog.wantedVersion() > catalog.clusterVersion()
-                        || catalog.removed().stream().anyMatch(node -> hasReplicas(node.id()))
-                        || catalog.shards().stream()
-                                .anyMatch(shard -> SparePlacement.isSpareMissing(catalog, shard)));
+        return leading && catalog.version() > 0 && (hasJobs() || !systemGroup.isSettled());
+    }
+
+    private boolean hasJobs() {
+        return catalog.jobs().stream().anyMatch(JobEntry::isRunning)
+                || !catalog.runningPolicyChanges().isEmpty()
+                || catalog.wantedVersion() > catalog.clusterVersion()
+                || catalog.removed().stream().anyMatch(node -> hasReplicas(node.id()))
+                || catalog.shards().stream()
+                        .anyMatch(shard -> SparePlacement.isSpareMissing(catalog, shard));
     }
 
     private boolean hasReplicas(NodeId node) {
@@ -124,6 +133,7 @@ public final class NodeJobRunner implements CatalogActor {
     @Override
     public void timerFired(CurrentTime now, Outbox<NoMessage> out) {
         if (!hasWork()) return;
+        resizeSystemGroup(now, out);
         for (JobEntry job : List.copyOf(catalog.jobs()))
             if (job.isRunning()) advance(now, job, out);
         for (NodeEntry node : catalog.removed())
@@ -132,7 +142,30 @@ public final class NodeJobRunner implements CatalogActor {
         for (PolicyChange change : catalog.runningPolicyChanges()) alter(now, change, out);
         addSpares(now, out);
         raiseVersion(now, out);
-        out.schedule(ADVANCE, PAUSE);
+        out.schedule(ADVANCE, hasJobs() ? PAUSE : LONG_PAUSE);
+    }
+
+    private void resizeSystemGroup(CurrentTime now, Outbox<NoMessage> out) {
+        systemGroup.tableRow().ifPresent(row -> writeSystemTableRow(now, row, out));
+        ShardDescriptor shard = systemGroup.shard();
+        if (isChanging(shard) || moves.size() >= MAX_MOVES || !calls.hasRoom()) return;
+        Optional<AdminOperation.ChangeMembers> change = systemGroup.change();
+        if (change.isEmpty()) return;
+        if (failures.getOrDefault(shard.shard(), 0) >= MAX_FAILED_MOVES) {
+            failures.remove(shard.shard());
+            change = systemGroup.removalOfLearners();
+        }
+        boolean begun = !shard.configuration().learners().isEmpty();
+        change.ifPresent(members -> ask(now, shard, members, begun, out));
+    }
+
+    private void writeSystemTableRow(CurrentTime now, Mutation row, Outbox<NoMessage> out) {
+        long number = -TableId.SYSTEM.value();
+        if (pendingWrites.containsValue(number) || !calls.hasRoom()) return;
+        Condition unchanged = SystemTableRequests.unchanged(catalog, row.key());
+        Request call = calls.change(now, List.of(unchanged), List.of(row));
+        pendingWrites.put(call.id(), number);
+        out.call(call);
     }
 
     private void alter(CurrentTime now, PolicyChange change, Outbox<NoMessage> out) {
@@ -145,6 +178,8 @@ public final class NodeJobRunner implements CatalogActor {
                     resize.of(shard).ifPresent(members -> ask(now, shard, members, false, out));
         long number = -change.table().value();
         if (pendingWrites.containsValue(number) || !calls.hasRoom()) return;
+        // When the change is done, the cluster must survive what the table's new card says.
+        if (change.isResizing() && systemGroup.isGrowingFor(change.to().replicas())) return;
         var step = new PolicyChangeStep(catalog, change, resize);
         List<Mutation> mutations = step.mutations(now.hybrid());
         if (mutations.isEmpty()) return;
@@ -209,6 +244,7 @@ public final class NodeJobRunner implements CatalogActor {
         String obstacle = "";
         for (ShardDescriptor shard : catalog.shards()) {
             if (shard.replicaOn(leaving).isEmpty() || isChanging(shard)) continue;
+            if (JobCreation.isShrinking(catalog, shard, leaving)) continue;
             boolean leaderless = catalog.isLeaderless(shard);
             NodeId from =
                     leaderless

@@ -33,6 +33,16 @@ record ShardResize(int replicas, ReplicaPlacement placement) {
                         new AdminOperation.ChangeMembers(shard.epoch(), changes(shard, voters)));
     }
 
+    /// The request that makes the replicas on exactly these nodes the voters.
+    static AdminOperation.ChangeMembers toVoters(ShardDescriptor shard, List<NodeId> nodes) {
+        List<Member> voters = new ArrayList<>(shard.members());
+        voters.removeIf(member -> !isVoter(shard, member) || !nodes.contains(member.node()));
+        for (NodeId node : nodes)
+            if (voters.stream().noneMatch(voter -> voter.node().equals(node)))
+                voters.add(newVoter(shard, node, voters));
+        return new AdminOperation.ChangeMembers(shard.epoch(), changes(shard, voters));
+    }
+
     private static List<MemberChange> changes(ShardDescriptor shard, List<Member> voters) {
         List<MemberChange> changes = new ArrayList<>();
         for (Member voter : voters)

@@ -19,6 +19,7 @@ import io.capstan.node.actor.ActorSlot;
 import io.capstan.node.actor.HostObserver;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.catalog.RemovedNodeNotice;
+import io.capstan.node.catalog.SystemGroupLookup;
 import io.capstan.node.identity.BootstrapCodec;
 import io.capstan.node.identity.BootstrapMessage;
 import io.capstan.node.identity.BootstrapProposal;
@@ -52,6 +53,7 @@ public final class MessageDispatcher implements IncomingFrames.Receiver {
     private final InitialCluster initialCluster;
     private final Catalog catalog;
     private final ClusterVersionTracker versions;
+    private final SystemGroupLookup lookup;
     private final List<ReceivedMessage> received = new ArrayList<>();
     private final SortedMap<NodeId, String> refusals = new TreeMap<>();
 
@@ -65,7 +67,9 @@ public final class MessageDispatcher implements IncomingFrames.Receiver {
             RequestTracer tracer,
             InitialCluster initialCluster,
             Catalog catalog,
-            ClusterVersionTracker versions) {
+            ClusterVersionTracker versions,
+            SystemGroupLookup lookup) {
+        this.lookup = lookup;
         this.self = self;
         this.replicas = replicas;
         this.actors = actors;
@@ -187,6 +191,7 @@ public final class MessageDispatcher implements IncomingFrames.Receiver {
                     RemovedNodeNotice.record(
                             NodeEntryCodec.INSTANCE.decode(envelope.body()), self, catalog);
             }
+            case Envelope.SYSTEM_GROUP -> lookup.received(from, envelope.body());
             default -> observer.frameRefused(from, "unknown message kind " + envelope.kind());
         }
     }

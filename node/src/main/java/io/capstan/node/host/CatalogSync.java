@@ -120,6 +120,7 @@ final class CatalogSync {
         if (!catalogConfirmed && catalog.version() > 0) {
             catalogConfirmed = true;
             events.publishCatalog(actors.catalogPublisher.hasWork());
+            events.runJobs(actors.jobRunner.hasWork());
         }
         actors.liveness.setCatalogVersion(catalog.version());
         ReplicaSlot<?> system = replicas.running(ShardId.SYSTEM);

@@ -168,6 +168,7 @@ public final class Host {
         runCoordinator(now);
         List<ActorSlot<?>> stepped = step(now);
         components.catalogSync.checkPeerVersions();
+        components.lookup.askIfDue(components.actors.liveness.newestCatalogVersion(), nanos);
         if (!components.outboxes.persist(stepped, nanos)) {
             stop("the disk of the log failed");
             return;

@@ -24,6 +24,7 @@ import io.capstan.node.catalog.MemberVersions;
 import io.capstan.node.catalog.NodeJobRunner;
 import io.capstan.node.catalog.ReplicaReplacer;
 import io.capstan.node.catalog.RequiredVersion;
+import io.capstan.node.catalog.SystemGroupLookup;
 import io.capstan.node.catalog.SystemTableRequests;
 import io.capstan.node.dispatch.CatalogShardDirectory;
 import io.capstan.node.dispatch.MessageDispatcher;
@@ -87,6 +88,7 @@ final class HostComponents {
     final CatalogSync catalogSync;
     final ClusterVersionTracker versions;
     final PeerProcesses peers;
+    final SystemGroupLookup lookup;
     final Handshakes handshakes;
     final HandshakeEffects handshakeEffects;
 
@@ -190,7 +192,13 @@ final class HostComponents {
                                 alive,
                                 options.defaultLevel(),
                                 members),
-                        new NodeJobRunner(catalog, moves, self, liveness::liveness, members),
+                        new NodeJobRunner(
+                                catalog,
+                                moves,
+                                self,
+                                liveness::liveness,
+                                liveness::aliveFor,
+                                members),
                         new ReplicaReplacer(catalog, replacementCalls, self, replicas),
                         new TransactionCoordinator<>(
                                 self,
@@ -215,6 +223,16 @@ final class HostComponents {
         events =
                 new ReplicaEvents(
                         replicas, actors, requests, timers, store, catalog, observer, tracer);
+        peers = new PeerProcesses(ports.disk(), catalog, options.liveness().suspectAfter());
+        lookup =
+                new SystemGroupLookup(
+                        catalog,
+                        ports.network(),
+                        identity.cluster(),
+                        ownEntry,
+                        NodeId.client(random.stream("lookup").nextLong()),
+                        startOptions.joinAddresses(),
+                        peers::nodes);
         messages =
                 new MessageDispatcher(
                         self,
@@ -226,12 +244,12 @@ final class HostComponents {
                         tracer,
                         identity.initialCluster(),
                         catalog,
-                        versions);
+                        versions,
+                        lookup);
         outboxes =
                 new OutboxExecutor(
                         log, store, snapshots, outgoing, observer, tracer, requests, events);
         resources = new ResourceMonitor(log, store, replicas);
-        peers = new PeerProcesses(ports.disk(), catalog, options.liveness().suspectAfter());
         handshakeEffects =
                 new HandshakeEffects(
                         nodeLog, actors, outgoing, replicas, outdated, events, observer);

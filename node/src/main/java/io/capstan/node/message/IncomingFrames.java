@@ -173,6 +173,11 @@ public final class IncomingFrames {
             senderCheck.handshakeReceived(sender, envelopes.getFirst().body());
             return;
         }
+        // Rows of the catalog are true whichever process of a node sends them.
+        if (!isNewClient && beginsWith(envelopes, Envelope.SYSTEM_GROUP)) {
+            to.envelope(header, envelopes.getFirst(), false);
+            return;
+        }
         FrameOrigin origin =
                 beginsWith(envelopes, Envelope.ORIGIN)
                         ? FrameOrigin.decode(envelopes.getFirst().body())

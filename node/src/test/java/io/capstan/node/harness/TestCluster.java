@@ -131,6 +131,11 @@ public final class TestCluster implements Clock {
         return List.copyOf(nodes.values());
     }
 
+    /// The machine of this name; a new one is not started yet.
+    public TestNode machine(String name) {
+        return nodes.computeIfAbsent(name, n -> new TestNode(this, n));
+    }
+
     /// Starts a node: a founder, a joining one, or one that was killed.
     public TestNode start(String name) {
         return start(name, program);
@@ -138,7 +143,7 @@ public final class TestCluster implements Clock {
 
     /// The same with a program that knows other cluster versions.
     public TestNode start(String name, ProgramVersions program) {
-        TestNode machine = nodes.computeIfAbsent(name, n -> new TestNode(this, n));
+        TestNode machine = machine(name);
         machine.start(
                 HostOptions.named(machine.nodeName, machine.address).with(replication).with(log),
                 Optional.of(founding),

@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
 ///    the entry is truncated.
 /// 2. The next configuration is appended only after the one in force is committed, and after the
 ///    leader has committed an entry of its own term (the bug of 2015 in single-server changes).
-/// 3. No replica becomes a voter while it is more than `promotionLag` entries behind.
+/// 3. No replica becomes a voter while it is more than `promotionLag` entries behind, or silent: a
+///    learner that caught up and then died would cost the new majority.
 /// 4. A leader that is not in its configuration continues until that configuration is committed,
 ///    does not count itself, and then hands over.
 ///
@@ -160,6 +161,7 @@ final class Reconfiguration {
             boolean close =
                     peer != null
                             && peer.mode() == Progress.Mode.REPLICATE
+                            && state.nanos() - peer.heardNanos < state.electionTimeoutNanos
                             && peer.match() + state.options.promotionLag() >= state.log.lastIndex();
             if (!close) return false;
         }
