@@ -37,7 +37,10 @@ import picocli.CommandLine.Spec;
         footer = {
             "",
             "In the shell, \\? lists its commands. A script stops at its first error.",
-            "Exit codes: 0 ok, 1 failed, 2 outcome unknown, 64 wrong usage."
+            "Exit codes: 0 ok, 1 failed, 2 outcome unknown, 64 wrong usage.",
+            "",
+            "capstan sql check [URL] compares indexes and constraints with the rows.",
+            "Its exit codes: 0 no problems, 1 problems, 2 not all could be checked."
         })
 public final class SqlCommand implements Callable<Integer> {
     private final Terminal terminal;
@@ -47,11 +50,14 @@ public final class SqlCommand implements Callable<Integer> {
     @Spec private CommandSpec spec = CommandSpec.create();
 
     @Parameters(
-            arity = "0..1",
-            paramLabel = "URL",
+            arity = "0..2",
+            paramLabel = "[check] [URL]",
+            hideParamSyntax = true,
             description =
                     "postgresql://[USER@]HOST[:PORT][,..][/DATABASE] (default: the SQL ports of"
                             + " --server).")
+    private List<String> words = new ArrayList<>();
+
     private @Nullable String url;
 
     @Option(
@@ -80,6 +86,19 @@ public final class SqlCommand implements Callable<Integer> {
     @Option(names = "--json", description = "Print each row as a JSON object on one line.")
     private boolean json;
 
+    @Option(
+            names = "--database",
+            paramLabel = "NAME",
+            split = ",",
+            description = "With check: only these (default: that of the URL, else all).")
+    private List<String> databases = new ArrayList<>();
+
+    @Option(
+            names = "--table",
+            paramLabel = "NAME",
+            description = "With check: only this table, written as in SQL. May be repeated.")
+    private List<String> tables = new ArrayList<>();
+
     @Mixin private LoginOptions login = new LoginOptions();
 
     public SqlCommand(Terminal terminal) {
@@ -96,25 +115,46 @@ public final class SqlCommand implements Callable<Integer> {
     public Integer call() {
         if (csv && json) throw usage("give either --csv or --json");
         if (file != null && !commands.isEmpty()) throw usage("give either -c or -f");
+        boolean checks = words.contains("check");
+        List<String> urls = words.stream().filter(word -> !word.equals("check")).toList();
+        if (urls.size() > 1) throw usage("give one URL; SQL goes after -c");
+        url = urls.isEmpty() ? null : urls.getFirst();
+        if (checks && (file != null || !commands.isEmpty()))
+            throw usage("check takes neither -c nor -f");
+        if (!checks && !(databases.isEmpty() && tables.isEmpty()))
+            throw usage("--database and --table belong to check; name a database in the URL");
         SqlUrl target = target();
         OutputFormat format =
                 csv ? OutputFormat.CSV : json ? OutputFormat.JSON : OutputFormat.TABLE;
+        if (checks) return check(target, format);
         try (var connection = new ShellConnection(target, loginProperties(target))) {
             return run(new Interpreter(connection, terminal, format), connection);
         } catch (SQLException e) {
-            String hint =
-                    "08001".equals(e.getSQLState())
-                            ? "no node answers; start a cluster with ./capstan demo, or give a URL"
-                            : e.getMessage();
-            return failed(
-                    "cannot connect to "
-                            + target.hosts()
-                            + ": "
-                            + TlsContext.explain(e).orElse(hint));
+            return failed(cannotConnect(target, e));
         } catch (IOException e) {
             String why =
                     e instanceof CharacterCodingException ? "it is not UTF-8" : IoErrorText.of(e);
             return failed((file == null ? "standard input" : file) + " cannot be read: " + why);
+        }
+    }
+
+    private static String cannotConnect(SqlUrl target, SQLException e) {
+        String hint =
+                "08001".equals(e.getSQLState())
+                        ? "no node answers; start a cluster with ./capstan demo, or give a URL"
+                        : e.getMessage();
+        return "cannot connect to " + target.hosts() + ": " + TlsContext.explain(e).orElse(hint);
+    }
+
+    private int check(SqlUrl target, OutputFormat format) {
+        boolean isOneDatabase = !tables.isEmpty() || (url != null && SqlUrl.namesDatabase(url));
+        if (databases.isEmpty() && isOneDatabase) databases.add(target.database());
+        try {
+            return new DatabaseCheck(target, loginProperties(target), terminal, format)
+                    .run(databases, tables);
+        } catch (SQLException e) {
+            var _ = failed(cannotConnect(target, e));
+            return ExitCode.UNKNOWN;
         }
     }
 

@@ -65,6 +65,16 @@ record SqlUrl(String user, String hosts, String database, String query) {
         return hosts.map(Address::toString).collect(Collectors.joining(","));
     }
 
+    SqlUrl withDatabase(String name) {
+        return new SqlUrl(user, hosts, name, query);
+    }
+
+    /// Whether this valid URL names a database.
+    static boolean namesDatabase(String text) {
+        Matcher url = URL.matcher(text);
+        return url.matches() && url.group(3) != null;
+    }
+
     String jdbc() {
         return "jdbc:postgresql://" + hosts + "/" + database + query;
     }

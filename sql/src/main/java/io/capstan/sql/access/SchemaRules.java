@@ -40,6 +40,9 @@ record SchemaRules(GrantNames before) {
             case Ddl.Comment comment -> administer(comment.kind(), List.of(comment.name()));
             case Ddl.Rename rename -> administer(rename.kind(), List.of(rename.name()));
             case Ddl.Drop drop -> administer(drop.kind(), drop.names());
+            case Ddl.Reindex reindex when reindex.kind() == Ddl.ObjectKind.DATABASE ->
+                    List.of(Grant.on(ADMINISTER, GrantNames.allIn(before.database())));
+            case Ddl.Reindex reindex -> administer(reindex.kind(), List.of(reindex.name()));
             case Ddl.Truncate truncate -> administer(Ddl.ObjectKind.TABLE, truncate.tables());
         };
     }

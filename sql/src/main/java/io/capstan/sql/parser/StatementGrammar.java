@@ -31,6 +31,8 @@ final class StatementGrammar {
             case "explain" -> CommandGrammar.explain(in);
             case "vacuum" -> CommandGrammar.vacuum(in);
             case "analyze", "analyse" -> CommandGrammar.analyze(in);
+            case "check" -> RepairGrammar.check(in);
+            case "reindex" -> RepairGrammar.reindex(in);
             case "declare" -> CursorGrammar.declare(in);
             case "fetch", "move" -> CursorGrammar.fetch(in);
             case "unlisten" -> {
@@ -49,7 +51,6 @@ final class StatementGrammar {
                     "notify",
                     "reassign",
                     "refresh",
-                    "reindex",
                     "security" ->
                     throw in.unsupported(in.syntax().toUpperCase(Locale.ROOT));
             default -> DmlGrammar.queryOrDml(in);

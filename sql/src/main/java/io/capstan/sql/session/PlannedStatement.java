@@ -140,6 +140,7 @@ final class PlannedStatement implements PreparedStatement {
             return StatementRunner.Mode.ONE_OF_SEVERAL;
         if (statement instanceof Ddl && !(statement instanceof Ddl.CreateTableAs))
             return StatementRunner.Mode.SINGLE_SCHEMA_CHANGE;
+        if (statement instanceof Command.Check) return StatementRunner.Mode.SINGLE_READ;
         return lastPlan().rowPlan().filter(RowPlan::onlyReads).isPresent()
                 ? StatementRunner.Mode.SINGLE_READ
                 : StatementRunner.Mode.SINGLE_WRITE;

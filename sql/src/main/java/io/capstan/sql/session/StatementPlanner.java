@@ -29,7 +29,7 @@ record StatementPlanner(Session session, @Nullable List<SqlType> parameterTypes)
             case Query _, Dml _, Ddl _, TransactionControl.SetConstraints _ -> true;
             case Command.Execute _, Command.Explain _, Command.DeclareCursor _ -> true;
             case Command.CopyFrom _, Command.CopyTo _, Command.Vacuum _, Command.Analyze _ -> true;
-            case Command.ChangeRoles _ -> true;
+            case Command.ChangeRoles _, Command.Check _ -> true;
             case TransactionControl _, Command _ -> false;
         };
     }
@@ -68,6 +68,7 @@ record StatementPlanner(Session session, @Nullable List<SqlType> parameterTypes)
                     new CopyCommands(session).planCopyOut(rowPlan(copy.source()), copy.options());
             case Command.Vacuum vacuum ->
                     action("VACUUM", () -> new VacuumCommands(context).vacuum(vacuum));
+            case Command.Check check -> new CheckCommand(context, check);
             case Command.Analyze analyze ->
                     action("ANALYZE", () -> new VacuumCommands(context).analyze(analyze));
             case Command.DeclareCursor declare -> declare(declare, rowPlan(declare.query()));

@@ -43,6 +43,9 @@ public sealed interface Command extends Statement {
     /// VACUUM.
     record Vacuum(List<QualifiedName> tables, List<Option> options) implements Command {}
 
+    /// CHECK TABLE, or without tables CHECK DATABASE.
+    record Check(List<QualifiedName> tables, boolean verbose) implements Command {}
+
     /// ANALYZE.
     record Analyze(List<QualifiedName> tables, List<Option> options) implements Command {}
 

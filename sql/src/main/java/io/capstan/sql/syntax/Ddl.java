@@ -76,6 +76,9 @@ public sealed interface Ddl extends Statement {
     record Drop(ObjectKind kind, List<QualifiedName> names, boolean ifExists, boolean cascade)
             implements Ddl {}
 
+    /// REINDEX. The name of the current database may be empty.
+    record Reindex(ObjectKind kind, QualifiedName name, boolean verbose) implements Ddl {}
+
     /// TRUNCATE.
     record Truncate(List<QualifiedName> tables, boolean restartIdentity, boolean cascade)
             implements Ddl {}

@@ -45,6 +45,14 @@ public final class TableBuilder {
         return batches.rowCount();
     }
 
+    /// Fills the empty storage of indexes, whatever other constraints the rows violate.
+    public void rebuildIndexes(List<Integer> storageIds) {
+        var target = context.transaction().writeTarget(table.definition(), storageIds, true);
+        new RowBatches(table.stored().scanAll(context), context.functions())
+                .forEach(batch -> write(batch, storageIds, new WriteBuffer(target)));
+        context.transaction().advanceSnapshot();
+    }
+
     private void write(
             List<@Nullable Object[]> batch, List<Integer> storageIds, WriteBuffer buffer) {
         boolean writesRows = storageIds.contains(table.definition().storage().id());
