@@ -8,6 +8,7 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.List;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
@@ -64,6 +65,9 @@ abstract class SqlAccessCases {
                 "copy hidden to stdout",
                 "copy shown from stdin",
                 "explain analyze select * from hidden",
+                "explain select * from hidden",
+                "explain delete from shown",
+                "prepare plan as table hidden; explain execute plan",
                 "select * from shown for update",
                 "insert into shown default values",
                 "update shown set note = ''",
@@ -135,6 +139,44 @@ abstract class SqlAccessCases {
         run(app, "prepare one as select * from orders where key = 'a'; execute one");
         run(admin, "revoke all on orders from shop");
         assertFails("42501", () -> run(app, "execute one"));
+    }
+
+    @Test
+    void aRevocationLeavesWhatItDoesNotName() throws SQLException {
+        run(
+                admin,
+                """
+                create role carl superuser;
+                grant administer on schema spare to carl; grant create on schema public to carl;
+                grant create on database capstan to carl; grant select on shown to carl;
+                alter role carl nosuperuser; revoke create on database capstan from carl;
+                revoke all on shown from carl; revoke all on all tables in schema public from carl\
+                """);
+        assertThat(cluster.root.roles().permissions("carl").grants())
+                .map(Grant::toString)
+                .containsExactly("administer on capstan/spare/*", "create on capstan/public/*");
+    }
+
+    @Test
+    void aChangeThatDoesLessThanItSeemsWarns() throws SQLException {
+        run(admin, "create role eve in role viewers; grant select on orders to eve");
+        assertThat(warning("grant select on all tables in schema public to eve"))
+                .contains("key-value tables", "events")
+                .doesNotContain("orders");
+        for (String target : List.of("all tables in schema public", "database capstan"))
+            assertThat(warning("revoke all on " + target + " from eve"))
+                    .contains("eve keeps read on orders", "shown through viewers");
+        assertThat(warning("revoke all on all tables in schema own from eve")).isEmpty();
+        assertThat(warning("revoke all on orders from eve")).isEmpty();
+        run(admin, "grant dba to eve");
+        assertThat(warning("alter role eve nosuperuser")).contains("administer on * through dba");
+    }
+
+    private String warning(String sql) throws SQLException {
+        try (Statement statement = admin.createStatement()) {
+            statement.execute(sql);
+            return statement.getWarnings() == null ? "" : statement.getWarnings().toString();
+        }
     }
 
     @Test

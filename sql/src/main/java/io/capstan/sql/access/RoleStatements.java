@@ -39,8 +39,7 @@ record RoleStatements(AccessPolicy policy, GrantNames names) {
             }
             case RoleStatement.Privileges change -> {
                 for (Grant grant : grants(change))
-                    for (String role : change.roles())
-                        changes.add(set(role, grant, change.grants()));
+                    for (String role : change.roles()) changes.add(changeOf(role, grant, change));
             }
         }
         return changes;
@@ -51,7 +50,11 @@ record RoleStatements(AccessPolicy policy, GrantNames names) {
         if (role.creates())
             changes.add(new RoleChange.Create(name, Boolean.TRUE.equals(role.login())));
         else if (role.login() != null) changes.add(new RoleChange.SetLogin(name, role.login()));
-        if (role.superuser() != null) changes.add(set(name, Grant.EVERYTHING, role.superuser()));
+        if (role.superuser() != null)
+            changes.add(
+                    role.superuser()
+                            ? new RoleChange.AddGrant(name, Grant.EVERYTHING)
+                            : new RoleChange.RemoveExactGrant(name, Grant.EVERYTHING));
         if (role.password() != null)
             changes.add(
                     new RoleChange.SetPassword(
@@ -62,9 +65,12 @@ record RoleStatements(AccessPolicy policy, GrantNames names) {
         for (String other : role.memberOf()) changes.add(new RoleChange.AddMembership(name, other));
     }
 
-    private static RoleChange set(String role, Grant grant, boolean granted) {
-        return granted
-                ? new RoleChange.AddGrant(role, grant)
+    /// As in PostgreSQL, CREATE on a database and on its schemas are separate.
+    private static RoleChange changeOf(String role, Grant grant, RoleStatement.Privileges change) {
+        if (change.grants()) return new RoleChange.AddGrant(role, grant);
+        return grant.privilege() == Privilege.CREATE
+                        && change.target() == RoleStatement.Target.DATABASE
+                ? new RoleChange.RemoveExactGrant(role, grant)
                 : new RoleChange.RemoveGrant(role, grant);
     }
 
@@ -80,12 +86,15 @@ record RoleStatements(AccessPolicy policy, GrantNames names) {
     }
 
     private static List<Privilege> privileges(String word, RoleStatement.Privileges change) {
-        if (word.equals("all") && !change.grants()) return List.of(Privilege.values()).reversed();
-        for (Privilege privilege : Privilege.values())
-            if (privilege.word().equals(word)) return List.of(privilege);
         boolean onContainer =
                 change.target() == RoleStatement.Target.SCHEMA
                         || change.target() == RoleStatement.Target.DATABASE;
+        if (word.equals("all") && !change.grants())
+            return onContainer
+                    ? List.of(Privilege.values()).reversed()
+                    : List.of(Privilege.ADMINISTER, Privilege.WRITE, Privilege.READ);
+        for (Privilege privilege : Privilege.values())
+            if (privilege.word().equals(word)) return List.of(privilege);
         if (onContainer) {
             if (word.equals("all")) return List.of(Privilege.CREATE);
             // Every user has these.

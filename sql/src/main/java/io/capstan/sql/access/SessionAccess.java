@@ -5,6 +5,7 @@ import io.capstan.core.access.Privilege;
 import io.capstan.core.access.Role;
 import io.capstan.core.access.RoleChange;
 import io.capstan.core.access.Roles;
+import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.relation.VirtualTable;
@@ -16,6 +17,7 @@ import io.capstan.sql.table.CatalogNamespace;
 import io.capstan.sql.table.TableContext;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -94,14 +96,18 @@ public final class SessionAccess {
     }
 
     /// Works out what the statement changes, and returns the step that applies it.
-    public Runnable prepare(RoleStatement statement) {
+    public Runnable prepare(RoleStatement statement, Consumer<Notice> notices) {
         AccessPolicy secure = policy;
         if (secure == null)
             throw SqlException.unsupported(statement.command() + " in an insecure cluster")
                     .withHint("Start the nodes with --certs.");
         context.transaction().verifyCatalog();
         List<RoleChange> changes = new RoleStatements(secure, names()).changes(statement);
-        return () -> secure.change(changes);
+        var warnings = new RoleWarnings(names());
+        return () -> {
+            secure.change(changes);
+            warnings.of(changes, secure.roles()).forEach(notices);
+        };
     }
 
     private SchemaRules rules(CatalogNamespace before) {

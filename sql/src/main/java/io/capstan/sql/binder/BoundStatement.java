@@ -57,9 +57,13 @@ public final class BoundStatement {
         return !modificationsBySlot.isEmpty();
     }
 
+    public void requirePrivileges(StatementContext context) {
+        for (Requirement each : requirements) context.require(each.privilege(), each.relation());
+    }
+
     /// Begins one run, and carries out the modifications of WITH.
     public Execution start(StatementContext context, @Nullable Object[] parameters) {
-        for (Requirement each : requirements) context.require(each.privilege(), each.relation());
+        requirePrivileges(context);
         var execution = new Execution(context, parameters, slotCount);
         modificationsBySlot.forEach((slot, modification) ->
                 execution.set(slot, new HeldRows(modification.run(execution))));

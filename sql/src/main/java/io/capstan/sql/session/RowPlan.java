@@ -100,6 +100,7 @@ final class RowPlan implements Plan {
     }
 
     List<String> explain(@Nullable Execution analyzed) {
+        bound.requirePrivileges(context);
         return switch (body) {
             case Reading(QueryPlan plan) -> plan.explain(analyzed);
             case Writing(DmlPlan plan) -> plan.explain(analyzed);

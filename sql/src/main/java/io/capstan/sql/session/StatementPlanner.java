@@ -124,7 +124,7 @@ record StatementPlanner(Session session, @Nullable List<SqlType> parameterTypes)
 
     private void changeRoles(RoleStatement statement) {
         SessionContext context = session.context();
-        Runnable change = context.access().prepare(statement);
+        Runnable change = context.access().prepare(statement, context.settings()::notice);
         context.requireReadWrite(statement.command());
         context.state().requireNoBlock(statement.command());
         context.forbidRepetition();
