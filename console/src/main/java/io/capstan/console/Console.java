@@ -12,6 +12,7 @@ import io.capstan.core.request.ErrorCode;
 import io.capstan.server.RestartableNode;
 import io.capstan.server.admin.AdminQuery;
 import io.capstan.server.admin.AdminResponse;
+import io.capstan.server.admin.BrowserPages;
 import io.capstan.server.admin.ConsoleHandler;
 import io.capstan.server.config.ConsoleSettings;
 import java.util.Map;
@@ -85,7 +86,8 @@ public final class Console implements ConsoleHandler {
                         response.withHeader("Content-Security-Policy", CONTENT_POLICY)
                                 .withHeader("X-Content-Type-Options", "nosniff")
                                 .withHeader("Cross-Origin-Resource-Policy", "same-origin")
-                                .withHeader("Cache-Control", "no-store"));
+                                .withHeader("Cache-Control", "no-store"))
+                .thenApply(response -> BrowserPages.explain(request, response));
     }
 
     private AdminResponse answer(AdminQuery request) {

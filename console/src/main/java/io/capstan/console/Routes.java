@@ -71,6 +71,9 @@ final class Routes implements AutoCloseable {
 
     private void addStatusRoutes() {
         routes.put("/api/events", new Route("GET", STATUS, _ -> clusterFeed.subscribe()));
+        routes.put(
+                "/api/user",
+                new Route("GET", STATUS, query -> Map.of("name", query.caller().user())));
         routes.put("/api/node", new Route("GET", STATUS, _ -> figures()));
         post(
                 "shards",

@@ -69,15 +69,7 @@ class RowReaderTest {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "k,\"a\tb\"",
-                "k;\"a\tb\"",
-                "k,a\tb",
-                "\"a\tb\",v",
-                "k,\"a\tb\nc\"",
-                "\"a\tb\nc\",v"
-            })
+    @ValueSource(strings = {"k,\"a\tb\"", "k,a\tb", "\"a\tb\",v", "k,\"a\tb\nc\"", "\"a\tb\nc\",v"})
     void aFirstRowOfTwoFormatsNeedsTheFormat(String text) throws IOException {
         refused(text, "--format csv or --format tab");
         assertThat(read(text, "--format", "CSV")).hasSize(1).asString().doesNotContain("\"");

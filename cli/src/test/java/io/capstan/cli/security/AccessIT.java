@@ -400,15 +400,41 @@ class AccessIT {
                 .contains("administer on *");
     }
 
-    /// The status and the body of the response.
+    @Test
+    void aBrowserGetsPagesAndCanLogOut() {
+        Credentials guest = cluster.user("guest");
+        Credentials nobody = Credentials.ofPassword(cluster.certs, "public", "public");
+        assertThat(page(guest, "/console"))
+                .startsWith("403 <!doctype html>")
+                .contains("capstan grant read --table 'system' --to guest", "/console/logout");
+        assertThat(page(guest, "/status")).startsWith("403 {");
+        assertThat(page(guest, "/console/logout")).startsWith("200");
+        assertThat(page(guest, "/console/logout/forget")).startsWith("401");
+        assertThat(page(nobody, "/console/logout/forget")).startsWith("200");
+        assertThat(page(nobody, "/console")).startsWith("401 <!doctype html>");
+        assertThat(cluster.log()).doesNotContain("log in with a password", "reserved");
+    }
+
+    private static String page(Credentials user, String path) {
+        return send(
+                user,
+                HttpRequest.newBuilder(URI.create("https://" + cluster.admin() + path))
+                        .header("Accept", "text/html"));
+    }
+
     private static String console(Credentials user, String route, String json) {
-        var request =
+        return send(
+                user,
                 HttpRequest.newBuilder(
                                 URI.create("https://" + cluster.admin() + "/console/api/" + route))
                         .header("Capstan-Console", "1")
-                        .header("Authorization", user.httpAuthorization().orElseThrow())
-                        .POST(HttpRequest.BodyPublishers.ofString(json.replace('\'', '"')))
-                        .build();
+                        .POST(HttpRequest.BodyPublishers.ofString(json.replace('\'', '"'))));
+    }
+
+    /// The status and the body of the response.
+    private static String send(Credentials user, HttpRequest.Builder unsigned) {
+        HttpRequest request =
+                unsigned.header("Authorization", user.httpAuthorization().orElseThrow()).build();
         try (HttpClient http = user.tls().httpClient().build()) {
             HttpResponse<String> response =
                     http.sendAsync(request, HttpResponse.BodyHandlers.ofString()).join();

@@ -23,6 +23,9 @@ async function send(route, body, signal) {
 /** @type {(route: string, body?: object) => Promise<any>} */
 export const post = async (route, body = {}) => (await send(route, body)).json();
 
+/** @type {(route: string) => Promise<any>} */
+export const get = async route => (await send(route)).json();
+
 export const sleep = millis => new Promise(resume => setTimeout(resume, millis));
 
 /** @typedef {{value?: any, error?: string, busy?: boolean}} Progress */

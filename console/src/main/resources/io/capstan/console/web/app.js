@@ -1,7 +1,7 @@
 // The frame of every page: navigation, theme, and the stream of the cluster's state.
 import { render } from './lib/preact.js';
 import { useEffect, useMemo, useRef } from './lib/hooks.js';
-import { useAnswer, useEvents, useProperty } from './api.js';
+import { get, useAnswer, useEvents, useProperty } from './api.js';
 import { addLoad } from './overview/load.js';
 import { Badge, Button, Failure, html } from './ui.js';
 
@@ -22,6 +22,7 @@ function App() {
   const page = Object.hasOwn(TITLES, path) ? path : 'overview';
   const module = useAnswer(() => import(`./${page}/page.js`), [page]);
   const { value: cluster, error } = useEvents('events');
+  const user = useAnswer(() => get('user'), [!error]).value?.name;
   const history = useRef({ points: [] });
   const load = useMemo(() => cluster && addLoad(history.current, cluster), [cluster?.timeMillis]);
   const table = cluster?.tables.find(each => each.name === new URLSearchParams(query).get('table')) ?? cluster?.tables[0];
@@ -37,6 +38,7 @@ function App() {
         ${page !== 'lab' && html`<${ActiveFaults} nodes=${cluster?.nodes ?? []} />`}
         ${cluster && html`<${Badge} tone=${error ? 'bad' : 'ok'}>${error ? 'lost' : 'live from'} ${cluster.self}<//>`}
         <${Button} onClick=${switchTheme}>Theme<//>
+        ${user && html`<span class="user" title="You are logged in as ${user}">${user}</span><a href="/console/logout">Log out</a>`}
       </span>
     </header>
     <main>

@@ -8,6 +8,7 @@ import io.capstan.server.port.ConnectionRefused;
 import io.capstan.server.port.RefusalListener;
 import io.capstan.server.port.RefusalReason;
 import io.capstan.server.security.Caller;
+import io.capstan.server.security.Logins;
 import io.capstan.server.security.NodeSecurity;
 import io.capstan.server.security.NodeTls;
 import io.capstan.server.security.Peer;
@@ -23,7 +24,7 @@ import java.util.concurrent.TimeUnit;
 /// Decides about every request to a secure node's admin port before it is handled. Users log in
 /// with a certificate or with HTTP's Basic scheme, for which browsers show a dialog.
 record AdminGuard(NodeSecurity security, RefusalListener refusals) {
-    private static final int UNAUTHORIZED = 401;
+    static final int UNAUTHORIZED = 401;
     private static final String BASIC = "Basic ";
 
     /// The probes of orchestrators cannot log in.
@@ -41,10 +42,15 @@ record AdminGuard(NodeSecurity security, RefusalListener refusals) {
                             NodeTls.session(channel),
                             "use https");
             if (OPEN_PAGES.contains(query.path())) return handlers.handle(query);
+            Optional<AdminResponse> logout = BrowserPages.logout(query, peer);
+            if (logout.isPresent()) return CompletableFuture.completedStage(logout.get());
+            if (BrowserPages.claimsNoUser(query, peer))
+                return refuse(query, response(Logins.noLogin()));
             Caller caller = logIn(peer, query.header("Authorization").orElse(""));
             Optional<String> denial = security.access().denial(caller, Grant.MONITORING);
             if (denial.isPresent())
-                return CompletableFuture.completedStage(
+                return refuse(
+                        query.from(caller),
                         AdminResponse.error(
                                 AdminResponse.FORBIDDEN,
                                 ErrorCode.PERMISSION_DENIED,
@@ -57,8 +63,12 @@ record AdminGuard(NodeSecurity security, RefusalListener refusals) {
         } catch (ConnectionRefused refused) {
             refusals.refused(
                     "admin", channel.remoteAddress(), refused.reason(), refused.getMessage());
-            return CompletableFuture.completedStage(response(refused));
+            return refuse(query, response(refused));
         }
+    }
+
+    private static CompletionStage<AdminResponse> refuse(AdminQuery query, AdminResponse error) {
+        return CompletableFuture.completedStage(BrowserPages.explain(query, error));
     }
 
     private Caller logIn(Peer peer, String authorization) {

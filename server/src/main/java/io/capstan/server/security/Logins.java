@@ -32,17 +32,15 @@ public final class Logins {
         this.audit = audit;
     }
 
+    public static ConnectionRefused noLogin() {
+        return new ConnectionRefused(
+                RefusalReason.LOGIN,
+                "log in with a password, or with a certificate from: capstan cert create-client USER");
+    }
+
     /// The user that the client's certificate names.
     public Caller byCertificate(Peer peer) {
-        Caller caller =
-                claim(
-                        peer,
-                        peer.certifiedName()
-                                .orElseThrow(() ->
-                                        new ConnectionRefused(
-                                                RefusalReason.LOGIN,
-                                                "log in with a password, or with a certificate"
-                                                        + " from: capstan cert create-client USER")));
+        Caller caller = claim(peer, peer.certifiedName().orElseThrow(Logins::noLogin));
         if (roles.current().user(caller.user()).isPresent()) return caller;
         throw refusal(
                 caller,

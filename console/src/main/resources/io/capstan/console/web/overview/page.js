@@ -5,6 +5,7 @@ import { WINDOW_MILLIS } from './load.js';
 
 const MAX_EVENTS = 14;
 const MIN_CHART_MILLIS = 10_000;
+const MIN_AXIS_TOP = 2;
 const EVENT_TONES = { INFO: 'plain', WARNING: 'warn', ERROR: 'bad' };
 
 /** @param {import('../app.js').PageProps} props */
@@ -70,25 +71,36 @@ function eventRows(nodes) {
     ]);
 }
 
+/** The next value whose half is round too, such as 400 for 317. */
+function axisTop(peak) {
+  const least = Math.max(peak, MIN_AXIS_TOP);
+  const unit = 10 ** Math.floor(Math.log10(least));
+  return unit * [1, 2, 4, 6, 8, 10].find(step => step * unit >= least);
+}
+
 /** Two fields of the points as lines. A line has gaps where there were no requests. */
 function Chart({ title, points, lines, format }) {
   const fields = Object.keys(lines);
   const peak = Math.max(0, ...points.flatMap(point => fields.map(field => point[field])));
+  const top = axisTop(peak);
   const last = points.at(-1);
   const span = Math.min(WINDOW_MILLIS, Math.max(MIN_CHART_MILLIS, last ? last.timeMillis - points[0].timeMillis : 0));
-  const place = (point, field) => `${1 - (last.timeMillis - point.timeMillis) / span} ${1 - point[field] / (peak || 1)}`;
+  const place = (point, field) => `${1 - (last.timeMillis - point.timeMillis) / span} ${1 - point[field] / top}`;
   const step = field => (point, i) =>
     point[field] === null ? '' : `${points[i - 1]?.[field] == null ? 'M' : 'L'}${place(point, field)}h0`;
   const style = i => `line ${i ? 'warn' : 'ok'}`;
   return html`
     <${Card} title=${title} note=${peak ? `up to ${format(peak)}` : 'no requests'}>
-      <svg class="chart" viewBox="0 0 1 1" preserveAspectRatio="none" aria-hidden="true">
-        <path d="M0 0H1M0 .5H1M0 1H1" />
-        ${fields.map((field, i) => html`<path class=${style(i)} d=${points.map(step(field)).join('')} />`)}
-      </svg>
+      <div class="plot" aria-hidden="true">
+        <small class="values">${[top, top / 2, 0].map(value => html`<span>${format(value)}</span>`)}</small>
+        <svg class="chart" viewBox="0 0 1 1" preserveAspectRatio="none">
+          <path d="M0 0H1M0 .5H1M0 1H1" />
+          ${fields.map((field, i) => html`<path class=${style(i)} d=${points.map(step(field)).join('')} />`)}
+        </svg>
+        <small class="times"><span>${count(span / 1000)} s ago</span><span>${count(span / 2000)} s ago</span><span>now</span></small>
+      </div>
       <div class="legend">
         ${fields.map((field, i) => html`<span><i class=${style(i)} />${lines[field]} ${last && format(last[field])}</span>`)}
-        <span class="end">last ${count(span / 1000)} s</span>
       </div>
     <//>`;
 }
