@@ -19,6 +19,7 @@
     <dependency><groupId>io.capstan</groupId><artifactId>capstan-verify</artifactId></dependency>
     <dependency><groupId>io.capstan</groupId><artifactId>capstan-console</artifactId></dependency>
     <dependency><groupId>io.capstan</groupId><artifactId>capstan-backup</artifactId></dependency>
+    <dependency><groupId>io.capstan</groupId><artifactId>capstan-sqlsim</artifactId></dependency>
     <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId></dependency>

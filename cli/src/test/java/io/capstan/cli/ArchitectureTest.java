@@ -64,7 +64,8 @@ class ArchitectureTest {
         ALLOWED_IMPORTS.put("verify", withTransitiveImports("client", "sim", "checker"));
         ALLOWED_IMPORTS.put("console", withTransitiveImports("verify", "server"));
         ALLOWED_IMPORTS.put("backup", withTransitiveImports("client", "sql"));
-        ALLOWED_IMPORTS.put("cli", withTransitiveImports("console", "bench", "backup"));
+        ALLOWED_IMPORTS.put("sqlsim", withTransitiveImports("sim", "sqlstore", "backup"));
+        ALLOWED_IMPORTS.put("cli", withTransitiveImports("console", "bench", "sqlsim"));
     }
 
     /// Code that the simulator runs, or that must behave the same there as in production.

@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 @FunctionalInterface
 interface SimulatorProbe {
     /// The simulator's class with this method.
-    String SIMULATOR = "io.capstan.sim.run.MutantProbe";
+    String SIMULATOR = "io.capstan.cli.mutant.MutantProbe";
 
     /// Runs what the mutant's header says; the loaded code may or may not have the defect.
     Verdict run(Mutant mutant, long fromSeed, long toSeed) throws InvalidMutant;

@@ -9,6 +9,7 @@ import io.capstan.sim.run.CampaignOptions;
 import io.capstan.sim.simulation.SimulationPlan;
 import io.capstan.sim.swarm.PlanOverrides;
 import io.capstan.sim.swarm.WorkloadOptions;
+import io.capstan.sqlsim.SqlPlan;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -87,7 +88,8 @@ final class SimOptions {
             paramLabel = "NAME",
             description =
                     "Run transactions instead of single requests: list-append, bank, rw-register,"
-                            + " phantom, locked-append, or 'transactions' for all of them.")
+                            + " phantom, locked-append, or 'transactions' for all of them; 'sql' for SQL"
+                            + " sessions with migrations and restores.")
     private String workload = "";
 
     @Option(
@@ -95,7 +97,7 @@ final class SimOptions {
             paramLabel = "LEVEL",
             description =
                     "The level of the transactions: serializable (default), snapshot or"
-                            + " read-committed.")
+                            + " read-committed. With 'sql', each seed chooses by default.")
     private String isolation = "";
 
     @Option(
@@ -173,10 +175,10 @@ final class SimOptions {
     private PlanOverrides planOverrides() {
         try {
             PlanOverrides terms =
-                    PlanOverrides.of(policy, level)
-                            .withClaim(claim)
-                            .withAlter(alter)
-                            .withTransactions(workload, isolation);
+                    SqlPlan.withWorkload(
+                            PlanOverrides.of(policy, level).withClaim(claim).withAlter(alter),
+                            workload,
+                            isolation);
             terms.check(protocol);
             return terms;
         } catch (IllegalArgumentException e) {

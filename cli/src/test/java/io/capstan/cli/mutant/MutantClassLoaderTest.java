@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.client.ClientCore;
 import io.capstan.core.id.NodeId;
-import io.capstan.sim.run.MutantProbe;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 

@@ -17,6 +17,18 @@ public final class ViolationCollector {
     /// Transactions showed an anomaly that their isolation level forbids.
     public static final String ISOLATION = "isolation";
 
+    /// SQL lost a row or an update that it had acknowledged.
+    public static final String LOST_WRITE = "lost-write";
+
+    /// A SQL index differs from its table.
+    public static final String INDEX = "index";
+
+    /// Rows break a unique or foreign key.
+    public static final String CONSTRAINT = "constraint";
+
+    /// A sequence gave out a value twice.
+    public static final String SEQUENCE = "sequence";
+
     /// After all faults ended, the cluster did not serve requests or did not become quiescent in
     /// time.
     public static final String LIVENESS = "liveness";
@@ -39,6 +51,10 @@ public final class ViolationCollector {
                     LINEARIZABILITY,
                     LEVELS,
                     ISOLATION,
+                    LOST_WRITE,
+                    INDEX,
+                    CONSTRAINT,
+                    SEQUENCE,
                     LIVENESS,
                     CONVERGENCE,
                     AGREEMENT,

@@ -7,6 +7,7 @@ import io.capstan.membership.swim.SwimMark;
 import io.capstan.node.Protocols;
 import io.capstan.sim.fault.FaultKind;
 import io.capstan.sim.simulation.RunCounters;
+import io.capstan.sim.swarm.WorkloadPlan;
 import io.capstan.sim.transaction.TransactionLoad;
 import io.capstan.sim.workload.OperationCounts;
 import java.util.ArrayList;
@@ -21,7 +22,7 @@ import java.util.stream.Stream;
 /// overlapped, and enough of them succeeded despite the faults. With at least [#FULL_SEEDS] seeds
 /// also: reads were answered at every level, every possible fault took effect, and every coverage
 /// mark of the protocol and of failure detection was reached. Of these, campaigns of transactions
-/// need only the faults.
+/// need only the faults and the marks of their workload.
 public final class CoverageCheck {
     /// From this number of seeds on, a campaign must have covered everything.
     public static final long FULL_SEEDS = 300;
@@ -46,8 +47,12 @@ public final class CoverageCheck {
         atLeast(missing, "operations that overlap another", tally.overlapShare(), MIN_OVERLAP);
         Optional<String> level = report.options().overrides().level().map(RunCounters::levelName);
         boolean full = report.options().seeds() >= FULL_SEEDS;
-        if (report.options().overrides().transactions().isPresent()) {
-            if (full) checkFaultCoverage(missing, report);
+        Optional<WorkloadPlan> workload = report.options().overrides().transactions();
+        if (workload.isPresent()) {
+            if (full) {
+                checkFaultCoverage(missing, report);
+                checkMarks(missing, report, workload.get().marks().stream());
+            }
             return missing;
         }
         levels(report)
@@ -101,13 +106,20 @@ public final class CoverageCheck {
     }
 
     private static void checkMarkCoverage(List<String> missing, CampaignReport report) {
-        Stream.concat(
+        checkMarks(
+                missing,
+                report,
+                Stream.concat(
                         Protocols.named(report.options().protocol())
                                 .map(ReplicationProtocol::marks)
                                 .orElse(List.of())
                                 .stream(),
-                        livenessMarks())
-                .map(CoverageMark::name)
+                        livenessMarks()));
+    }
+
+    private static void checkMarks(
+            List<String> missing, CampaignReport report, Stream<CoverageMark> marks) {
+        marks.map(CoverageMark::name)
                 .filter(mark -> !report.marks().containsKey(mark))
                 .forEach(mark -> missing.add("the coverage mark " + mark + " was never reached"));
     }

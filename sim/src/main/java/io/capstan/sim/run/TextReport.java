@@ -1,11 +1,13 @@
 package io.capstan.sim.run;
 
+import io.capstan.core.trace.CoverageMark;
 import io.capstan.sim.fault.FaultKind;
 import io.capstan.sim.invariant.InvariantViolation;
 import io.capstan.sim.simulation.SimulationPlan;
 import io.capstan.sim.simulation.SimulationResult;
 import io.capstan.sim.swarm.PlanOverrides;
 import io.capstan.sim.swarm.WorkloadOptions;
+import io.capstan.sim.swarm.WorkloadPlan;
 import io.capstan.sim.workload.ClientOperation;
 import io.capstan.sim.workload.OperationCounts;
 import java.util.ArrayList;
@@ -101,10 +103,25 @@ public final class TextReport {
                         report.marks().getOrDefault("READ_BY_LEASE", 0L),
                         report.marks().getOrDefault("READ_BY_INDEX", 0L)));
         if (hasLevels) lines.add("reads at " + levels(report));
+        report.options()
+                .overrides()
+                .transactions()
+                .map(WorkloadPlan::marks)
+                .filter(marks -> !marks.isEmpty())
+                .ifPresent(marks -> lines.add("committed: " + markCounts(report, marks)));
         lines.add("faults that took effect: " + faultCounts(report));
         if (!report.tablePolicies().isEmpty()) lines.add("tables  " + tablePolicies(report));
         missing.forEach(what -> lines.add("INSUFFICIENT COVERAGE: " + what));
         return lines;
+    }
+
+    private static String markCounts(CampaignReport report, List<CoverageMark> marks) {
+        return marks.stream()
+                .map(mark ->
+                        mark.name().toLowerCase(Locale.ROOT).replace('_', '-')
+                                + " "
+                                + report.marks().getOrDefault(mark.name(), 0L))
+                .collect(Collectors.joining(", "));
     }
 
     private static String levels(CampaignReport report) {

@@ -112,32 +112,43 @@ public final class Simulation {
         AllowedAnomalies allowedAnomalies =
                 new AllowedAnomalies(violations, config.clockErrorMillis());
         this.isolation = new IsolationCheck(violations, plan.overrides().claimedIsolation());
-        Optional<TransactionPlan> transactions = plan.overrides().transactions();
         this.workload =
-                transactions.isPresent()
-                        ? new TransactionLoad(
-                                world,
-                                config,
-                                transactions.get(),
-                                clients,
-                                isolation,
-                                operationCounts,
-                                what -> observer.eventOccurred(0, what))
-                        : new Workload(
-                                world,
-                                config.workload(),
-                                new Randomness(plan.seed()).stream("traffic"),
-                                clients,
-                                readers,
-                                List.of(
-                                        observer,
-                                        operationCounts,
-                                        linearizability,
-                                        new ReadOriginCheck(violations),
-                                        new ConsistencyLevelCheck(
-                                                violations, allowedAnomalies, claimed),
-                                        allowedAnomalies,
-                                        new SiblingsCheck(violations, allowedAnomalies)));
+                switch (plan.overrides().transactions().orElse(null)) {
+                    case TransactionPlan transactions ->
+                            new TransactionLoad(
+                                    world,
+                                    config,
+                                    transactions,
+                                    clients,
+                                    isolation,
+                                    operationCounts,
+                                    what -> observer.eventOccurred(0, what));
+                    case ExternalWorkload external ->
+                            external.newLoad(
+                                    new ExternalWorkload.Run(
+                                            world,
+                                            config,
+                                            violations,
+                                            isolation,
+                                            operationCounts,
+                                            counters::markReached));
+                    case null, default ->
+                            new Workload(
+                                    world,
+                                    config.workload(),
+                                    new Randomness(plan.seed()).stream("traffic"),
+                                    clients,
+                                    readers,
+                                    List.of(
+                                            observer,
+                                            operationCounts,
+                                            linearizability,
+                                            new ReadOriginCheck(violations),
+                                            new ConsistencyLevelCheck(
+                                                    violations, allowedAnomalies, claimed),
+                                            allowedAnomalies,
+                                            new SiblingsCheck(violations, allowedAnomalies)));
+                };
         this.faults = new FaultInjector(world, plan, admin, workload, counters);
         this.alterations = new TableAlterations(world, admin, plan.overrides().alter());
         if (alterations.areWanted() && workload instanceof Workload plain)
@@ -188,7 +199,12 @@ public final class Simulation {
     public static SimulationResult run(
             SimulationPlan plan, TraceHash hash, Optional<TraceFormatter> lines) {
         lines.ifPresent(TraceFormatter::header);
-        return new Simulation(plan, hash, lines).run();
+        Simulation simulation = new Simulation(plan, hash, lines);
+        try {
+            return simulation.run();
+        } finally {
+            simulation.workload.close();
+        }
     }
 
     private SimulationResult run() {
@@ -245,7 +261,7 @@ public final class Simulation {
         }
         return awaitOrReport(
                 BOOTSTRAP_TIMEOUT_NANOS,
-                () -> tablesMade == config.tables().size(),
+                () -> tablesMade == config.tables().size() && workload.isReady(),
                 () -> "after a minute without faults the cluster had not created its tables");
     }
 

@@ -28,7 +28,7 @@ public record PlanOverrides(
         SortedMap<String, String> policy,
         Optional<Consistency> level,
         SortedMap<String, String> claim,
-        Optional<TransactionPlan> transactions,
+        Optional<WorkloadPlan> transactions,
         SortedMap<String, String> alter) {
     /// Overrides nothing.
     public static final PlanOverrides NONE =
@@ -87,15 +87,14 @@ public record PlanOverrides(
 
     /// The same overrides with a workload of transactions; an empty name changes nothing.
     public PlanOverrides withTransactions(String workload, String isolation) {
-        if (!workload.isEmpty())
-            return new PlanOverrides(
-                    policy,
-                    level,
-                    claim,
-                    Optional.of(TransactionPlan.parse(workload, isolation)),
-                    alter);
+        if (!workload.isEmpty()) return withWorkload(TransactionPlan.parse(workload, isolation));
         if (isolation.isEmpty()) return this;
         throw new IllegalArgumentException("--isolation needs --workload");
+    }
+
+    /// The same overrides with this workload.
+    public PlanOverrides withWorkload(WorkloadPlan workload) {
+        return new PlanOverrides(policy, level, claim, Optional.of(workload), alter);
     }
 
     /// The level that all transactions must satisfy instead of their own, if any.

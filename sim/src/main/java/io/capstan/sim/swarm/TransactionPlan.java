@@ -7,7 +7,7 @@ import java.util.Locale;
 import java.util.stream.Stream;
 
 /// Makes the clients of a run use transactions: which programs, at which isolation level.
-public record TransactionPlan(List<Program> programs, Isolation isolation) {
+public record TransactionPlan(List<Program> programs, Isolation isolation) implements WorkloadPlan {
     /// What a transaction does.
     public enum Program {
         /// Reads lists and appends to them.
@@ -39,24 +39,29 @@ public record TransactionPlan(List<Program> programs, Isolation isolation) {
                             + workload
                             + "'; there are "
                             + Stream.of(Program.values()).map(Program::label).toList()
-                            + ", and 'transactions' for all of them");
+                            + ", 'transactions' for all of them, and 'sql'");
         return new TransactionPlan(
-                named,
-                Stream.of(Isolation.values())
-                        .filter(each -> level.isEmpty() || each.label().equals(level))
-                        .findFirst()
-                        .orElseThrow(() ->
-                                new IllegalArgumentException(
-                                        "there is no isolation level '"
-                                                + level
-                                                + "'; there are "
-                                                + Stream.of(Isolation.values())
-                                                        .map(Isolation::label)
-                                                        .toList())));
+                named, level.isEmpty() ? Isolation.SERIALIZABLE : parseIsolation(level));
+    }
+
+    /// Throws [IllegalArgumentException] for an unknown name.
+    public static Isolation parseIsolation(String level) {
+        return Stream.of(Isolation.values())
+                .filter(each -> each.label().equals(level))
+                .findFirst()
+                .orElseThrow(() ->
+                        new IllegalArgumentException(
+                                "there is no isolation level '"
+                                        + level
+                                        + "'; there are "
+                                        + Stream.of(Isolation.values())
+                                                .map(Isolation::label)
+                                                .toList()));
     }
 
     /// A hashed table of several shards and an ordered one. Some runs collect old versions early.
-    List<TableSpec> tables(SimulationConfig drawn) {
+    @Override
+    public List<TableSpec> tables(SimulationConfig drawn) {
         Randomness random = new Randomness(drawn.seed()).stream("transaction tables");
         int replicas = drawn.tables().getFirst().policy().replicas();
         String age = random.chance(0.3) ? "version_age=5s" : "version_age=10m";

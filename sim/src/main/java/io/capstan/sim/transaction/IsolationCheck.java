@@ -10,6 +10,7 @@ import io.capstan.checker.transaction.IsolationLevel;
 import io.capstan.checker.transaction.Step;
 import io.capstan.checker.transaction.Transaction;
 import io.capstan.checker.transaction.TransactionChecker;
+import io.capstan.core.transaction.Isolation;
 import io.capstan.sim.invariant.ViolationCollector;
 import io.capstan.sim.swarm.TransactionPlan.Program;
 import java.util.ArrayList;
@@ -41,8 +42,17 @@ public final class IsolationCheck {
         this.claimed = claimed;
     }
 
+    public static IsolationLevel levelOf(Isolation isolation) {
+        return switch (isolation) {
+            case SERIALIZABLE -> IsolationLevel.SERIALIZABLE;
+            case SNAPSHOT -> IsolationLevel.SNAPSHOT_ISOLATION;
+            case READ_COMMITTED -> IsolationLevel.READ_COMMITTED;
+        };
+    }
+
     /// The first transaction of a program sets its level.
-    void add(Program program, IsolationLevel level, Transaction transaction, boolean isInRealTime) {
+    public void add(
+            Program program, IsolationLevel level, Transaction transaction, boolean isInRealTime) {
         if (program == Program.BANK) {
             checkBalances(transaction, level);
             return;

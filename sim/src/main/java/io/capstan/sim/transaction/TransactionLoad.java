@@ -159,7 +159,7 @@ public final class TransactionLoad implements ClientLoad {
         };
     }
 
-    private static ClientOperation.Result resultOf(OperationOutcome outcome) {
+    public static ClientOperation.Result resultOf(OperationOutcome outcome) {
         if (outcome == OperationOutcome.OK) return ClientOperation.Result.OK;
         return outcome == OperationOutcome.INFO
                 ? ClientOperation.Result.UNKNOWN

@@ -53,17 +53,9 @@ final class TransactionRecorder {
                 program == Program.LOCKED_APPEND || (program == Program.BANK && isChecked);
         check.add(
                 program,
-                isSerializable ? IsolationLevel.SERIALIZABLE : level(),
+                isSerializable ? IsolationLevel.SERIALIZABLE : IsolationCheck.levelOf(isolation),
                 new Transaction(span, steps),
                 isChecked);
-    }
-
-    private IsolationLevel level() {
-        return switch (isolation) {
-            case SERIALIZABLE -> IsolationLevel.SERIALIZABLE;
-            case SNAPSHOT -> IsolationLevel.SNAPSHOT_ISOLATION;
-            case READ_COMMITTED -> IsolationLevel.READ_COMMITTED;
-        };
     }
 
     static OperationOutcome outcomeOf(Outcome outcome) {

@@ -9,6 +9,11 @@ public interface ClientLoad {
     /// Clients may use this table from now on, and the checks expect the guarantees `promised`.
     void addTable(TableSpec table, TableId id, Guarantees promised);
 
+    /// Whether the clients have prepared their tables. Faults begin only afterwards.
+    default boolean isReady() {
+        return true;
+    }
+
     /// Starts the bursts; the operations should last for about this time.
     void start(long forNanos);
 
@@ -26,4 +31,7 @@ public interface ClientLoad {
 
     /// Reads every key that clients may have written, at the end of a run; `done` runs afterwards.
     void readAllKeys(Runnable done);
+
+    /// Releases what the clients hold, however the run has ended.
+    default void close() {}
 }

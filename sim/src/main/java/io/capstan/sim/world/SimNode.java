@@ -90,6 +90,11 @@ public final class SimNode implements Endpoint {
         return process.isAlive();
     }
 
+    /// Counts the starts of its process.
+    public int incarnation() {
+        return incarnation;
+    }
+
     /// The node was wiped and never returns.
     public boolean isWiped() {
         return wiped;

@@ -1,4 +1,4 @@
-package io.capstan.sim.run;
+package io.capstan.cli.mutant;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

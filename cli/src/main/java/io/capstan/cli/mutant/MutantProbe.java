@@ -1,4 +1,4 @@
-package io.capstan.sim.run;
+package io.capstan.cli.mutant;
 
 import io.capstan.sim.fault.FaultKind;
 import io.capstan.sim.fault.ToleratedFaults;
@@ -7,6 +7,7 @@ import io.capstan.sim.invariant.ViolationCollector;
 import io.capstan.sim.simulation.Simulation;
 import io.capstan.sim.simulation.SimulationPlan;
 import io.capstan.sim.swarm.PlanOverrides;
+import io.capstan.sqlsim.SqlPlan;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -40,7 +41,7 @@ public final class MutantProbe {
         PlanOverrides terms =
                 workload.isEmpty()
                         ? PlanOverrides.of(policy, level)
-                        : PlanOverrides.NONE.withTransactions(workload, level);
+                        : SqlPlan.withWorkload(PlanOverrides.NONE, workload, level);
         for (long seed = fromSeed; seed <= toSeed; seed++) {
             SimulationPlan plan =
                     SimulationPlan.generate(seed, protocol, operations, kinds, !invariantsOff)

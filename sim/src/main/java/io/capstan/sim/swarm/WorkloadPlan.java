@@ -1,0 +1,16 @@
+package io.capstan.sim.swarm;
+
+import io.capstan.core.trace.CoverageMark;
+import java.util.List;
+
+/// A workload that replaces the single requests of a run. Its `toString` gives the command-line
+/// options that choose it.
+public interface WorkloadPlan {
+    /// The tables that it needs instead of those that the seed generated.
+    List<TableSpec> tables(SimulationConfig drawn);
+
+    /// What a long campaign must have done at least once.
+    default List<CoverageMark> marks() {
+        return List.of();
+    }
+}

@@ -1,0 +1,288 @@
+package io.capstan.sqlsim;
+
+import io.capstan.backup.BackupException;
+import io.capstan.checker.history.OperationOutcome;
+import io.capstan.client.net.CapstanException;
+import io.capstan.core.id.TableId;
+import io.capstan.core.policy.Guarantees;
+import io.capstan.core.random.Randomness;
+import io.capstan.sim.invariant.ViolationCollector;
+import io.capstan.sim.simulation.ExternalWorkload;
+import io.capstan.sim.swarm.TableSpec;
+import io.capstan.sim.transaction.TransactionLoad;
+import io.capstan.sim.workload.ClientLoad;
+import io.capstan.sim.world.World;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sqlsim.process.SqlConnection;
+import io.capstan.sqlsim.process.SqlProcess;
+import io.capstan.sqlsim.program.Bank;
+import io.capstan.sqlsim.program.ListAppend;
+import io.capstan.sqlsim.program.Migrations;
+import io.capstan.sqlsim.program.MovingKeys;
+import io.capstan.sqlsim.program.ParentsAndChildren;
+import io.capstan.sqlsim.program.Program;
+import io.capstan.sqlsim.program.Restores;
+import io.capstan.sqlsim.program.SequenceValues;
+import io.capstan.sqlsim.program.SqlAttempt;
+import io.capstan.sqlsim.program.SqlAudit;
+import io.capstan.sqlsim.program.SqlRun;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/// Bursts of SQL transactions. In each, a few sessions run the same program, and often another one
+/// migrates a table of that program. Beside them an operator restores a second database.
+final class SqlLoad implements ClientLoad {
+    static final String DATABASE = "capstan";
+
+    private static final long MILLI = 1_000_000;
+    private static final int SESSIONS_PER_BURST = 3;
+    private static final double BURSTS_WITH_MIGRATION = 0.3;
+    private static final double BURSTS_WITH_AUDIT = 0.15;
+    private static final double RUNS_WITH_POLICIES = 0.3;
+    private static final double SESSION_STALL_CHANCE = 0.002;
+
+    /// How often an application tries a transaction that fails.
+    private static final int MAX_ATTEMPTS = 3;
+
+    private final ExternalWorkload.Run simulation;
+    private final World world;
+    private final SqlRun run;
+    private final Randomness random;
+    private final SqlNodes nodes;
+    private final List<Program> programs =
+            List.of(
+                    new Bank(),
+                    new ListAppend(),
+                    new MovingKeys(),
+                    new ParentsAndChildren(),
+                    new SequenceValues());
+    private final Restores restores;
+    private final boolean changesPolicies;
+    private final int planned;
+    private int tables;
+    private int started;
+    private int busySessions;
+    private boolean isRestoring;
+    private boolean isMigrating;
+    private boolean ready;
+    private boolean stopped;
+
+    SqlLoad(ExternalWorkload.Run simulation, SqlRun run) {
+        this.simulation = simulation;
+        this.run = run;
+        world = simulation.world();
+        random = run.random();
+        nodes = new SqlNodes(world, run, this::reportDefect);
+        restores = new Restores(run);
+        changesPolicies = random.chance(RUNS_WITH_POLICIES);
+        planned =
+                Math.ceilDiv(
+                        simulation.config().workload().operations(),
+                        TransactionLoad.OPERATIONS_PER_TRANSACTION);
+    }
+
+    private void reportDefect(Throwable failure) {
+        String story =
+                failure instanceof SqlException sql
+                        ? sql.context()
+                                + " failed with "
+                                + sql.state().code()
+                                + ": "
+                                + sql.getMessage()
+                                + (sql.getCause() == null ? "" : ": " + sql.getCause())
+                        : failure + " at " + Stream.of(failure.getStackTrace()).limit(8).toList();
+        simulation.violations().report(ViolationCollector.DEFECT, story);
+    }
+
+    /// Creates the SQL tables once both databases exist.
+    @Override
+    public void addTable(TableSpec table, TableId id, Guarantees promised) {
+        if (++tables != 2) return;
+        nodes.watch();
+        repeatUntilTrue(
+                process ->
+                        createSchema(
+                                        process,
+                                        DATABASE,
+                                        programs.stream()
+                                                .flatMap(program -> program.schema().stream())
+                                                .toList())
+                                && createSchema(process, Restores.DATABASE, restores.schema()),
+                () -> ready = true);
+    }
+
+    private boolean createSchema(SqlProcess process, String database, List<String> statements) {
+        return commits(
+                process,
+                database,
+                attempt -> {
+                    attempt.begin();
+                    attempt.execute("DROP SCHEMA public CASCADE");
+                    attempt.execute("CREATE SCHEMA public");
+                    statements.forEach(attempt::execute);
+                });
+    }
+
+    private boolean commits(SqlProcess process, String database, Consumer<SqlAttempt> statements) {
+        SqlConnection connection = run.connect(process, database);
+        OperationOutcome outcome = SqlAttempt.run(run, connection, statements);
+        connection.close();
+        return outcome == OperationOutcome.OK;
+    }
+
+    @Override
+    public boolean isReady() {
+        return ready;
+    }
+
+    @Override
+    public void start(long forNanos) {
+        world.setClientsWaiting(() -> busySessions > 0);
+        scheduledBurst(world.now(), forNanos);
+    }
+
+    private void scheduledBurst(long startNanos, long forNanos) {
+        if (isOver()) return;
+        if (started <= planned * (world.now() - startNanos) / forNanos) burst();
+        if (!isRestoring) {
+            isRestoring = true;
+            onAnyNode(restores::work, () -> isRestoring = false);
+        }
+        world.scheduler()
+                .at(
+                        world.now() + random.below(200 * MILLI),
+                        () -> scheduledBurst(startNanos, forNanos));
+    }
+
+    @Override
+    public void burst() {
+        Program program = random.pick(programs);
+        for (int i = 0; i < SESSIONS_PER_BURST; i++) startSession(false, program::run, () -> {});
+        if (!isMigrating
+                && !program.migratedTables().isEmpty()
+                && random.chance(BURSTS_WITH_MIGRATION)) {
+            isMigrating = true;
+            startSession(
+                    false,
+                    new Migrations(program.migratedTables(), changesPolicies)::run,
+                    () -> isMigrating = false);
+        }
+        if (random.chance(BURSTS_WITH_AUDIT)) rereadHotKeys();
+    }
+
+    @Override
+    public void rereadHotKeys() {
+        Program program = random.pick(programs);
+        boolean isLinearizable = random.chance(0.3);
+        startSession(
+                true, attempt -> program.audit(new SqlAudit(attempt, isLinearizable)), () -> {});
+    }
+
+    private void startSession(boolean onlyReads, Consumer<SqlAttempt> statements, Runnable then) {
+        if (isOver() || busySessions >= 2 * simulation.config().workload().clients()) {
+            then.run();
+            return;
+        }
+        boolean overlaps = busySessions++ > 0;
+        started++;
+        OperationOutcome[] outcome = {OperationOutcome.FAIL};
+        onAnyNode(
+                process -> {
+                    for (int i = 0; i < MAX_ATTEMPTS && outcome[0] == OperationOutcome.FAIL; i++) {
+                        process.sleep(random.below(100));
+                        outcome[0] = nodes.transact(process, statements);
+                    }
+                },
+                () -> {
+                    busySessions--;
+                    simulation
+                            .counts()
+                            .transactionEnded(
+                                    onlyReads, TransactionLoad.resultOf(outcome[0]), overlaps);
+                    then.run();
+                });
+    }
+
+    /// Runs the work on a thread of some node. `then` follows however it ends.
+    private void onAnyNode(Consumer<SqlProcess> work, Runnable then) {
+        nodes.anyProcess()
+                .ifPresentOrElse(
+                        process ->
+                                process.startThread(
+                                        SESSION_STALL_CHANCE,
+                                        () -> {
+                                            try {
+                                                work.accept(process);
+                                            } catch (SqlException failure) {
+                                                if (!SqlAttempt.isTemporary(failure)) throw failure;
+                                            } catch (BackupException | CapstanException failure) {
+                                                world.logEvent(
+                                                        0,
+                                                        "the operator gets: "
+                                                                + failure.getMessage());
+                                            }
+                                        },
+                                        then),
+                        then);
+    }
+
+    private void repeatUntilTrue(Predicate<SqlProcess> work, Runnable then) {
+        boolean[] done = {false};
+        onAnyNode(
+                process -> done[0] = work.test(process),
+                () ->
+                        world.scheduler()
+                                .at(
+                                        world.now() + 50 * MILLI,
+                                        done[0] ? then : () -> repeatUntilTrue(work, then)));
+    }
+
+    private boolean isOver() {
+        return stopped || started >= planned;
+    }
+
+    @Override
+    public void stop() {
+        stopped = true;
+    }
+
+    @Override
+    public boolean isDone() {
+        return isOver() && busySessions == 0 && !isRestoring;
+    }
+
+    /// Finishes what is half done and audits everything. Before that each program commits once
+    /// more, which shows that nothing stays locked.
+    @Override
+    public void readAllKeys(Runnable done) {
+        repeatUntilTrue(
+                process -> {
+                    restores.restoreIfNeeded(process);
+                    while (!nodes.stopCleaners()) process.sleep(100);
+                    for (Program program : programs)
+                        while (!commits(process, DATABASE, program::run)) process.sleep(10);
+                    return commits(
+                                    process,
+                                    DATABASE,
+                                    attempt -> {
+                                        var audit = new SqlAudit(attempt, true);
+                                        programs.forEach(program -> program.audit(audit));
+                                    })
+                            && commits(
+                                    process,
+                                    Restores.DATABASE,
+                                    attempt -> restores.audit(new SqlAudit(attempt, true)));
+                },
+                () -> {
+                    close();
+                    done.run();
+                });
+    }
+
+    @Override
+    public void close() {
+        nodes.close();
+    }
+}

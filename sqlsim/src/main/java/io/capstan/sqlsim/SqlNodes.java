@@ -1,0 +1,135 @@
+package io.capstan.sqlsim;
+
+import io.capstan.checker.history.OperationOutcome;
+import io.capstan.core.random.Randomness;
+import io.capstan.sim.world.World;
+import io.capstan.sql.store.KvException;
+import io.capstan.sql.store.WaitLimit;
+import io.capstan.sqlsim.process.SqlConnection;
+import io.capstan.sqlsim.process.SqlProcess;
+import io.capstan.sqlsim.program.SqlAttempt;
+import io.capstan.sqlsim.program.SqlRun;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/// The first nodes of the cluster serve SQL. This class starts and ends their [SqlProcess]es as the
+/// nodes start and crash, runs their cleaners, and pools their connections.
+final class SqlNodes {
+    private static final int SERVING_NODES = 3;
+    private static final long WATCH_INTERVAL_NANOS = 20_000_000;
+    private static final int MAX_MILLIS_BETWEEN_CLEANUPS = 2_000;
+
+    /// A cleaner must often be overtaken by a restore.
+    private static final double CLEANER_STALL_CHANCE = 0.1;
+
+    private static final WaitLimit CLEANER_LIMIT =
+            new WaitLimit() {
+                @Override
+                public void check() {}
+
+                @Override
+                public long lockTimeoutMillis() {
+                    return 1_000;
+                }
+            };
+
+    private final World world;
+    private final SqlRun run;
+    private final Consumer<Throwable> onFailure;
+    private final SortedMap<Integer, SqlProcess> processes = new TreeMap<>();
+    private final List<SqlConnection> idleConnections = new ArrayList<>();
+    private boolean cleans = true;
+    private int runningCleaners;
+    private boolean closed;
+
+    SqlNodes(World world, SqlRun run, Consumer<Throwable> onFailure) {
+        this.world = world;
+        this.run = run;
+        this.onFailure = onFailure;
+    }
+
+    /// Follows the nodes from now on.
+    void watch() {
+        if (closed) return;
+        for (int place = 1; place <= Math.min(SERVING_NODES, world.options().nodes()); place++) {
+            SqlProcess process = processes.get(place);
+            if (process != null && process.isAlive()) continue;
+            if (process != null) end(place, process);
+            if (world.node(place).isUp()) start(place);
+        }
+        world.scheduler().at(world.now() + WATCH_INTERVAL_NANOS, this::watch);
+    }
+
+    private void start(int place) {
+        var process =
+                new SqlProcess(
+                        world,
+                        world.node(place),
+                        world.options().nodes() + place,
+                        new Randomness(run.random().nextLong()),
+                        onFailure);
+        processes.put(place, process);
+        process.startThread(
+                CLEANER_STALL_CHANCE,
+                () -> {
+                    while (cleans) clean(process);
+                },
+                () -> {});
+    }
+
+    private void end(int place, SqlProcess process) {
+        processes.remove(place);
+        process.end();
+        idleConnections.removeIf(connection -> connection.process().equals(process));
+    }
+
+    private void clean(SqlProcess process) {
+        runningCleaners++;
+        try {
+            process.sleep(run.random().below(MAX_MILLIS_BETWEEN_CLEANUPS));
+            process.removeUnusedStorage(CLEANER_LIMIT);
+        } catch (KvException _) {
+            // The next run goes on.
+        } finally {
+            runningCleaners--;
+        }
+    }
+
+    /// Lets each cleaner end after its present run, and returns whether all have.
+    boolean stopCleaners() {
+        cleans = false;
+        return runningCleaners == 0;
+    }
+
+    /// Empty while all are down.
+    Optional<SqlProcess> anyProcess() {
+        List<SqlProcess> alive = processes.values().stream().filter(SqlProcess::isAlive).toList();
+        return alive.isEmpty() ? Optional.empty() : Optional.of(run.random().pick(alive));
+    }
+
+    /// Runs a transaction on a pooled connection, as an application server does. It drops the
+    /// connection after an unknown outcome, because a history's process must not go on then.
+    OperationOutcome transact(SqlProcess process, Consumer<SqlAttempt> statements) {
+        SqlConnection connection =
+                idleConnections.stream()
+                        .filter(idle -> idle.process().equals(process))
+                        .findFirst()
+                        .orElse(null);
+        if (connection == null) connection = run.connect(process, SqlLoad.DATABASE);
+        idleConnections.remove(connection);
+        OperationOutcome outcome = SqlAttempt.run(run, connection, statements);
+        if (outcome != OperationOutcome.INFO && connection.releaseAdvisoryLocks())
+            idleConnections.add(connection);
+        else connection.close();
+        return outcome;
+    }
+
+    void close() {
+        closed = true;
+        new TreeMap<>(processes).forEach(this::end);
+    }
+}

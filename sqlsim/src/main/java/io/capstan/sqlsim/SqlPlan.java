@@ -1,0 +1,67 @@
+package io.capstan.sqlsim;
+
+import io.capstan.core.random.Randomness;
+import io.capstan.core.trace.CoverageMark;
+import io.capstan.core.transaction.Isolation;
+import io.capstan.sim.simulation.ExternalWorkload;
+import io.capstan.sim.swarm.PlanOverrides;
+import io.capstan.sim.swarm.SimulationConfig;
+import io.capstan.sim.swarm.TableSpec;
+import io.capstan.sim.swarm.TransactionPlan;
+import io.capstan.sim.workload.ClientLoad;
+import io.capstan.sql.table.transaction.KeyspaceNames;
+import io.capstan.sqlsim.program.Restores;
+import io.capstan.sqlsim.program.SqlMark;
+import io.capstan.sqlsim.program.SqlRun;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Makes the clients of a run use SQL. Without an isolation level, each seed chooses one.
+public record SqlPlan(Optional<Isolation> isolation) implements ExternalWorkload {
+    private static final String NAME = "sql";
+
+    /// Like [PlanOverrides#withTransactions], and also accepts the workload `sql`.
+    public static PlanOverrides withWorkload(
+            PlanOverrides overrides, String workload, String level) {
+        if (!workload.equals(NAME)) return overrides.withTransactions(workload, level);
+        return overrides.withWorkload(
+                new SqlPlan(
+                        level.isEmpty()
+                                ? Optional.empty()
+                                : Optional.of(TransactionPlan.parseIsolation(level))));
+    }
+
+    /// The two databases.
+    @Override
+    public List<TableSpec> tables(SimulationConfig drawn) {
+        int replicas = drawn.tables().getFirst().policy().replicas();
+        return Stream.of(SqlLoad.DATABASE, Restores.DATABASE)
+                .map(name ->
+                        new TableSpec(KeyspaceNames.ofDatabase(name), 1, replicas)
+                                .withOptions(PlanOverrides.parseOptions("partitioning=range")))
+                .toList();
+    }
+
+    @Override
+    public List<CoverageMark> marks() {
+        return List.of(SqlMark.values());
+    }
+
+    @Override
+    public ClientLoad newLoad(Run run) {
+        Randomness random = new Randomness(run.config().seed()).stream(NAME);
+        Isolation drawn =
+                random.nextBoolean()
+                        ? Isolation.READ_COMMITTED
+                        : random.pick(List.of(Isolation.values()));
+        return new SqlLoad(run, new SqlRun(run, isolation.orElse(drawn), random));
+    }
+
+    @Override
+    public String toString() {
+        return "--workload "
+                + NAME
+                + isolation.map(level -> " --isolation " + level.label()).orElse("");
+    }
+}

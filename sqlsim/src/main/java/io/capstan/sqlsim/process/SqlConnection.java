@@ -1,0 +1,146 @@
+package io.capstan.sqlsim.process;
+
+import io.capstan.sql.api.Portal;
+import io.capstan.sql.api.PreparedStatement;
+import io.capstan.sql.api.SqlSession;
+import io.capstan.sql.api.TransactionStatus;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// One session, driven as the gateway drives it for a driver. It writes every statement and its
+/// answer to the trace.
+public final class SqlConnection {
+    /// The rows of a statement, with every value as text, and the number in its command tag.
+    public record Answer(List<List<String>> rows, long count) {
+        public List<Long> numbers() {
+            return rows.stream().map(row -> Long.parseLong(row.getFirst())).toList();
+        }
+
+        @Override
+        public String toString() {
+            return rows.isEmpty() ? Long.toString(count) : rows.toString();
+        }
+    }
+
+    private final SqlProcess process;
+    private final long number;
+    private final boolean prepares;
+    private final Consumer<String> trace;
+    private final SqlSession session;
+    private final Map<String, PreparedStatement> prepared = new TreeMap<>();
+    private boolean mayHoldLocks;
+
+    /// If it `prepares`, it keeps statements with parameters across schema changes, as JDBC does.
+    /// Otherwise it puts the values into the text.
+    public SqlConnection(
+            SqlProcess process,
+            String database,
+            long number,
+            boolean prepares,
+            Consumer<String> trace) {
+        this.process = process;
+        this.number = number;
+        this.prepares = prepares;
+        this.trace = trace;
+        session = process.open(database, new SilentClient());
+    }
+
+    public SqlProcess process() {
+        return process;
+    }
+
+    /// Unique in a run.
+    public long number() {
+        return number;
+    }
+
+    /// Runs one statement, whose parameters are numbers or texts. Outside a block it commits.
+    public Answer execute(String sql, Object... parameters) {
+        String text = withValues(sql, parameters);
+        mayHoldLocks |= sql.contains("advisory_lock");
+        trace.accept("session " + number + " sends " + text);
+        try {
+            Answer answer =
+                    prepares && parameters.length > 0
+                            ? run(
+                                    prepared.computeIfAbsent(sql, _ -> prepare(sql, parameters)),
+                                    parameters)
+                            : run(session.parse(text).getFirst().prepareOnce(), new Object[0]);
+            session.sync();
+            trace.accept("session " + number + " gets " + answer);
+            return answer;
+        } catch (SqlException failure) {
+            session.fail();
+            trace.accept(
+                    "session "
+                            + number
+                            + " gets "
+                            + failure.state().code()
+                            + " "
+                            + failure.getMessage());
+            throw failure.withContext(text);
+        }
+    }
+
+    private PreparedStatement prepare(String sql, Object[] parameters) {
+        return session.parse(sql)
+                .getFirst()
+                .prepare(
+                        Stream.of(parameters)
+                                .map(value ->
+                                        (value instanceof Long ? SqlType.INT8 : SqlType.TEXT).oid())
+                                .toList());
+    }
+
+    private static String withValues(String sql, Object[] parameters) {
+        String text = sql;
+        for (int i = 0; i < parameters.length; i++)
+            text =
+                    text.replace(
+                            "$" + (i + 1),
+                            parameters[i] instanceof Long value
+                                    ? "(" + value + ")"
+                                    : "'" + parameters[i] + "'");
+        return text;
+    }
+
+    private static Answer run(PreparedStatement statement, Object[] parameters) {
+        Portal portal = statement.bind(parameters);
+        try {
+            portal.markLastBeforeSync();
+            List<List<String>> rows = new ArrayList<>();
+            for (@Nullable Object[] row = portal.next(); row != null; row = portal.next())
+                rows.add(Stream.of(row).map(String::valueOf).toList());
+            String digits = portal.commandTag().replaceFirst(".*?(\\d*)$", "$1");
+            return new Answer(rows, digits.isEmpty() ? 0 : Long.parseLong(digits));
+        } finally {
+            portal.close();
+        }
+    }
+
+    /// Prepares the connection for its next user, and returns whether that worked.
+    public boolean releaseAdvisoryLocks() {
+        try {
+            if (mayHoldLocks) execute("SELECT pg_advisory_unlock_all()");
+            mayHoldLocks = false;
+            return true;
+        } catch (SqlException _) {
+            return false;
+        }
+    }
+
+    public boolean isInBlock() {
+        return session.transactionStatus() != TransactionStatus.IDLE;
+    }
+
+    public void close() {
+        session.close();
+    }
+}

@@ -1,0 +1,130 @@
+package io.capstan.sqlsim.process;
+
+import io.capstan.client.net.Address;
+import io.capstan.client.net.CapstanClient;
+import io.capstan.client.net.NodeLink;
+import io.capstan.core.Bytes;
+import io.capstan.core.id.NodeId;
+import io.capstan.core.random.Randomness;
+import io.capstan.core.trace.TraceContext;
+import io.capstan.sim.world.Endpoint;
+import io.capstan.sim.world.SimNode;
+import io.capstan.sim.world.World;
+import io.capstan.sql.api.OpenSessionRequest;
+import io.capstan.sql.api.SqlClient;
+import io.capstan.sql.api.SqlSession;
+import io.capstan.sql.session.Engine;
+import io.capstan.sql.session.Environment;
+import io.capstan.sql.store.WaitLimit;
+import io.capstan.sqlstore.ClusterStore;
+import io.capstan.sqlstore.Keyspaces;
+import java.time.Duration;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/// The SQL engine of one run of a node's process, with its client and its cached catalogs. It uses
+/// the node's clocks and ends when the node crashes.
+///
+/// Unlike in production, it has a place of its own in the network. So frames between it and its
+/// node can also be lost, repeated and delayed.
+public final class SqlProcess implements Endpoint, NodeLink, Environment {
+    private final World world;
+    private final SimNode node;
+    private final int incarnation;
+    private final int place;
+    private final SimulatedRuntime runtime;
+    private final CapstanClient client;
+    private final Engine engine = new Engine(this);
+    private final ClusterStore store;
+
+    private Consumer<Bytes> answers = _ -> {};
+    private int sessions;
+    private boolean ended;
+
+    /// `onFailure` gets what a thread throws.
+    public SqlProcess(
+            World world,
+            SimNode node,
+            int place,
+            Randomness random,
+            Consumer<Throwable> onFailure) {
+        this.world = world;
+        this.node = node;
+        this.place = place;
+        incarnation = node.incarnation();
+        runtime = new SimulatedRuntime(world.scheduler(), node.clock(), random, onFailure);
+        client = CapstanClient.builder().buildFor(this, runtime, () -> TraceContext.NONE);
+        store = new ClusterStore(client, new Keyspaces(client), () -> {});
+    }
+
+    public boolean isAlive() {
+        return !ended && node.isUp() && node.incarnation() == incarnation;
+    }
+
+    /// Each wait of the thread ends up to a few seconds late with this chance. `then` runs however
+    /// the thread ends.
+    public void startThread(double stallChance, Runnable work, Runnable then) {
+        runtime.startThread(stallChance, work, then);
+    }
+
+    public void end() {
+        ended = true;
+        runtime.end();
+    }
+
+    public CapstanClient client() {
+        return client;
+    }
+
+    /// Opens a session. Call it, and all else that waits, on a thread of this process.
+    public SqlSession open(String database, SqlClient sqlClient) {
+        return engine.open(
+                store,
+                new OpenSessionRequest("capstan", database, new TreeMap<>(), ++sessions),
+                sqlClient);
+    }
+
+    /// One run of the background cleaner.
+    public void removeUnusedStorage(WaitLimit limit) {
+        engine.removeUnusedStorage(store, limit);
+    }
+
+    @Override
+    public Address address() {
+        return Address.parse(node.name() + ":7400");
+    }
+
+    @Override
+    public void connect(NodeId endpoint, Consumer<Bytes> receiver) {
+        answers = receiver;
+        world.addClient(place, endpoint, this);
+    }
+
+    @Override
+    public void send(NodeId endpoint, Bytes frame) {
+        if (isAlive()) world.network().send(place, endpoint, node.id(), frame);
+    }
+
+    @Override
+    public void disconnect(NodeId endpoint) {}
+
+    @Override
+    public void received(NodeId from, Bytes frame) {
+        if (isAlive()) answers.accept(frame);
+    }
+
+    @Override
+    public long unixMicros() {
+        return runtime.wallMillis() * 1_000;
+    }
+
+    @Override
+    public long randomLong() {
+        return runtime.randomLong();
+    }
+
+    @Override
+    public void sleep(long millis) {
+        runtime.sleep(Duration.ofMillis(millis));
+    }
+}

@@ -1,0 +1,20 @@
+package io.capstan.sqlsim.program;
+
+import java.util.List;
+
+/// One application: its tables, its transactions and its laws.
+public interface Program {
+    /// The statements that create and fill its tables.
+    List<String> schema();
+
+    /// The tables that migrations may change.
+    default List<MigratedTable> migratedTables() {
+        return List.of();
+    }
+
+    /// Runs one transaction. A failure that applications must expect is thrown.
+    void run(SqlAttempt attempt);
+
+    /// Reads its tables and checks its laws.
+    void audit(SqlAudit audit);
+}

@@ -1,0 +1,126 @@
+package io.capstan.sqlsim.program;
+
+import io.capstan.backup.cluster.TableSelection;
+import io.capstan.backup.format.Manifest;
+import io.capstan.backup.job.BackupJob;
+import io.capstan.backup.job.Progress;
+import io.capstan.backup.job.RestoreJob;
+import io.capstan.backup.job.RestoreOptions;
+import io.capstan.backup.store.BackupLocation;
+import io.capstan.sim.invariant.ViolationCollector;
+import io.capstan.sqlsim.process.SqlConnection;
+import io.capstan.sqlsim.process.SqlProcess;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// An operator with a database of its own, who writes rows, destroys them by mistake, and restores
+/// them from a backup or from old versions. Meanwhile the cleaners remove what the mistake left.
+///
+/// Law: after a restore that reported success, all rows from before the mistake are there, in the
+/// table and in its indexes, and they stay.
+public final class Restores {
+    public static final String DATABASE = "archive";
+
+    private static final TableSelection SELECTION = new TableSelection(List.of("sql." + DATABASE));
+    private static final RestoreOptions REPLACE =
+            new RestoreOptions(new TreeMap<>(), Optional.empty(), Optional.empty(), true);
+    private static final MigratedTable RECORDS = new MigratedTable("records", "bigint");
+    private static final List<String> MISTAKES =
+            List.of(
+                    "DROP TABLE records",
+                    "TRUNCATE records",
+                    "ALTER TABLE records ALTER value TYPE bigint USING 0");
+    private static final int MAX_MILLIS_UNTIL_NOTICED = 1_500;
+
+    private final SqlRun run;
+    private final BackupLocation files = new MemoryLocation();
+    private final NumberedWrites records = new NumberedWrites("record");
+
+    // One of them is set from just before a mistake until a restore has succeeded.
+    private @Nullable Instant timeToRestore;
+    private @Nullable Manifest backupToRestore;
+
+    public Restores(SqlRun run) {
+        this.run = run;
+    }
+
+    public List<String> schema() {
+        return RECORDS.schema("SELECT 0, 0 WHERE false");
+    }
+
+    /// Continues where an interrupted call ended. Calls must not overlap.
+    public void work(SqlProcess process) {
+        restoreIfNeeded(process);
+        SqlConnection connection = run.connect(process, DATABASE);
+        try {
+            SqlAttempt.run(run, connection, attempt -> audit(new SqlAudit(attempt, true)));
+            for (int i = 0; i < 3; i++)
+                SqlAttempt.run(
+                        run,
+                        connection,
+                        attempt ->
+                                attempt.execute(
+                                        "INSERT INTO records VALUES ($1, $1)",
+                                        records.add(attempt)));
+            if (run.random().nextBoolean()) backupToRestore = save(process, Optional.empty());
+            else timeToRestore = momentOfRest(process);
+            SqlAttempt.run(
+                    run, connection, attempt -> attempt.execute(run.random().pick(MISTAKES)));
+        } finally {
+            connection.close();
+        }
+        process.sleep(run.random().below(MAX_MILLIS_UNTIL_NOTICED));
+        restoreIfNeeded(process);
+    }
+
+    /// A time after all earlier commits and before all later ones, on every clock.
+    private Instant momentOfRest(SqlProcess process) {
+        long marginMillis = 4 * run.clockErrorMillis() + 1;
+        process.sleep(marginMillis);
+        Instant moment = Instant.ofEpochMilli(process.client().runtime().wallMillis());
+        process.sleep(marginMillis);
+        return moment;
+    }
+
+    public void restoreIfNeeded(SqlProcess process) {
+        if (timeToRestore != null) backupToRestore = save(process, Optional.of(timeToRestore));
+        timeToRestore = null;
+        if (backupToRestore == null) return;
+        run.trace("a restore begins");
+        long rows =
+                RestoreJob.prepare(
+                                process.client(),
+                                files,
+                                backupToRestore.tables(),
+                                REPLACE,
+                                progress())
+                        .run();
+        run.trace("the restore has changed " + rows + " rows");
+        backupToRestore = null;
+        run.mark(SqlMark.RESTORED);
+    }
+
+    private Manifest save(SqlProcess process, Optional<Instant> at) {
+        run.trace("a backup begins" + at.map(time -> " as of " + time).orElse(""));
+        return new BackupJob(process.client(), files, progress())
+                .run(SELECTION, Optional.empty(), at);
+    }
+
+    private Progress progress() {
+        return new Progress(0, run::trace);
+    }
+
+    public void audit(SqlAudit audit) {
+        SortedMap<Long, String> rows = audit.rows(RECORDS.name());
+        records.check(audit, rows.keySet());
+        rows.forEach((id, value) ->
+                audit.require(
+                        value.equals(id.toString()),
+                        ViolationCollector.LOST_WRITE,
+                        () -> "record " + id + " has the value " + value));
+    }
+}

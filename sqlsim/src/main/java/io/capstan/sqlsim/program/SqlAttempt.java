@@ -1,0 +1,132 @@
+package io.capstan.sqlsim.program;
+
+import io.capstan.checker.history.OperationOutcome;
+import io.capstan.sim.invariant.ViolationCollector;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sqlsim.process.SqlConnection;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/// One try of a transaction. It tells its listeners whether the client heard that it committed,
+/// heard that it did not, or will never know.
+public final class SqlAttempt {
+    /// What the manual tells applications to expect, besides an unknown commit.
+    private static final Set<String> TEMPORARY_FAILURES =
+            Set.of("40001", "40P01", "55P03", "57P03", "72000");
+
+    private static final double CHANCE_OF_LONG_PAUSE = 0.25;
+    private static final int MAX_PAUSE_MILLIS = 400;
+
+    final SqlRun run;
+    private final SqlConnection connection;
+    private final List<Consumer<OperationOutcome>> listeners = new ArrayList<>();
+    private final Set<SqlState> allowedFailures = EnumSet.noneOf(SqlState.class);
+    private boolean rollsBack;
+
+    private SqlAttempt(SqlRun run, SqlConnection connection) {
+        this.run = run;
+        this.connection = connection;
+    }
+
+    /// Runs the statements and commits. A failure that PostgreSQL's clients would not expect is a
+    /// violation.
+    public static OperationOutcome run(
+            SqlRun run, SqlConnection connection, Consumer<SqlAttempt> statements) {
+        var attempt = new SqlAttempt(run, connection);
+        OperationOutcome outcome = OperationOutcome.INFO; // stays if the process ends
+        try {
+            outcome = attempt.finish(statements);
+            return outcome;
+        } finally {
+            for (Consumer<OperationOutcome> listener : attempt.listeners) listener.accept(outcome);
+        }
+    }
+
+    private OperationOutcome finish(Consumer<SqlAttempt> statements) {
+        try {
+            statements.accept(this);
+            if (connection.isInBlock()) execute(rollsBack ? "ROLLBACK" : "COMMIT");
+            return rollsBack ? OperationOutcome.FAIL : OperationOutcome.OK;
+        } catch (SqlException failure) {
+            if (failure.state() == SqlState.TRANSACTION_RESOLUTION_UNKNOWN)
+                return OperationOutcome.INFO;
+            if (!isTemporary(failure) && !allowedFailures.contains(failure.state())) throw failure;
+            if (connection.isInBlock()) execute("ROLLBACK");
+            return OperationOutcome.FAIL;
+        }
+    }
+
+    public static boolean isTemporary(SqlException failure) {
+        return TEMPORARY_FAILURES.contains(failure.state().code());
+    }
+
+    /// Without it, the transaction is its one statement.
+    public void begin() {
+        execute("BEGIN");
+    }
+
+    public SqlConnection.Answer execute(String sql, Object... parameters) {
+        return connection.execute(sql, parameters);
+    }
+
+    /// Runs a statement whose condition fits exactly one row at all times.
+    SqlConnection.Answer executeOnOneRow(String sql, Object... parameters) {
+        SqlConnection.Answer answer = execute(sql, parameters);
+        if (answer.count() == 1) return answer;
+        run.report(
+                ViolationCollector.LOST_WRITE,
+                "session "
+                        + connection.number()
+                        + " found "
+                        + answer.count()
+                        + " rows instead of one: "
+                        + sql
+                        + " "
+                        + Arrays.toString(parameters));
+        throw new SqlException(SqlState.SERIALIZATION_FAILURE, "the row is missing");
+    }
+
+    /// The application works between two statements, sometimes long enough for a whole migration.
+    void pause() {
+        connection
+                .process()
+                .sleep(
+                        run.random()
+                                .below(
+                                        run.random().chance(CHANCE_OF_LONG_PAUSE)
+                                                ? MAX_PAUSE_MILLIS
+                                                : 5));
+    }
+
+    void allow(SqlState failure) {
+        allowedFailures.add(failure);
+    }
+
+    /// Lets the open block end with ROLLBACK.
+    void rollBackAtEnd() {
+        rollsBack = true;
+    }
+
+    void onOutcome(Consumer<OperationOutcome> listener) {
+        listeners.add(listener);
+    }
+
+    void onCommit(Runnable listener) {
+        onOutcome(outcome -> {
+            if (outcome == OperationOutcome.OK) listener.run();
+        });
+    }
+
+    void markOnCommit(SqlMark mark) {
+        onCommit(() -> run.mark(mark));
+    }
+
+    SqlConnection connection() {
+        return connection;
+    }
+}

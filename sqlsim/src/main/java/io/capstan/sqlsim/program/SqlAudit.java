@@ -1,0 +1,65 @@
+package io.capstan.sqlsim.program;
+
+import io.capstan.sim.invariant.ViolationCollector;
+import io.capstan.sqlsim.process.SqlConnection;
+import io.capstan.sqlsim.process.SqlProcess;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+
+/// A read-only transaction that checks laws in one snapshot. Its findings count if it commits.
+public final class SqlAudit {
+    private final SqlAttempt attempt;
+    private final boolean isLinearizable;
+    private final long startNanos;
+
+    /// Begins the transaction.
+    public SqlAudit(SqlAttempt attempt, boolean isLinearizable) {
+        this.attempt = attempt;
+        this.isLinearizable = isLinearizable;
+        startNanos = attempt.run.nowNanos();
+        attempt.execute("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY");
+        if (isLinearizable) attempt.execute("SET LOCAL capstan.consistency = 'linearizable'");
+        attempt.markOnCommit(SqlMark.AUDITED);
+    }
+
+    /// Whether the snapshot must contain a commit that this process acknowledged at this time.
+    boolean mustSee(SqlProcess process, long acknowledgedNanos) {
+        return acknowledgedNanos < startNanos
+                && (isLinearizable || process.equals(attempt.connection().process()));
+    }
+
+    /// The rows of a table with the columns `id` and `value`. Checks that its key is unique, and
+    /// that a read in the order of `value`, which uses an index if there is one, finds the same.
+    SortedMap<Long, String> rows(String table) {
+        List<List<String>> all = attempt.execute("SELECT id, value::text FROM " + table).rows();
+        SortedMap<Long, String> rows = new TreeMap<>();
+        all.forEach(row -> rows.put(Long.parseLong(row.get(0)), row.get(1)));
+        require(
+                rows.size() == all.size(),
+                ViolationCollector.CONSTRAINT,
+                () -> table + " has a primary key twice: " + all);
+        List<List<String>> indexed =
+                attempt.execute(
+                                "SELECT id, value::text FROM "
+                                        + table
+                                        + " t WHERE t.value >= '-999999' ORDER BY t.value LIMIT 100000")
+                        .rows();
+        require(
+                indexed.size() == all.size() && indexed.containsAll(all),
+                ViolationCollector.INDEX,
+                () -> table + " has the rows " + all + ", but its index leads to " + indexed);
+        return rows;
+    }
+
+    SqlConnection.Answer query(String sql) {
+        return attempt.execute(sql);
+    }
+
+    void require(boolean holds, String law, Supplier<String> story) {
+        if (holds) return;
+        String found = "session " + attempt.connection().number() + " found that " + story.get();
+        attempt.onCommit(() -> attempt.run.report(law, found));
+    }
+}

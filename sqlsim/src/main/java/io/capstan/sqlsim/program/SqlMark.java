@@ -1,0 +1,22 @@
+package io.capstan.sqlsim.program;
+
+import io.capstan.core.trace.CoverageMark;
+
+/// What a campaign of the SQL workload must have committed at least once.
+public enum SqlMark implements CoverageMark {
+    TRANSFER,
+    APPEND,
+    APPEND_UNDER_ADVISORY_LOCK,
+    KEY_MOVED,
+    CHILD_INSERTED,
+    PARENT_DELETED,
+    CONSTRAINT_VALIDATED,
+    SEQUENCE_USED,
+    TABLE_REPLACED,
+    COLUMN_REPLACED,
+    TABLE_REWRITTEN,
+    INDEX_BUILT,
+    TABLE_RELOADED,
+    RESTORED,
+    AUDITED
+}

@@ -1,0 +1,81 @@
+package io.capstan.sqlsim.program;
+
+import io.capstan.core.random.Randomness;
+import io.capstan.core.transaction.Isolation;
+import io.capstan.sim.simulation.ExternalWorkload;
+import io.capstan.sim.swarm.TransactionPlan;
+import io.capstan.sim.transaction.IsolationCheck;
+import io.capstan.sqlsim.process.SqlConnection;
+import io.capstan.sqlsim.process.SqlProcess;
+
+/// What the programs of one run share: its random numbers, its isolation level and its verdicts.
+public final class SqlRun {
+    private final ExternalWorkload.Run run;
+    private final Isolation isolation;
+    private final Randomness random;
+    private long lastNumber = 1_000;
+
+    public SqlRun(ExternalWorkload.Run run, Isolation isolation, Randomness random) {
+        this.run = run;
+        this.isolation = isolation;
+        this.random = random;
+    }
+
+    public Randomness random() {
+        return random;
+    }
+
+    /// Unique in the run, and above the keys of all rows that a schema inserts.
+    long nextNumber() {
+        return ++lastNumber;
+    }
+
+    long nowNanos() {
+        return run.world().now();
+    }
+
+    long clockErrorMillis() {
+        return run.config().clockErrorMillis();
+    }
+
+    boolean isReadCommitted() {
+        return isolation == Isolation.READ_COMMITTED;
+    }
+
+    public SqlConnection connect(SqlProcess process, String database) {
+        var connection =
+                new SqlConnection(
+                        process, database, nextNumber(), random.nextBoolean(), this::trace);
+        connection.execute(
+                "SET default_transaction_isolation = '"
+                        + switch (isolation) {
+                            case READ_COMMITTED -> "read committed";
+                            case SNAPSHOT -> "repeatable read";
+                            case SERIALIZABLE -> "serializable";
+                        }
+                        + "'");
+        return connection;
+    }
+
+    void trace(String event) {
+        run.world().logEvent(0, event);
+    }
+
+    void mark(SqlMark mark) {
+        run.marks().accept(mark);
+    }
+
+    void report(String law, String story) {
+        run.violations().report(law, story);
+    }
+
+    /// Adds a transaction on lists to the history that is checked for anomalies at the end.
+    void record(io.capstan.checker.transaction.Transaction transaction) {
+        run.isolation()
+                .add(
+                        TransactionPlan.Program.LIST_APPEND,
+                        IsolationCheck.levelOf(isolation),
+                        transaction,
+                        false);
+    }
+}
