@@ -19,8 +19,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /// Keeps the policies of a client's [Table] objects current, because the client chooses the default
-/// level of a read and whether a transaction waits. While any table is open, it reads the cluster's
-/// policy changes at intervals; if that fails, the tables keep what they have.
+/// level of a read and whether a transaction waits. Once a table has been opened, it reads the
+/// cluster's policy changes at intervals; if that fails, the tables keep what they have.
 final class TablePolicyRefresher {
     private static final Duration REFRESH_INTERVAL = Duration.ofSeconds(5);
 
@@ -49,6 +49,9 @@ final class TablePolicyRefresher {
     private final ClientEventLoop loop;
     private final Map<TableId, WeakReference<SharedEntry>> tables = new HashMap<>();
 
+    /// Never ends, so that the requests of a client do not depend on the garbage collector.
+    private boolean isRefreshing;
+
     TablePolicyRefresher(CapstanClient client, ClientEventLoop loop) {
         this.client = client;
         this.loop = loop;
@@ -56,7 +59,8 @@ final class TablePolicyRefresher {
 
     /// `written`: the timestamp of the table's row.
     synchronized SharedEntry open(TableEntry table, HybridTime written) {
-        if (tables.isEmpty()) refreshLater();
+        if (!isRefreshing) refreshLater();
+        isRefreshing = true;
         SharedEntry shared = find(table.id()).orElseGet(() -> new SharedEntry(table));
         tables.put(table.id(), new WeakReference<>(shared));
         shared.update(table.policy(), written);
@@ -98,7 +102,7 @@ final class TablePolicyRefresher {
 
     private synchronized void continueAfter(Bytes key) {
         tables.values().removeIf(reference -> reference.refersTo(null));
-        if (tables.isEmpty()) return;
+
         if (key.isEmpty()) refreshLater();
         else refresh(key);
     }

@@ -25,7 +25,7 @@ public final class Migrations {
                     case 0 -> replaceTable(attempt, table);
                     case 1 -> replaceColumn(attempt, table);
                     case 2 -> buildIndex(attempt, table);
-                    case 3 -> reload(attempt, table);
+                    case 3 -> reload(attempt);
                     default -> rewrite(attempt, table);
                 };
         if (statements.size() == 1) {
@@ -67,7 +67,7 @@ public final class Migrations {
         return List.of("DROP INDEX {t}_value", table.createIndex());
     }
 
-    private static List<String> reload(SqlAttempt attempt, MigratedTable table) {
+    private static List<String> reload(SqlAttempt attempt) {
         attempt.markOnCommit(SqlMark.TABLE_RELOADED);
         return List.of(
                 "ALTER TABLE {t} ALTER value DROP DEFAULT",
