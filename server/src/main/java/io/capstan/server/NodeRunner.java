@@ -21,6 +21,7 @@ import io.capstan.node.identity.Identity;
 import io.capstan.node.identity.InitialCluster;
 import io.capstan.node.version.ProgramVersions;
 import io.capstan.server.admin.AdminHttp;
+import io.capstan.server.admin.PeerHttp;
 import io.capstan.server.bootstrap.BootstrapRunner;
 import io.capstan.server.bootstrap.JoinVerifier;
 import io.capstan.server.port.BackgroundPriorities;
@@ -38,7 +39,10 @@ import io.capstan.server.port.SystemEntropy;
 import io.capstan.server.port.Transport;
 import io.capstan.server.port.UnsyncedLossDisk;
 import io.capstan.server.postgres.ClusterSessions;
+import io.capstan.server.postgres.NodeSessions;
+import io.capstan.server.postgres.PeerSessions;
 import io.capstan.server.postgres.PostgresPort;
+import io.capstan.server.postgres.SessionPages;
 import io.capstan.server.security.NodeSecurity;
 import io.capstan.server.telemetry.NodeMetrics;
 import io.capstan.server.telemetry.Telemetry;
@@ -82,6 +86,7 @@ public final class NodeRunner implements AutoCloseable {
     private final AdminHttp admin;
     private final Telemetry telemetry;
     private final Optional<NodeSecurity> security;
+    private final NodeSessions openSessions;
     private final ClusterSessions sqlSessions;
 
     /// Opened last, so that clients with several hosts pass over a node that is not ready.
@@ -128,6 +133,7 @@ public final class NodeRunner implements AutoCloseable {
             security =
                     certificates.map(
                             files -> register(new NodeSecurity(files, settings.data(), telemetry)));
+            openSessions = new NodeSessions(name(), this::id, security.map(NodeSecurity::audit));
             EventLoops loops = register(transport.loops(name(), settings.loops()));
             NettyNetwork sockets =
                     register(
@@ -189,7 +195,11 @@ public final class NodeRunner implements AutoCloseable {
             sqlSessions =
                     register(
                             new ClusterSessions(
-                                    sockets.listenLocally(advertised, inbox), security));
+                                    sockets.listenLocally(advertised, inbox),
+                                    security,
+                                    openSessions,
+                                    new PeerSessions(this::status, new PeerHttp(security))));
+            admin.mountSessions(new SessionPages(openSessions, security.isPresent())::handle);
             joinVerifier.ifPresent(JoinVerifier::verify);
             loop.start(
                     host,
@@ -326,6 +336,7 @@ public final class NodeRunner implements AutoCloseable {
     private void updatePeer(NodeEntry node) {
         network.setAddress(node.id(), node.address());
         links.setAddress(node.id(), node.address());
+        openSessions.addMember(node.id());
     }
 
     public NodeSettings settings() {

@@ -108,7 +108,7 @@ public final class ClusterAccess implements AutoCloseable {
                         tls().isPresent() ? request.caller().user() : SQL_USER,
                         database,
                         Map.of("application_name", "console"),
-                        0);
+                        node.runner().sqlSessions().newProcessId());
         return node.runner().sqlSessions().open(session, request.caller(), client, () -> trace);
     }
 

@@ -81,6 +81,8 @@ final class MessageLoop {
         } catch (ConnectionEnded | FatalError end) {
             throw end;
         } catch (SqlException error) {
+            if (error.state() == SqlState.ADMIN_SHUTDOWN)
+                throw new ConnectionEnded(ConnectionEnded.Reason.TERMINATED);
             return Optional.of(error);
         } catch (StackOverflowError _) {
             return Optional.of(

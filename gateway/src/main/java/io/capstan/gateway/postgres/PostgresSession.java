@@ -3,6 +3,7 @@ package io.capstan.gateway.postgres;
 import io.capstan.gateway.session.ClientConnection;
 import io.capstan.gateway.session.ConnectionEnded;
 import io.capstan.gateway.session.User;
+import io.capstan.sql.activity.SessionActivity;
 import io.capstan.sql.api.OpenSessionRequest;
 import io.capstan.sql.api.SqlEngine;
 import io.capstan.sql.api.SqlSession;
@@ -87,6 +88,7 @@ public final class PostgresSession {
                                     SqlState.CONNECTION_FAILURE,
                                     "terminating connection because a message did not arrive in"
                                             + " time"));
+            case TERMINATED -> Optional.of(SessionActivity.termination());
             case SHUTDOWN ->
                     Optional.of(
                             new SqlException(

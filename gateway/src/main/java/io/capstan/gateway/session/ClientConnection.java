@@ -39,7 +39,8 @@ public interface ClientConnection {
     /// Makes any read fail that still waits this long from now.
     void setReadDeadline(long timeoutMillis);
 
-    /// Whether the running request should end, because its client asked for it or the node stops.
+    /// Whether the running request should end, because its client asked for it or has left, or
+    /// because the node stops.
     boolean isCancelled();
 
     /// Forgets a client's wish to cancel, so that it does not hit a later request.

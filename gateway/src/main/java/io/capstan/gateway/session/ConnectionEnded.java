@@ -9,7 +9,9 @@ public final class ConnectionEnded extends RuntimeException {
         /// The read deadline has passed.
         TIMEOUT,
         /// The node stops.
-        SHUTDOWN
+        SHUTDOWN,
+        /// Another session has ended this one.
+        TERMINATED
     }
 
     private final Reason reason;

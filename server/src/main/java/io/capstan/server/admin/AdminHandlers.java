@@ -37,6 +37,8 @@ final class AdminHandlers {
     private CompletableFuture<AdminResponse> pendingSafety =
             CompletableFuture.failedFuture(new NotRequestedYet());
     private volatile ConsoleHandler console = what -> completed(notFound(what));
+    private volatile Function<AdminQuery, CompletionStage<AdminResponse>> sessions =
+            what -> completed(notFound(what));
     private volatile boolean started;
     private volatile boolean stopping;
 
@@ -66,9 +68,14 @@ final class AdminHandlers {
         console = handler;
     }
 
+    void mountSessions(Function<AdminQuery, CompletionStage<AdminResponse>> pages) {
+        sessions = pages;
+    }
+
     /// The returned stage fails only because of a defect.
     CompletionStage<AdminResponse> handle(AdminQuery what) {
         if (ConsoleHandler.serves(what.path())) return console.handle(what);
+        if (what.path().startsWith("/sessions/")) return sessions.apply(what);
         return switch (what.path()) {
             case "/livez" -> respond(what, () -> AdminResponse.text("ok\n"));
             case "/metrics" ->

@@ -25,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /// The HTTP server for people, monitoring and orchestrators. It runs on its own thread, so that it
@@ -35,6 +36,7 @@ import java.util.function.Supplier;
 /// - `/safe-to-stop`: 200 if every shard would go on serving without this node ([StopSafety]).
 /// - `/status`: the node's status as JSON.
 /// - `/metrics`: the node's metrics for Prometheus.
+/// - `/sessions/`: for other nodes, which list and stop SQL sessions.
 /// - `/console`: the web console, if one is mounted.
 /// - `/traces/ID`: the spans that this node recorded for a trace, as JSON; 404 if there are none. A
 ///   `POST` with `?span=..&start_us=..&took_us=..` adds the latency that the client measured.
@@ -172,6 +174,10 @@ public final class AdminHttp implements AutoCloseable {
 
     public void mountConsole(ConsoleHandler handler) {
         handlers.mountConsole(handler);
+    }
+
+    public void mountSessions(Function<AdminQuery, CompletionStage<AdminResponse>> pages) {
+        handlers.mountSessions(pages);
     }
 
     /// Until this call `/readyz` answers 503.

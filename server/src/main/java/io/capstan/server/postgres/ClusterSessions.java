@@ -26,11 +26,19 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
     private final Engine engine = new Engine(new SystemEnvironment());
     private final LocalNode node;
     private final Optional<NodeSecurity> security;
+    private final NodeSessions local;
+    private final PeerSessions peers;
     private final CapstanClient client;
     private final ClusterStore store;
     private final StorageCleanup cleanup;
 
-    public ClusterSessions(LocalNode node, Optional<NodeSecurity> security) {
+    public ClusterSessions(
+            LocalNode node,
+            Optional<NodeSecurity> security,
+            NodeSessions local,
+            PeerSessions peers) {
+        this.local = local;
+        this.peers = peers;
         this.node = node;
         this.security = security;
         LocalNode trusted =
@@ -43,17 +51,20 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
     }
 
     @Override
+    public int newProcessId() {
+        return local.newProcessId();
+    }
+
+    @Override
     public SqlSession open(
-            OpenSessionRequest request,
-            Caller caller,
-            SqlClient sqlClient,
-            Supplier<TraceContext> trace) {
-        SESSION_TRACE.set(trace);
+            OpenSessionRequest request, Caller caller, SqlClient sqlClient, SessionSocket socket) {
+        SESSION_TRACE.set(socket::trace);
         return engine.open(
                 store,
                 request,
                 sqlClient,
-                security.map(secure -> new ClusterAccessPolicy(secure, caller, node)));
+                security.map(secure -> new ClusterAccessPolicy(secure, caller, node)),
+                new ClusterDirectory(local, peers, caller, socket));
     }
 
     @Override

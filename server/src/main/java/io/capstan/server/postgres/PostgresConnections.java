@@ -52,7 +52,6 @@ final class PostgresConnections {
     private final Semaphore freeSessions;
     private final Semaphore creditBytes = new Semaphore(CREDIT_BYTES);
     private final SecureRandom secrets = new SecureRandom();
-    private int lastProcessId;
 
     PostgresConnections(
             PostgresSettings settings,
@@ -74,8 +73,7 @@ final class PostgresConnections {
     void add(SocketChannel channel) throws IOException {
         if (count() >= settings.maxConnections() + SPARE_SOCKETS) closeOldestWithoutSession();
         SocketConnection socket = new SocketConnection(channel, creditBytes, security);
-        lastProcessId = lastProcessId % Integer.MAX_VALUE + 1;
-        BackendKey key = new BackendKey(lastProcessId, secrets.nextInt());
+        BackendKey key = new BackendKey(factory.newProcessId(), secrets.nextInt());
         sockets.put(key, socket);
         try {
             Thread.ofPlatform()
@@ -118,8 +116,7 @@ final class PostgresConnections {
                     .withHint("Use another node or a smaller pool, or raise sql.max_connections.");
         withSession.add(socket);
         String address = ((InetSocketAddress) socket.peer()).getAddress().getHostAddress();
-        return factory.open(
-                request, new Caller(request.user(), "sql", address), client, socket::trace);
+        return factory.open(request, new Caller(request.user(), "sql", address), client, socket);
     }
 
     private void cancel(BackendKey key) {
@@ -151,12 +148,15 @@ final class PostgresConnections {
                 });
     }
 
-    /// Ends the reads and writes that have waited too long.
+    /// Ends the reads and writes that have waited too long, and has busy sessions look whether
+    /// their clients are still there.
     void checkDeadlines() {
         for (SocketConnection socket : sockets.values()) {
             if (socket.isReadOverdue()) socket.endInput(ConnectionEnded.Reason.TIMEOUT);
             if (socket.isWriteStalled(settings.writeTimeout()))
                 close(socket, RefusalReason.DEAF, "the client does not read its answers");
+            if (socket.isTerminated() && socket.isWriteStalled(GRACE)) socket.close();
+            socket.requestProbeIfBusy();
         }
     }
 

@@ -9,7 +9,10 @@ import io.capstan.gateway.session.LoginStep;
 import io.capstan.gateway.session.User;
 import io.capstan.server.security.NodeSecurity;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.SocketAddress;
+import java.net.SocketTimeoutException;
 import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
@@ -24,12 +27,21 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Those calls set no timers. They publish their deadlines, and the port's thread ends the ones
 /// that are overdue. The package-private methods are for other threads, unless stated otherwise.
-final class SocketConnection implements ClientConnection {
+final class SocketConnection implements ClientConnection, SessionSocket {
     /// A write makes progress whenever this much has been taken.
     private static final int WRITE_BYTES = 64 << 10;
 
     /// How long a refused client has to read the reason.
     private static final long LINGER_MILLIS = 1_000;
+
+    /// How often a running statement looks whether its client has left.
+    private static final long PROBE_INTERVAL_NANOS = 200_000_000;
+
+    /// The most input that those probes read ahead of the session.
+    private static final int READ_AHEAD_BYTES = 16 << 10;
+
+    /// A ParameterStatus that changes nothing. The protocol allows one between any two messages.
+    private static final Bytes HARMLESS_MESSAGE = Bytes.utf8("S\0\0\0\031server_encoding\0UTF8\0");
 
     private static final long NEVER = Long.MAX_VALUE;
 
@@ -43,11 +55,14 @@ final class SocketConnection implements ClientConnection {
     private int reservedBytes;
     private @Nullable SSLSocket tls;
     private TraceContext trace = TraceContext.NONE;
+    private ByteBuffer readAhead = ByteBuffer.allocate(0);
 
     private volatile long readingUntilNanos = NEVER;
     private volatile long writingSinceNanos = NEVER;
     private volatile Reason endReason = Reason.CLOSED;
     private volatile boolean cancelled;
+    private volatile long lastReadNanos;
+    private volatile boolean probeDue;
 
     SocketConnection(SocketChannel channel, Semaphore creditBytes, Optional<NodeSecurity> security)
             throws IOException {
@@ -86,7 +101,13 @@ final class SocketConnection implements ClientConnection {
 
     @Override
     public int read(byte[] into, int offset, int length) {
+        if (readAhead.hasRemaining()) {
+            int count = Math.min(length, readAhead.remaining());
+            readAhead.get(into, offset, count);
+            return count;
+        }
         readingUntilNanos = readDeadlineNanos;
+        lastReadNanos = NEVER;
         try {
             int count =
                     tls == null
@@ -95,8 +116,10 @@ final class SocketConnection implements ClientConnection {
             if (count < 0) throw new ConnectionEnded(endReason);
             return count;
         } catch (IOException _) {
-            throw new ConnectionEnded(Reason.CLOSED);
+            throw new ConnectionEnded(endReason);
         } finally {
+            lastReadNanos = ageNanos();
+            probeDue = false;
             readingUntilNanos = NEVER;
         }
     }
@@ -149,7 +172,45 @@ final class SocketConnection implements ClientConnection {
 
     @Override
     public boolean isCancelled() {
+        if (probeDue) probe();
         return cancelled || !channel.isOpen();
+    }
+
+    /// Closes the connection if the client has left. Only a read shows that, after all that the
+    /// client has sent. If that is more than can be kept, as in a `COPY` that waits for a lock, a
+    /// write shows it instead: the client's machine answers it with a reset.
+    private void probe() {
+        probeDue = false;
+        lastReadNanos = ageNanos();
+        try {
+            if (readAhead.remaining() == READ_AHEAD_BYTES) write(HARMLESS_MESSAGE);
+            // A node that stops has ended the input itself, and lets statements finish.
+            else if (!readAhead() && endReason == Reason.CLOSED) close();
+        } catch (IOException | ConnectionEnded _) {
+            if (endReason == Reason.CLOSED) close();
+        }
+    }
+
+    /// Takes what has arrived. Returns false at the end of the input.
+    private boolean readAhead() throws IOException {
+        ByteBuffer kept = ByteBuffer.allocate(READ_AHEAD_BYTES).put(readAhead);
+        Socket socket = tls == null ? channel.socket() : tls;
+        socket.setSoTimeout(1);
+        try {
+            while (kept.hasRemaining()) {
+                int count =
+                        socket.getInputStream()
+                                .read(kept.array(), kept.position(), kept.remaining());
+                if (count < 0) return false;
+                kept.position(kept.position() + count);
+            }
+            return true;
+        } catch (SocketTimeoutException _) {
+            return true;
+        } finally {
+            readAhead = kept.flip();
+            socket.setSoTimeout(0);
+        }
     }
 
     @Override
@@ -171,9 +232,29 @@ final class SocketConnection implements ClientConnection {
                         defect);
     }
 
-    /// Only for the session's thread.
-    TraceContext trace() {
+    @Override
+    public TraceContext trace() {
         return trace;
+    }
+
+    @Override
+    public int clientPort() {
+        return ((InetSocketAddress) peer).getPort();
+    }
+
+    @Override
+    public void terminate() {
+        endInput(Reason.TERMINATED);
+    }
+
+    boolean isTerminated() {
+        return endReason == Reason.TERMINATED;
+    }
+
+    /// The session's thread does the probe, because it alone may read. Short statements pay
+    /// nothing.
+    void requestProbeIfBusy() {
+        if (ageNanos() - PROBE_INTERVAL_NANOS > lastReadNanos) probeDue = true;
     }
 
     /// Discards input until the client closes. Closing a socket with unread input resets it, and

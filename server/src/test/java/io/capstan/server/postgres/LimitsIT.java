@@ -3,7 +3,11 @@ package io.capstan.server.postgres;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.capstan.server.security.Caller;
 import io.capstan.server.telemetry.Telemetry;
+import io.capstan.sql.api.OpenSessionRequest;
+import io.capstan.sql.api.SqlClient;
+import io.capstan.sql.api.SqlSession;
 import io.capstan.sql.error.SqlException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -116,8 +120,20 @@ class LimitsIT {
     @Test
     void aTakenPortIsAnErrorOnlyIfItWasAskedFor() {
         SessionFactory none =
-                (_, _, _, _) -> {
-                    throw SqlException.unsupported("SQL");
+                new SessionFactory() {
+                    @Override
+                    public int newProcessId() {
+                        return 1;
+                    }
+
+                    @Override
+                    public SqlSession open(
+                            OpenSessionRequest request,
+                            Caller caller,
+                            SqlClient client,
+                            SessionSocket socket) {
+                        throw SqlException.unsupported("SQL");
+                    }
                 };
         var askedFor = new PostgresSettings(node.address(), false, 1, Duration.ofSeconds(1));
         try (var telemetry = new Telemetry("n2", Optional.empty());

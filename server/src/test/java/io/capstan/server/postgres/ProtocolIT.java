@@ -11,6 +11,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// PostgreSQL's protocol, message by message, on a real node. PostgreSQL 15 gives the same answers.
 @Tag("slow")
@@ -59,6 +61,48 @@ class ProtocolIT {
                             "in_hot_standby=off",
                             "default_transaction_read_only=off");
         }
+    }
+
+    /// Another client that has inserted row 1, and not yet committed.
+    private RawClient holder() throws IOException {
+        RawClient holder = RawClient.connect(node.address());
+        assertThat(holder.query("begin; insert into t values (1)")).endsWith("Z:T");
+        return holder;
+    }
+
+    private void assertRowIsFreed() throws IOException {
+        assertThat(client.query("set lock_timeout = '30s'; insert into t values (1)"))
+                .isEqualTo("C:SET C:INSERT 0 1 Z:I");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "select pg_sleep(600)", "copy t from stdin"})
+    void aTerminatedSessionIsToldWhyAndLosesItsLocks(String statement) throws IOException {
+        try (RawClient victim = holder()) {
+            if (!statement.isEmpty()) victim.sendQuery(statement).send();
+            assertThat(client.query("select pg_terminate_backend(" + (victim.key() >> 32) + ")"))
+                    .contains("D:t");
+            assertThat(victim.readUntil('Z')).endsWith("E:57P01 closed");
+        }
+        assertRowIsFreed();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 40_000})
+    void aClientThatLeavesDuringAStatementLosesItsLocks(int bytesBehindIt) throws IOException {
+        try (RawClient leaver = holder()) {
+            leaver.sendQuery("select pg_sleep(600)");
+            if (bytesBehindIt > 0) leaver.sendQuery(" ".repeat(bytesBehindIt) + "commit");
+            leaver.send();
+        }
+        assertRowIsFreed();
+    }
+
+    @Test
+    void whatArrivesDuringALongStatementIsNotLost() throws IOException {
+        client.sendQuery("select pg_sleep(0.6)").sendQuery(" ".repeat(40_000) + "select 'next'");
+        assertThat(client.readUntil('Z')).endsWith("C:SELECT 1 Z:I");
+        assertThat(client.readUntil('Z')).isEqualTo("T D:next C:SELECT 1 Z:I");
     }
 
     @Test

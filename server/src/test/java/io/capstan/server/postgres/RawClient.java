@@ -92,9 +92,13 @@ final class RawClient implements AutoCloseable {
         return message('S', "").readUntil('Z');
     }
 
+    void send() throws IOException {
+        socket.getOutputStream().write(out.take().toArray());
+    }
+
     /// Sends what was collected, and reads up to a message of this type or the connection's end.
     String readUntil(char last) throws IOException {
-        socket.getOutputStream().write(out.take().toArray());
+        send();
         StringJoiner answers = new StringJoiner(" ");
         for (int type = in.read(); type >= 0; type = in.read()) {
             Bytes body = Bytes.wrap(in.readNBytes(in.readInt() - 4));

@@ -2,6 +2,10 @@ package io.capstan.sql.session;
 
 import io.capstan.core.access.Grant;
 import io.capstan.sql.access.AccessPolicy;
+import io.capstan.sql.activity.SessionActivity;
+import io.capstan.sql.activity.SessionDirectory;
+import io.capstan.sql.activity.SoleSession;
+import io.capstan.sql.activity.TrackedStore;
 import io.capstan.sql.api.OpenSessionRequest;
 import io.capstan.sql.api.SqlClient;
 import io.capstan.sql.api.SqlSession;
@@ -28,7 +32,7 @@ public final class Engine {
 
     /// Opens a session that reaches its data through `store`.
     public SqlSession open(KvDatabase store, OpenSessionRequest request, SqlClient client) {
-        return open(store, request, client, Optional.empty());
+        return open(store, request, client, Optional.empty(), new SoleSession());
     }
 
     /// With a `policy`, the session can do only what that allows.
@@ -36,16 +40,33 @@ public final class Engine {
             KvDatabase store,
             OpenSessionRequest request,
             SqlClient client,
-            Optional<AccessPolicy> policy) {
+            Optional<AccessPolicy> policy,
+            SessionDirectory directory) {
         StoreErrors.run(() -> requireDatabase(store, request.database()));
-        var settings = new Settings(request, client, () -> isAdministrator(request.user(), policy));
-        var deadline = new StatementDeadline(environment, settings, client);
+        var activity = new SessionActivity(request, environment::unixMicros);
+        var settings =
+                new Settings(
+                        request, client, activity, () -> isAdministrator(request.user(), policy));
+        var deadline = new StatementDeadline(environment, settings, client, activity);
         var database =
                 new Database(
-                        store, request.database(), catalogs, deadline, environment::unixMicros);
-        return new Session(
-                new SessionContext(request, environment, database, settings, deadline, policy),
-                client);
+                        new TrackedStore(store, activity),
+                        request.database(),
+                        catalogs,
+                        deadline,
+                        environment::unixMicros);
+        var context =
+                new SessionContext(
+                        request,
+                        environment,
+                        database,
+                        settings,
+                        deadline,
+                        policy,
+                        activity,
+                        directory);
+        directory.register(activity);
+        return new Session(context, client);
     }
 
     /// Removes the rows of dropped, truncated and rewritten tables, as VACUUM does. A node calls

@@ -25,6 +25,7 @@ final class PlannedStatement implements PreparedStatement {
     private final Session session;
     private final SessionContext context;
     private final Statement statement;
+    private final String query;
     private @Nullable List<SqlType> parameterTypes;
     private @Nullable CatalogNamespace plannedFor;
     private @Nullable Plan plan;
@@ -35,6 +36,7 @@ final class PlannedStatement implements PreparedStatement {
         this.session = session;
         this.context = session.context();
         this.statement = statement;
+        this.query = context.activity().query();
         this.parameterTypes = declaredTypes;
     }
 
@@ -82,7 +84,7 @@ final class PlannedStatement implements PreparedStatement {
     @Override
     public Portal bind(@Nullable Object[] parameters) {
         requireAllowed();
-        return new StatementPortal(this, parameters, context);
+        return new StatementPortal(this, query, parameters, context);
     }
 
     /// `last` says that the implicit transaction ends after this statement.

@@ -43,6 +43,7 @@ final class Session implements SqlSession {
 
     @Override
     public List<ParsedStatement> parse(String text) {
+        context.activity().begin(text);
         List<ParsedStatement> parsed = new ArrayList<>();
         for (Statement statement : Parser.parse(text, context.settings()::notice))
             parsed.add(new Parsed(this, statement));
@@ -59,6 +60,7 @@ final class Session implements SqlSession {
         context.deadline().stop();
         context.sequences().endStatement();
         if (!context.state().isInBlock()) StoreErrors.run(runner::commit);
+        becomeIdle();
     }
 
     @Override
@@ -66,6 +68,13 @@ final class Session implements SqlSession {
         context.deadline().stop();
         context.beginAttempt(false);
         context.state().fail();
+        becomeIdle();
+    }
+
+    private void becomeIdle() {
+        TransactionState state = context.state();
+        context.forgetClusterActivity();
+        context.activity().end(state.status(), state.isInBlock() ? state.startMicros() : 0);
     }
 
     @Override
@@ -88,7 +97,11 @@ final class Session implements SqlSession {
 
     @Override
     public void close() {
-        context.state().close();
+        try {
+            context.state().close();
+        } finally {
+            context.directory().unregister(context.activity());
+        }
     }
 
     private record Parsed(Session session, Statement statement) implements ParsedStatement {

@@ -4,7 +4,11 @@ import io.capstan.core.Bytes;
 import io.capstan.core.access.Privilege;
 import io.capstan.sql.access.AccessPolicy;
 import io.capstan.sql.access.SessionAccess;
+import io.capstan.sql.activity.ClusterActivity;
+import io.capstan.sql.activity.SessionActivity;
+import io.capstan.sql.activity.SessionDirectory;
 import io.capstan.sql.api.OpenSessionRequest;
+import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.function.FunctionCatalog;
@@ -43,10 +47,13 @@ final class SessionContext implements WriteContext {
     private final RowIds rowIds;
     private final SessionValues values;
     private final SessionAccess access;
+    private final SessionActivity activity;
+    private final SessionDirectory directory;
     private final Map<TableDefinition, WritableTable> writableTables = new LinkedHashMap<>();
     private @Nullable CatalogNamespace names;
     private @Nullable StatementWrites writes;
     private @Nullable Catalog shownCatalog;
+    private @Nullable ClusterActivity clusterActivity;
     private boolean functionUsedCatalog;
     private boolean repeatable;
     private boolean restartable;
@@ -57,7 +64,11 @@ final class SessionContext implements WriteContext {
             Database database,
             Settings settings,
             StatementDeadline deadline,
-            Optional<AccessPolicy> policy) {
+            Optional<AccessPolicy> policy,
+            SessionActivity activity,
+            SessionDirectory directory) {
+        this.activity = activity;
+        this.directory = directory;
         this.access = new SessionAccess(policy, request.user(), this);
         this.database = database;
         this.settings = settings;
@@ -94,6 +105,29 @@ final class SessionContext implements WriteContext {
 
     TransactionState state() {
         return state;
+    }
+
+    SessionActivity activity() {
+        return activity;
+    }
+
+    SessionDirectory directory() {
+        return directory;
+    }
+
+    ClusterActivity clusterActivity() {
+        if (clusterActivity == null)
+            clusterActivity =
+                    new ClusterActivity(
+                            directory,
+                            deadline,
+                            text -> settings.notice(Notice.warning(SqlState.WARNING, text)));
+        return clusterActivity;
+    }
+
+    /// The next statement sees the other sessions as they are then.
+    void forgetClusterActivity() {
+        clusterActivity = null;
     }
 
     /// Forgets what an earlier statement or attempt has left.

@@ -27,6 +27,7 @@ final class SessionFunctions {
                 registerSettings(registry);
                 registry.alias("uuid_generate_v4", "gen_random_uuid");
                 AdvisoryLockFunctions.register(registry.volatileResult());
+                ActivityFunctions.register(registry.volatileResult());
                 registerSequences(registry.volatileResult());
                 registry.volatileResult().scalar("pg_sleep(float8) void", SessionFunctions::sleep);
             });
@@ -112,7 +113,8 @@ final class SessionFunctions {
     }
 
     private static String sleep(Arguments call) {
-        context(call).deadline().sleep((long) Math.ceil(call.float8(0) * 1000));
+        long millis = (long) Math.ceil(call.float8(0) * 1000);
+        context(call).activity().sleeping(() -> context(call).deadline().sleep(millis));
         return "";
     }
 

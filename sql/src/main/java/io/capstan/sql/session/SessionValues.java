@@ -2,6 +2,7 @@ package io.capstan.sql.session;
 
 import io.capstan.core.access.Privilege;
 import io.capstan.core.access.Roles;
+import io.capstan.sql.activity.ClusterActivity;
 import io.capstan.sql.api.OpenSessionRequest;
 import io.capstan.sql.function.FunctionCatalog;
 import io.capstan.sql.function.FunctionContext;
@@ -121,6 +122,11 @@ final class SessionValues implements FunctionContext, SystemSession {
     @Override
     public List<SystemSession.Setting> settings() {
         return new SettingCommands(context).all();
+    }
+
+    @Override
+    public ClusterActivity clusterActivity() {
+        return context.clusterActivity();
     }
 
     @Override

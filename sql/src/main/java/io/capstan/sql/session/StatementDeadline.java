@@ -1,12 +1,13 @@
 package io.capstan.sql.session;
 
+import io.capstan.sql.activity.SessionActivity;
 import io.capstan.sql.api.SqlClient;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.session.setting.Settings;
 import io.capstan.sql.store.WaitLimit;
 
-/// Ends the running statement when the client cancels it or `statement_timeout` has passed.
+/// Ends the running statement when it is cancelled or `statement_timeout` has passed.
 final class StatementDeadline implements WaitLimit {
     private static final long NO_DEADLINE = Long.MAX_VALUE;
     private static final long SLEEP_STEP_MILLIS = 10;
@@ -14,11 +15,17 @@ final class StatementDeadline implements WaitLimit {
     private final Environment environment;
     private final Settings settings;
     private final SqlClient client;
+    private final SessionActivity activity;
     private boolean running;
     private long startMicros;
     private long endMicros = NO_DEADLINE;
 
-    StatementDeadline(Environment environment, Settings settings, SqlClient client) {
+    StatementDeadline(
+            Environment environment,
+            Settings settings,
+            SqlClient client,
+            SessionActivity activity) {
+        this.activity = activity;
         this.environment = environment;
         this.settings = settings;
         this.client = client;
@@ -54,6 +61,7 @@ final class StatementDeadline implements WaitLimit {
 
     @Override
     public void check() {
+        activity.check();
         if (client.isCancelled())
             throw new SqlException(
                     SqlState.QUERY_CANCELED, "canceling statement due to user request");

@@ -9,14 +9,19 @@ import org.jspecify.annotations.Nullable;
 /// One run of a prepared statement.
 final class StatementPortal implements Portal {
     private final PlannedStatement statement;
+    private final String query;
     private final @Nullable Object[] parameters;
     private final SessionContext context;
     private @Nullable StatementResult result;
     private boolean lastBeforeSync;
 
     StatementPortal(
-            PlannedStatement statement, @Nullable Object[] parameters, SessionContext context) {
+            PlannedStatement statement,
+            String query,
+            @Nullable Object[] parameters,
+            SessionContext context) {
         this.statement = statement;
+        this.query = query;
         this.parameters = parameters;
         this.context = context;
     }
@@ -43,7 +48,9 @@ final class StatementPortal implements Portal {
     }
 
     private StatementResult startOrResume() {
+        context.activity().begin(query);
         if (result == null) {
+            context.forgetClusterActivity();
             context.deadline().start();
             result = statement.run(parameters, lastBeforeSync);
         } else {

@@ -26,13 +26,31 @@ final class ServerTables {
     private ServerTables() {}
 
     static List<SystemTable<?>> all() {
-        return List.of(pgDatabase(), pgRoles(), pgUser(), pgSettings(), pgTablespace(), pgAm());
+        return List.of(
+                pgDatabase(),
+                pgRoles(),
+                pgUser(),
+                pgSettings(),
+                pgTablespace(),
+                pgAm(),
+                ActivityView.table(),
+                LocksView.table());
     }
 
     /// Databases are known by name only, so the oid is derived from the name.
+    static int databaseOid(String name) {
+        return name.hashCode() & Integer.MAX_VALUE;
+    }
+
+    static int roleOid(CatalogObjects objects, String name) {
+        return name.equals(objects.session().user())
+                ? Oids.OWNER
+                : name.hashCode() & Integer.MAX_VALUE;
+    }
+
     private static SystemTable<?> pgDatabase() {
         return inPgCatalog("pg_database", 1262, objects -> objects.session().databases().stream())
-                .column("oid", OID, name -> name.hashCode() & Integer.MAX_VALUE)
+                .column("oid", OID, ServerTables::databaseOid)
                 .column("datname", NAME, name -> name)
                 .constant("datdba", OID, Oids.OWNER)
                 .constant("encoding", INT4, UTF8)
@@ -58,9 +76,7 @@ final class ServerTables {
         return roles.all().stream()
                 .map(role ->
                         new RoleRow(
-                                role.name().equals(objects.session().user())
-                                        ? Oids.OWNER
-                                        : role.name().hashCode() & Integer.MAX_VALUE,
+                                roleOid(objects, role.name()),
                                 role.name(),
                                 role.canLogIn(),
                                 roles.permissions(role.name()).include(Grant.EVERYTHING)));

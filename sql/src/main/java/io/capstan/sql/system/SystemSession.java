@@ -2,6 +2,7 @@ package io.capstan.sql.system;
 
 import io.capstan.core.access.Privilege;
 import io.capstan.core.access.Roles;
+import io.capstan.sql.activity.ClusterActivity;
 import io.capstan.sql.function.FunctionCatalog;
 import io.capstan.sql.schema.Catalog;
 import io.capstan.sql.schema.CatalogEntry;
@@ -19,6 +20,8 @@ public interface SystemSession {
     List<String> searchPath();
 
     String user();
+
+    ClusterActivity clusterActivity();
 
     Roles roles();
 

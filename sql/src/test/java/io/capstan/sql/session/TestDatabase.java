@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
@@ -59,6 +60,7 @@ public final class TestDatabase {
 
     private final MemoryKvDatabase store;
     private final Environment environment;
+    private final TestDirectory directory;
     private final Engine engine;
     private final TestClient client = new TestClient();
     private final SqlSession session;
@@ -68,16 +70,26 @@ public final class TestDatabase {
     }
 
     public TestDatabase(Environment environment) {
-        this(new MemoryKvDatabase(), environment, "capstan");
+        this(new MemoryKvDatabase(), environment, new TestDirectory(), "capstan");
     }
 
-    private TestDatabase(MemoryKvDatabase store, Environment environment, String database) {
+    private TestDatabase(
+            MemoryKvDatabase store,
+            Environment environment,
+            TestDirectory directory,
+            String database) {
+        this.directory = directory;
         this.store = store;
         this.environment = environment;
         this.engine = new Engine(environment);
         this.session =
                 engine.open(
-                        store, new OpenSessionRequest("capstan", database, Map.of(), 1), client);
+                        store,
+                        new OpenSessionRequest(
+                                "capstan", database, Map.of(), directory.newProcessId()),
+                        client,
+                        Optional.empty(),
+                        directory);
     }
 
     /// Another session on the same data. As on another node, it shares no cached catalog.
@@ -86,7 +98,7 @@ public final class TestDatabase {
     }
 
     public TestDatabase connect(String database) {
-        return new TestDatabase(store, environment, database);
+        return new TestDatabase(store, environment, directory, database);
     }
 
     public SqlEngine engine() {

@@ -1,5 +1,6 @@
 package io.capstan.sql.session.setting;
 
+import io.capstan.sql.activity.SessionActivity;
 import io.capstan.sql.api.OpenSessionRequest;
 import io.capstan.sql.api.SqlClient;
 import io.capstan.sql.error.Notice;
@@ -31,6 +32,7 @@ public final class Settings {
             Map<String, String> session, Map<String, String> effective, ParsedSettings parsed) {}
 
     private final SqlClient client;
+    private final SessionActivity activity;
     private final String user;
     private final BooleanSupplier isAdministrator;
     private final Snapshot atConnection;
@@ -38,7 +40,12 @@ public final class Settings {
     private Snapshot current;
     private boolean modesFixed;
 
-    public Settings(OpenSessionRequest request, SqlClient client, BooleanSupplier isAdministrator) {
+    public Settings(
+            OpenSessionRequest request,
+            SqlClient client,
+            SessionActivity activity,
+            BooleanSupplier isAdministrator) {
+        this.activity = activity;
         this.client = client;
         this.user = request.user();
         this.isAdministrator = isAdministrator;
@@ -49,6 +56,7 @@ public final class Settings {
         atConnection = snapshotOf(values, values);
         atTransactionStart = atConnection;
         current = atConnection;
+        activity.setApplication(get(Setting.APPLICATION_NAME));
         for (Setting setting : Setting.REPORTED)
             client.parameterChanged(setting.sqlName(), get(setting));
     }
@@ -159,6 +167,7 @@ public final class Settings {
     public void restore(Snapshot snapshot) {
         Map<String, String> old = current.effective();
         current = snapshot;
+        activity.setApplication(get(Setting.APPLICATION_NAME));
         for (Setting setting : Setting.REPORTED) {
             if (!valueIn(current.effective(), setting).equals(valueIn(old, setting)))
                 client.parameterChanged(setting.sqlName(), get(setting));

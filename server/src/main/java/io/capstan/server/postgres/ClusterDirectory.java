@@ -1,0 +1,71 @@
+package io.capstan.server.postgres;
+
+import io.capstan.server.security.Caller;
+import io.capstan.sql.activity.SessionActivity;
+import io.capstan.sql.activity.SessionDirectory;
+import io.capstan.sql.activity.SessionReport;
+import io.capstan.sql.activity.Signal;
+import io.capstan.sql.store.WaitLimit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiPredicate;
+import java.util.function.Consumer;
+
+/// Gives the session of `caller` the sessions of this node and of all others.
+record ClusterDirectory(NodeSessions local, PeerSessions peers, Caller caller, SessionSocket socket)
+        implements SessionDirectory {
+    @Override
+    public void register(SessionActivity session) {
+        local.add(session, caller, socket);
+    }
+
+    @Override
+    public void unregister(SessionActivity session) {
+        local.remove(session);
+    }
+
+    @Override
+    public List<SessionReport> sessions(
+            boolean withLocks, WaitLimit limit, Consumer<String> warnings) {
+        List<SessionReport> all = new ArrayList<>();
+        BiPredicate<String, NodeSessions.Report> collect =
+                (node, report) -> {
+                    all.addAll(report.sessions());
+                    if (report.lacksLocks()) warnings.accept(tooManyLocks(node));
+                    return false;
+                };
+        var _ = collect.test(local.name(), local.report(withLocks));
+        String path = withLocks ? SessionPages.LIST_WITH_LOCKS : SessionPages.LIST;
+        peers.ask(path, "", SessionMessages::decodeReport, collect, limit, warnings);
+        return all;
+    }
+
+    private static String tooManyLocks(String node) {
+        return "the sessions of node "
+                + node
+                + " have more than "
+                + NodeSessions.MAX_REPORTED_KEYS
+                + " locks; some are left out";
+    }
+
+    /// Both the sender's node and the session's node audit a signal.
+    @Override
+    public Signal.Result send(Signal signal, WaitLimit limit, Consumer<String> warnings) {
+        var result = new AtomicReference<>(local.deliver(signal, caller));
+        if (result.get() != Signal.Result.NOT_FOUND) return result.get();
+        peers.ask(
+                SessionPages.SIGNAL,
+                SessionMessages.encode(new SessionMessages.SignalRequest(signal, caller)),
+                Signal.Result::valueOf,
+                (node, answer) -> {
+                    if (answer == Signal.Result.NOT_FOUND) return false;
+                    local.audit(signal, caller, answer, "on " + node);
+                    result.set(answer);
+                    return true;
+                },
+                limit,
+                warnings);
+        return result.get();
+    }
+}

@@ -1,0 +1,108 @@
+package io.capstan.server.postgres;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.wire.WireReader;
+import io.capstan.core.wire.WireWriter;
+import io.capstan.server.security.Caller;
+import io.capstan.sql.activity.LockGroup;
+import io.capstan.sql.activity.SessionReport;
+import io.capstan.sql.activity.SessionReport.Origin;
+import io.capstan.sql.activity.SessionReport.Progress;
+import io.capstan.sql.activity.Signal;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.function.Function;
+
+/// What nodes tell each other about sessions, as the bodies of HTTP messages. The version of this
+/// format is part of [SessionPages#PATH].
+final class SessionMessages {
+    /// A signal, and where its sender is connected from.
+    record SignalRequest(Signal signal, Caller sender) {}
+
+    private SessionMessages() {}
+
+    static String encode(SignalRequest request) {
+        Signal signal = request.signal();
+        return text(
+                new WireWriter()
+                        .i32(signal.processId())
+                        .bool(signal.terminates())
+                        .text(signal.sender())
+                        .bool(signal.fromAdministrator())
+                        .text(request.sender().port())
+                        .text(request.sender().address()));
+    }
+
+    static SignalRequest decodeSignal(String body) {
+        WireReader in = reader(body);
+        var signal = new Signal(in.i32(), in.bool(), in.text(), in.bool());
+        return new SignalRequest(signal, new Caller(signal.sender(), in.text(), in.text()));
+    }
+
+    static String encode(NodeSessions.Report report) {
+        WireWriter out = new WireWriter().varint(report.sessions().size());
+        for (SessionReport session : report.sessions()) write(session, out);
+        return text(out.bool(report.lacksLocks()));
+    }
+
+    static NodeSessions.Report decodeReport(String body) {
+        WireReader in = reader(body);
+        return new NodeSessions.Report(list(in, SessionMessages::readSession), in.bool());
+    }
+
+    private static void write(SessionReport session, WireWriter out) {
+        Origin origin = session.origin();
+        Progress progress = session.progress();
+        out.i32(session.processId());
+        out.text(origin.node()).text(origin.clientAddress()).i32(origin.clientPort());
+        out.text(session.user()).text(session.database()).text(session.application());
+        out.i64(session.startMicros()).text(progress.state().name()).text(progress.query());
+        out.i64(progress.transactionStartMicros()).i64(progress.queryStartMicros());
+        out.i64(progress.stateChangeMicros());
+        out.text(session.waitsFor().name()).i64(session.waitStartMicros());
+        out.varint(session.locks().size());
+        for (LockGroup group : session.locks()) {
+            out.text(group.keyspace()).bytes(group.target()).bool(group.exclusive());
+            out.text(group.status().name()).bytes(group.keyHashes());
+        }
+    }
+
+    private static SessionReport readSession(WireReader in) {
+        return new SessionReport(
+                in.i32(),
+                new Origin(in.text(), in.text(), in.i32()),
+                in.text(),
+                in.text(),
+                in.text(),
+                in.i64(),
+                new Progress(
+                        SessionReport.State.valueOf(in.text()),
+                        in.text(),
+                        in.i64(),
+                        in.i64(),
+                        in.i64()),
+                SessionReport.Wait.valueOf(in.text()),
+                in.i64(),
+                list(in, SessionMessages::readLocks));
+    }
+
+    private static LockGroup readLocks(WireReader in) {
+        return new LockGroup(
+                in.text(), in.bytes(), in.bool(), LockGroup.Status.valueOf(in.text()), in.bytes());
+    }
+
+    private static <T> List<T> list(WireReader in, Function<WireReader, T> element) {
+        List<T> elements = new ArrayList<>();
+        for (int left = in.count(); left > 0; left--) elements.add(element.apply(in));
+        return elements;
+    }
+
+    private static String text(WireWriter out) {
+        return Base64.getEncoder().encodeToString(out.take().toArray());
+    }
+
+    private static WireReader reader(String body) {
+        return new WireReader(Bytes.wrap(Base64.getDecoder().decode(body.strip())));
+    }
+}

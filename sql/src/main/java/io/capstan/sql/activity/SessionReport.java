@@ -1,0 +1,67 @@
+package io.capstan.sql.activity;
+
+import java.util.List;
+
+/// One session at one moment. Times are Unix microseconds by its node's clock, or 0 for none.
+///
+/// @param locks empty unless they were asked for
+public record SessionReport(
+        int processId,
+        Origin origin,
+        String user,
+        String database,
+        String application,
+        long startMicros,
+        Progress progress,
+        Wait waitsFor,
+        long waitStartMicros,
+        List<LockGroup> locks) {
+
+    /// The session's node, and its client. An unknown address is empty, an unknown port 0.
+    public record Origin(String node, String clientAddress, int clientPort) {
+        public static final Origin NONE = new Origin("", "", 0);
+    }
+
+    /// What changes with each statement. `query` is the running one, or else the last.
+    public record Progress(
+            State state,
+            String query,
+            long transactionStartMicros,
+            long queryStartMicros,
+            long stateChangeMicros) {}
+
+    /// Nodes exchange the names of these constants.
+    public enum State {
+        ACTIVE,
+        IDLE,
+        IDLE_IN_TRANSACTION,
+        IDLE_IN_FAILED_TRANSACTION
+    }
+
+    /// Nodes exchange the names of these constants.
+    public enum Wait {
+        NOTHING,
+        CLIENT,
+        SLEEP,
+        ROW_LOCK,
+        RELATION_LOCK,
+        ADVISORY_LOCK,
+        CATALOG_LOCK,
+        /// For replicas, or for a lock on a row that the commit writes or verifies.
+        COMMIT
+    }
+
+    public SessionReport withoutLocks() {
+        return new SessionReport(
+                processId,
+                origin,
+                user,
+                database,
+                application,
+                startMicros,
+                progress,
+                waitsFor,
+                waitStartMicros,
+                List.of());
+    }
+}

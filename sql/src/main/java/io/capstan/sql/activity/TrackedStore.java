@@ -1,0 +1,83 @@
+package io.capstan.sql.activity;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.consistency.Consistency;
+import io.capstan.core.consistency.TablePolicy;
+import io.capstan.sql.store.Isolation;
+import io.capstan.sql.store.Keyspace;
+import io.capstan.sql.store.KvDatabase;
+import io.capstan.sql.store.KvPage;
+import io.capstan.sql.store.KvScan;
+import io.capstan.sql.store.KvTransaction;
+import io.capstan.sql.store.WaitLimit;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// The store of one session. All its transactions report their locks, whichever part of the engine
+/// takes them.
+public record TrackedStore(KvDatabase store, SessionActivity session) implements KvDatabase {
+    @Override
+    public KvTransaction begin(
+            Isolation isolation, boolean readOnly, @Nullable Consistency level, WaitLimit limit) {
+        return new TrackedTransaction(store.begin(isolation, readOnly, level, limit), session);
+    }
+
+    @Override
+    public String createKeyspace(String name, Map<String, String> options) {
+        return store.createKeyspace(name, options);
+    }
+
+    @Override
+    public TablePolicy policy(String keyspace) {
+        return store.policy(keyspace);
+    }
+
+    @Override
+    public void alterKeyspace(String name, Map<String, String> options, WaitLimit limit) {
+        store.alterKeyspace(name, options, limit);
+    }
+
+    @Override
+    public void dropKeyspace(String name) {
+        store.dropKeyspace(name);
+    }
+
+    @Override
+    public List<Keyspace> keyspaces() {
+        return store.keyspaces();
+    }
+
+    @Override
+    public @Nullable Bytes get(String keyspace, Bytes key, @Nullable Consistency level) {
+        return store.get(keyspace, key, level);
+    }
+
+    @Override
+    public KvPage scan(KvScan scan, @Nullable Consistency level) {
+        return store.scan(scan, level);
+    }
+
+    @Override
+    public void put(String keyspace, Bytes key, Bytes value, @Nullable Consistency level) {
+        store.put(keyspace, key, value, level);
+    }
+
+    @Override
+    public void delete(String keyspace, Bytes key, @Nullable Consistency level) {
+        store.delete(keyspace, key, level);
+    }
+
+    @Override
+    public boolean compareAndSet(
+            String keyspace, Bytes key, @Nullable Bytes expected, @Nullable Bytes value) {
+        return store.compareAndSet(keyspace, key, expected, value);
+    }
+
+    @Override
+    public @Nullable Bytes getAndUpdate(
+            String keyspace, Bytes key, Function<@Nullable Bytes, Bytes> change, WaitLimit limit) {
+        return store.getAndUpdate(keyspace, key, change, limit);
+    }
+}

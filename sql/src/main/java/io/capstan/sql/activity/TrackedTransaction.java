@@ -1,0 +1,167 @@
+package io.capstan.sql.activity;
+
+import io.capstan.core.Bytes;
+import io.capstan.sql.activity.LockGroup.Status;
+import io.capstan.sql.activity.SessionReport.Wait;
+import io.capstan.sql.store.KvPage;
+import io.capstan.sql.store.KvScan;
+import io.capstan.sql.store.KvTransaction;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// A transaction of the store that remembers its locks for its session's reports.
+final class TrackedTransaction implements KvTransaction {
+    private final KvTransaction store;
+    private final SessionActivity session;
+    private final KeyLog held = new KeyLog();
+    private final KeyLog written = new KeyLog();
+    private volatile KeyLog expected = new KeyLog();
+    private boolean listed;
+
+    TrackedTransaction(KvTransaction store, SessionActivity session) {
+        this.store = store;
+        this.session = session;
+    }
+
+    /// For any thread.
+    List<LockGroup> locks() {
+        List<LockGroup> locks = new ArrayList<>(held.groups(Status.HELD));
+        locks.addAll(written.groups(Status.WRITTEN));
+        return locks;
+    }
+
+    @Override
+    public List<@Nullable Bytes> lockAll(String keyspace, List<Bytes> keys, LockMode mode) {
+        if (keys.isEmpty()) return store.lockAll(keyspace, keys, mode);
+        List<Bytes> asked = List.copyOf(keys);
+        Bytes target = new KeyLog.Entry(keyspace, asked.getFirst(), false).target();
+        session.beginWait(LockTarget.of(target).waitFor(), () -> awaited(keyspace, asked, mode));
+        try {
+            List<@Nullable Bytes> values = store.lockAll(keyspace, keys, mode);
+            for (Bytes key : asked) granted(keyspace, key, mode);
+            return values;
+        } finally {
+            endWait();
+        }
+    }
+
+    private static List<LockGroup> awaited(String keyspace, List<Bytes> keys, LockMode mode) {
+        var awaited = new KeyLog();
+        for (Bytes key : keys) awaited.add(keyspace, key, mode == LockMode.EXCLUSIVE);
+        return awaited.groups(Status.AWAITED);
+    }
+
+    @Override
+    public @Nullable Bytes lockNoWait(String keyspace, Bytes key, LockMode mode) {
+        Bytes value = read(() -> store.lockNoWait(keyspace, key, mode));
+        granted(keyspace, key, mode);
+        return value;
+    }
+
+    private void granted(String keyspace, Bytes key, LockMode mode) {
+        held.add(keyspace, key, mode == LockMode.EXCLUSIVE);
+        list();
+    }
+
+    @Override
+    public void put(String keyspace, Bytes key, Bytes value) {
+        store.put(keyspace, key, value);
+        written.add(keyspace, key, true);
+        list();
+    }
+
+    @Override
+    public void delete(String keyspace, Bytes key) {
+        store.delete(keyspace, key);
+        written.add(keyspace, key, true);
+        list();
+    }
+
+    @Override
+    public void expect(String keyspace, Bytes key, @Nullable Bytes value) {
+        store.expect(keyspace, key, value);
+        expected.add(keyspace, key, false);
+    }
+
+    @Override
+    public void commit() {
+        session.beginWait(Wait.COMMIT, this::neededByCommit);
+        try {
+            store.commit();
+        } finally {
+            endWait();
+            unlist();
+        }
+    }
+
+    private List<LockGroup> neededByCommit() {
+        List<LockGroup> needed = new ArrayList<>(written.groups(Status.AWAITED));
+        needed.addAll(expected.groups(Status.AWAITED));
+        return needed;
+    }
+
+    @Override
+    public void rollback() {
+        store.rollback();
+        unlist();
+    }
+
+    private void list() {
+        if (!listed) session.add(this);
+        listed = true;
+    }
+
+    private void unlist() {
+        if (listed) session.remove(this);
+        listed = false;
+    }
+
+    private void endWait() {
+        session.endWait();
+        expected = new KeyLog();
+    }
+
+    /// A read settles the expectations, so the commit no longer needs their rows.
+    private <T extends @Nullable Object> T read(Supplier<T> read) {
+        expected = new KeyLog();
+        return read.get();
+    }
+
+    @Override
+    public @Nullable Bytes get(String keyspace, Bytes key) {
+        return read(() -> store.get(keyspace, key));
+    }
+
+    @Override
+    public List<@Nullable Bytes> getAll(String keyspace, List<Bytes> keys) {
+        return read(() -> store.getAll(keyspace, keys));
+    }
+
+    @Override
+    public KvPage scan(KvScan scan) {
+        return read(() -> store.scan(scan));
+    }
+
+    @Override
+    public KvPage scanVerified(KvScan scan) {
+        return read(() -> store.scanVerified(scan));
+    }
+
+    @Override
+    public void beginStatement() {
+        store.beginStatement();
+    }
+
+    @Override
+    public int savepoint() {
+        return store.savepoint();
+    }
+
+    /// The cluster keeps the later locks.
+    @Override
+    public void rollbackTo(int savepoint) {
+        store.rollbackTo(savepoint);
+    }
+}
