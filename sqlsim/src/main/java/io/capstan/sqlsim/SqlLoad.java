@@ -38,13 +38,13 @@ final class SqlLoad implements ClientLoad {
 
     private static final long MILLI = 1_000_000;
     private static final int SESSIONS_PER_BURST = 3;
-    private static final double BURSTS_WITH_MIGRATION = 0.3;
+    private static final double BURSTS_WITH_MIGRATION = 0.6;
     private static final double BURSTS_WITH_AUDIT = 0.15;
     private static final double RUNS_WITH_POLICIES = 0.3;
     private static final double SESSION_STALL_CHANCE = 0.002;
 
     /// How often an application tries a transaction that fails.
-    private static final int MAX_ATTEMPTS = 3;
+    private static final int MAX_ATTEMPTS = 4;
 
     private final ExternalWorkload.Run simulation;
     private final World world;
@@ -177,7 +177,13 @@ final class SqlLoad implements ClientLoad {
         Program program = random.pick(programs);
         boolean isLinearizable = random.chance(0.3);
         startSession(
-                true, attempt -> program.audit(new SqlAudit(attempt, isLinearizable)), () -> {});
+                true,
+                attempt -> {
+                    var audit = new SqlAudit(attempt, isLinearizable);
+                    program.audit(audit);
+                    if (random.chance(0.2)) audit.checkDatabase();
+                },
+                () -> {});
     }
 
     private void startSession(boolean onlyReads, Consumer<SqlAttempt> statements, Runnable then) {
@@ -187,22 +193,36 @@ final class SqlLoad implements ClientLoad {
         }
         boolean overlaps = busySessions++ > 0;
         started++;
-        OperationOutcome[] outcome = {OperationOutcome.FAIL};
-        onAnyNode(
-                process -> {
-                    for (int i = 0; i < MAX_ATTEMPTS && outcome[0] == OperationOutcome.FAIL; i++) {
-                        process.sleep(random.below(100));
-                        outcome[0] = nodes.transact(process, statements);
-                    }
-                },
-                () -> {
+        transact(
+                statements,
+                MAX_ATTEMPTS,
+                outcome -> {
                     busySessions--;
                     simulation
                             .counts()
                             .transactionEnded(
-                                    onlyReads, TransactionLoad.resultOf(outcome[0]), overlaps);
+                                    onlyReads, TransactionLoad.resultOf(outcome), overlaps);
                     then.run();
                 });
+    }
+
+    /// Like an application, it tries again through any node. Each try writes other numbers.
+    private void transact(
+            Consumer<SqlAttempt> statements, int attemptsLeft, Consumer<OperationOutcome> then) {
+        OperationOutcome[] outcome = {OperationOutcome.FAIL};
+        Runnable next =
+                () -> {
+                    if (outcome[0] == OperationOutcome.FAIL && attemptsLeft > 1)
+                        transact(statements, attemptsLeft - 1, then);
+                    else then.accept(outcome[0]);
+                };
+        world.scheduler()
+                .at(
+                        world.now() + random.below(100 * MILLI),
+                        () ->
+                                onAnyNode(
+                                        process -> outcome[0] = nodes.transact(process, statements),
+                                        next));
     }
 
     /// Runs the work on a thread of some node. `then` follows however it ends.
@@ -268,6 +288,7 @@ final class SqlLoad implements ClientLoad {
                                     DATABASE,
                                     attempt -> {
                                         var audit = new SqlAudit(attempt, true);
+                                        audit.checkDatabase();
                                         programs.forEach(program -> program.audit(audit));
                                     })
                             && commits(

@@ -64,7 +64,9 @@ public final class Migrations {
 
     private static List<String> buildIndex(SqlAttempt attempt, MigratedTable table) {
         attempt.markOnCommit(SqlMark.INDEX_BUILT);
-        return List.of("DROP INDEX {t}_value", table.createIndex());
+        return attempt.run.random().nextBoolean()
+                ? List.of("REINDEX TABLE " + table.name())
+                : List.of("DROP INDEX {t}_value", table.createIndex());
     }
 
     private static List<String> reload(SqlAttempt attempt) {

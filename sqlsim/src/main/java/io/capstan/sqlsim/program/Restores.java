@@ -11,6 +11,7 @@ import io.capstan.sim.invariant.ViolationCollector;
 import io.capstan.sqlsim.process.SqlConnection;
 import io.capstan.sqlsim.process.SqlProcess;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -39,6 +40,7 @@ public final class Restores {
     private final SqlRun run;
     private final BackupLocation files = new MemoryLocation();
     private final NumberedWrites records = new NumberedWrites("record");
+    private final List<SqlConnection> connections = new ArrayList<>();
 
     // One of them is set from just before a mistake until a restore has succeeded.
     private @Nullable Instant timeToRestore;
@@ -55,26 +57,29 @@ public final class Restores {
     /// Continues where an interrupted call ended. Calls must not overlap.
     public void work(SqlProcess process) {
         restoreIfNeeded(process);
-        SqlConnection connection = run.connect(process, DATABASE);
-        try {
-            SqlAttempt.run(run, connection, attempt -> audit(new SqlAudit(attempt, true)));
-            for (int i = 0; i < 3; i++)
-                SqlAttempt.run(
-                        run,
-                        connection,
-                        attempt ->
-                                attempt.execute(
-                                        "INSERT INTO records VALUES ($1, $1)",
-                                        records.add(attempt)));
-            if (run.random().nextBoolean()) backupToRestore = save(process, Optional.empty());
-            else timeToRestore = momentOfRest(process);
+        SqlConnection connection = connection(process);
+        SqlAttempt.run(run, connection, attempt -> audit(new SqlAudit(attempt, true)));
+        for (int i = 0; i < 3; i++)
             SqlAttempt.run(
-                    run, connection, attempt -> attempt.execute(run.random().pick(MISTAKES)));
-        } finally {
-            connection.close();
-        }
+                    run,
+                    connection,
+                    attempt ->
+                            attempt.execute(
+                                    "INSERT INTO records VALUES ($1, $1)", records.add(attempt)));
+        if (run.random().nextBoolean()) backupToRestore = save(process, Optional.empty());
+        else timeToRestore = momentOfRest(process);
+        SqlAttempt.run(run, connection, attempt -> attempt.execute(run.random().pick(MISTAKES)));
+
         process.sleep(run.random().below(MAX_MILLIS_UNTIL_NOTICED));
         restoreIfNeeded(process);
+    }
+
+    /// Sessions stay open during restores, with whatever they have cached.
+    private SqlConnection connection(SqlProcess process) {
+        connections.removeIf(open -> !open.process().isAlive());
+        for (SqlConnection open : connections) if (open.process().equals(process)) return open;
+        connections.add(run.connect(process, DATABASE));
+        return connections.getLast();
     }
 
     /// A time after all earlier commits and before all later ones, on every clock.
@@ -117,6 +122,7 @@ public final class Restores {
     public void audit(SqlAudit audit) {
         SortedMap<Long, String> rows = audit.rows(RECORDS.name());
         records.check(audit, rows.keySet());
+        audit.checkDatabase();
         rows.forEach((id, value) ->
                 audit.require(
                         value.equals(id.toString()),

@@ -53,6 +53,15 @@ public final class SqlAudit {
         return rows;
     }
 
+    /// Lets the engine compare all indexes, hidden ones too, and all constraints with the rows.
+    public void checkDatabase() {
+        List<List<String>> damage = attempt.execute("CHECK DATABASE").rows();
+        require(
+                damage.isEmpty(),
+                ViolationCollector.INDEX,
+                () -> "the database is damaged: " + damage);
+    }
+
     SqlConnection.Answer query(String sql) {
         return attempt.execute(sql);
     }
