@@ -114,6 +114,11 @@ public final class ClusterStore implements KvDatabase {
     }
 
     @Override
+    public @Nullable Bytes getNewestAtHand(String keyspace, Bytes key) {
+        return keyspaces.getNewestAtHand(keyspace, key).map(Row::value).orElse(null);
+    }
+
+    @Override
     public KvPage scan(KvScan scan, @Nullable Consistency level) {
         CapstanClient.Page page =
                 keyspaces.call(() ->

@@ -15,6 +15,7 @@ import io.capstan.core.policy.PolicyCheck;
 import io.capstan.core.policy.PolicyOptions;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Row;
 import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.WaitLimit;
@@ -40,6 +41,8 @@ public final class Keyspaces {
                     .withDeadline(Duration.ofMillis(600));
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+
+    private static final Duration SECOND_ATTEMPT = Duration.ofSeconds(3);
 
     private final CapstanClient client;
     private final Map<String, Table> tables = new ConcurrentHashMap<>();
@@ -70,6 +73,15 @@ public final class Keyspaces {
             return read.apply(NEWEST_AT_HAND);
         } catch (CapstanException _) {
             return read.apply(NEWEST_AT_HAND.withDeadline(CapstanClient.DEFAULT_DEADLINE));
+        }
+    }
+
+    /// The second attempt is for a busy node, and for a table that was dropped and created again.
+    Optional<Row> getNewestAtHand(String name, Bytes key) {
+        try {
+            return call(() -> table(name).get(key, NEWEST_AT_HAND));
+        } catch (KvException _) {
+            return call(() -> table(name).get(key, NEWEST_AT_HAND.withDeadline(SECOND_ATTEMPT)));
         }
     }
 

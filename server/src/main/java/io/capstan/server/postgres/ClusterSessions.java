@@ -48,6 +48,10 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
         Keyspaces keyspaces = new Keyspaces(client);
         cleanup = new StorageCleanup(engine, new ClusterStore(client, keyspaces, () -> {}));
         store = new ClusterStore(client, keyspaces, cleanup::request);
+        if (security.isPresent()) {
+            var settings = new RoleSettingsCleanup(engine, store, security.get().roles()::current);
+            security.get().access().onRolesDropped(settings::request);
+        }
     }
 
     @Override

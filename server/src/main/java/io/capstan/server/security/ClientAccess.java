@@ -6,6 +6,7 @@ import io.capstan.client.net.security.SessionSecret;
 import io.capstan.core.Bytes;
 import io.capstan.core.access.Grant;
 import io.capstan.core.access.Permissions;
+import io.capstan.core.access.RoleChange;
 import io.capstan.core.id.ClientId;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.RequestId;
@@ -49,9 +50,16 @@ public final class ClientAccess implements AccessControl {
     private final Map<NodeId, Session> sessions = new ConcurrentHashMap<>();
     private final LinkedHashMap<RequestId, Change> openChanges = new LinkedHashMap<>();
 
+    private volatile Consumer<List<String>> onRolesDropped = _ -> {};
+
     ClientAccess(RoleCache roles, AuditLog audit) {
         this.roles = roles;
         this.audit = audit;
+    }
+
+    /// `listener` learns of the roles that native clients drop through this node. It must not wait.
+    public void onRolesDropped(Consumer<List<String>> listener) {
+        onRolesDropped = listener;
     }
 
     /// Holds until the channel closes.
@@ -151,6 +159,14 @@ public final class ClientAccess implements AccessControl {
                         ? openChanges.remove(request.id())
                         : null;
         if (change == null) return;
+        if (outcome instanceof Outcome.Done
+                && change.operation() instanceof AdminOperation.ChangeRoles all
+                && change.caller().port().equals("native"))
+            onRolesDropped.accept(
+                    all.changes().stream()
+                            .filter(RoleChange.Drop.class::isInstance)
+                            .map(RoleChange::role)
+                            .toList());
         auditChange(
                 change,
                 switch (outcome) {

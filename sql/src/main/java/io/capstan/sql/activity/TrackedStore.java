@@ -55,6 +55,11 @@ public record TrackedStore(KvDatabase store, SessionActivity session) implements
     }
 
     @Override
+    public @Nullable Bytes getNewestAtHand(String keyspace, Bytes key) {
+        return store.getNewestAtHand(keyspace, key);
+    }
+
+    @Override
     public KvPage scan(KvScan scan, @Nullable Consistency level) {
         return store.scan(scan, level);
     }

@@ -25,6 +25,9 @@ final class AlterGrammar {
         if (in.accept("owner", "to")) {
             return NoEffectGrammar.owner(in, kind);
         }
+        if (kind == ObjectKind.DATABASE && in.atAny("set", "reset")) {
+            return StoredSettingGrammar.ofDatabase(in, name.name());
+        }
         return switch (kind) {
             case TABLE ->
                     new Ddl.AlterTable(
@@ -45,7 +48,9 @@ final class AlterGrammar {
                         "alter");
                 yield new Ddl.AlterSequence(name, ifExists, SequenceGrammar.options(in));
             }
-            case INDEX, VIEW, SCHEMA, DATABASE ->
+            case DATABASE ->
+                    throw in.unsupported("ALTER DATABASE other than RENAME TO, SET and RESET");
+            case INDEX, VIEW, SCHEMA ->
                     throw in.unsupported("ALTER " + kind + " other than RENAME TO");
         };
     }

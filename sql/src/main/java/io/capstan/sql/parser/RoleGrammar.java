@@ -18,9 +18,15 @@ final class RoleGrammar {
 
     static Statement statement(Tokens in) {
         String verb = in.next().syntax();
+        boolean isUser =
+                !verb.equals("grant")
+                        && !verb.equals("revoke")
+                        && in.next().syntax().equals("user");
+        if (verb.equals("alter") && StoredSettingGrammar.isAtRole(in))
+            return StoredSettingGrammar.ofRole(in);
         RoleStatement statement =
                 switch (verb) {
-                    case "create", "alter" -> define(in, verb.equals("create"));
+                    case "create", "alter" -> define(in, verb.equals("create"), isUser);
                     case "drop" -> drop(in);
                     default -> grant(in, verb.equals("grant"));
                 };
@@ -28,8 +34,8 @@ final class RoleGrammar {
         return new Command.ChangeRoles(statement);
     }
 
-    private static RoleStatement define(Tokens in, boolean creates) {
-        Boolean login = (in.next().syntax().equals("user") && creates) ? true : null;
+    private static RoleStatement define(Tokens in, boolean creates, boolean isUser) {
+        Boolean login = (isUser && creates) ? true : null;
         String name = role(in);
         Boolean superuser = null;
         String password = null;
@@ -58,7 +64,6 @@ final class RoleGrammar {
     }
 
     private static RoleStatement drop(Tokens in) {
-        in.next();
         boolean ifExists = in.accept("if", "exists");
         return new RoleStatement.Drop(in.list(RoleGrammar::role), ifExists);
     }

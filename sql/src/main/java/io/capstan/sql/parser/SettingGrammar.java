@@ -39,21 +39,22 @@ final class SettingGrammar {
     }
 
     /// Whether the current word is a setting's name, even if it is also a keyword.
-    private static boolean atAssignment(Tokens in) {
+    static boolean atAssignment(Tokens in) {
         return List.of("=", "to", ".", "from").contains(in.following().syntax());
     }
 
     private static Statement assignment(Tokens in, boolean local) {
         String name = name(in);
         in.refuse("from", "SET ... FROM CURRENT");
-        in.expectAny("=", "to");
-        return new Command.Set(
-                name,
-                in.accept("default") ? List.of() : in.list(LiteralGrammar::settingValue),
-                local);
+        return new Command.Set(name, values(in), local);
     }
 
-    private static Statement specialForm(Tokens in, boolean local) {
+    static List<String> values(Tokens in) {
+        in.expectAny("=", "to");
+        return in.accept("default") ? List.of() : in.list(LiteralGrammar::settingValue);
+    }
+
+    static Statement specialForm(Tokens in, boolean local) {
         in.refuseAny("SET", "catalog", "xml");
         if (in.accept("transaction")) {
             in.refuse("snapshot", "SET TRANSACTION SNAPSHOT");
@@ -127,7 +128,7 @@ final class SettingGrammar {
         return in.accept("all") ? null : name(in);
     }
 
-    private static String name(Tokens in) {
+    static String name(Tokens in) {
         return String.join(".", in.listAfter(NameGrammar.name(in), ".", NameGrammar::name));
     }
 }

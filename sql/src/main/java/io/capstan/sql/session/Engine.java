@@ -18,6 +18,8 @@ import io.capstan.sql.table.transaction.CatalogCache;
 import io.capstan.sql.table.transaction.Database;
 import io.capstan.sql.table.transaction.KeyspaceNames;
 import io.capstan.sql.table.transaction.StorageCleaner;
+import io.capstan.sql.table.transaction.StoredSettings;
+import java.util.List;
 import java.util.Optional;
 
 /// The SQL engine of one node. Its sessions share only the cached catalogs, and many threads may
@@ -65,8 +67,23 @@ public final class Engine {
                         policy,
                         activity,
                         directory);
+        var defaults = new ConnectionDefaults(context);
+        StoreErrors.run(() -> defaults.load(store.keyspaces()));
         directory.register(activity);
-        return new Session(context, client);
+        return new Session(context, client, defaults);
+    }
+
+    /// Removes the stored settings of roles that were dropped without SQL. Can be repeated after a
+    /// [KvException].
+    public void forgetRoles(KvDatabase store, List<String> roles, WaitLimit limit) {
+        var any =
+                new Database(
+                        store,
+                        KeyspaceNames.BUILT_IN_DATABASES.getFirst(),
+                        catalogs,
+                        limit,
+                        environment::unixMicros);
+        for (StoredSettings place : StoredSettings.all(store)) place.forgetRoles(roles, any);
     }
 
     /// Removes the rows of dropped, truncated and rewritten tables, as VACUUM does. A node calls

@@ -21,9 +21,11 @@ final class Session implements SqlSession {
     private final SessionContext context;
     private final SqlClient client;
     private final StatementRunner runner;
+    private final ConnectionDefaults defaults;
     private final Map<String, PreparedStatement> preparedStatements = new LinkedHashMap<>();
 
-    Session(SessionContext context, SqlClient client) {
+    Session(SessionContext context, SqlClient client, ConnectionDefaults defaults) {
+        this.defaults = defaults;
         this.context = context;
         this.client = client;
         this.runner = new StatementRunner(context);
@@ -44,6 +46,7 @@ final class Session implements SqlSession {
     @Override
     public List<ParsedStatement> parse(String text) {
         context.activity().begin(text);
+        defaults.beforeStatement();
         List<ParsedStatement> parsed = new ArrayList<>();
         for (Statement statement : Parser.parse(text, context.settings()::notice))
             parsed.add(new Parsed(this, statement));

@@ -49,6 +49,7 @@ final class SessionContext implements WriteContext {
     private final SessionAccess access;
     private final SessionActivity activity;
     private final SessionDirectory directory;
+    private final Optional<AccessPolicy> policy;
     private final Map<TableDefinition, WritableTable> writableTables = new LinkedHashMap<>();
     private @Nullable CatalogNamespace names;
     private @Nullable StatementWrites writes;
@@ -69,6 +70,7 @@ final class SessionContext implements WriteContext {
             SessionDirectory directory) {
         this.activity = activity;
         this.directory = directory;
+        this.policy = policy;
         this.access = new SessionAccess(policy, request.user(), this);
         this.database = database;
         this.settings = settings;
@@ -105,6 +107,11 @@ final class SessionContext implements WriteContext {
 
     TransactionState state() {
         return state;
+    }
+
+    /// Empty in an insecure cluster.
+    Optional<AccessPolicy> policy() {
+        return policy;
     }
 
     SessionActivity activity() {

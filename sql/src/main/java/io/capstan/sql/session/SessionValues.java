@@ -125,6 +125,21 @@ final class SessionValues implements FunctionContext, SystemSession {
     }
 
     @Override
+    public List<StoredSetting> storedSettings() {
+        return new StoredSettingCommands(context).all();
+    }
+
+    @Override
+    public List<StoredSetting> storedSettingsAtHand() {
+        return new StoredSettingCommands(context).atHand();
+    }
+
+    @Override
+    public boolean isSecure() {
+        return context.policy().isPresent();
+    }
+
+    @Override
     public ClusterActivity clusterActivity() {
         return context.clusterActivity();
     }

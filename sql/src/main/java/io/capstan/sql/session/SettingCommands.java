@@ -21,7 +21,7 @@ record SettingCommands(SessionContext context) {
         context.settings().set(set.name(), set.values().isEmpty() ? null : value(set), set.local());
     }
 
-    private static String value(Command.Set set) {
+    static String value(Command.Set set) {
         SettingDefinition setting = Setting.find(set.name()).orElse(null);
         if (setting == Setting.SEARCH_PATH)
             return set.values().stream().map(Identifiers::quote).collect(Collectors.joining(", "));

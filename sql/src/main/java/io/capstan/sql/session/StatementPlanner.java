@@ -29,7 +29,7 @@ record StatementPlanner(Session session, @Nullable List<SqlType> parameterTypes)
             case Query _, Dml _, Ddl _, TransactionControl.SetConstraints _ -> true;
             case Command.Execute _, Command.Explain _, Command.DeclareCursor _ -> true;
             case Command.CopyFrom _, Command.CopyTo _, Command.Vacuum _, Command.Analyze _ -> true;
-            case Command.ChangeRoles _, Command.Check _ -> true;
+            case Command.ChangeRoles _, Command.StoreSetting _, Command.Check _ -> true;
             case TransactionControl _, Command _ -> false;
         };
     }
@@ -51,6 +51,8 @@ record StatementPlanner(Session session, @Nullable List<SqlType> parameterTypes)
             case Command.Set set -> action("SET", () -> new SettingCommands(context).set(set));
             case Command.Reset reset ->
                     action("RESET", () -> new SettingCommands(context).reset(reset.name()));
+            case Command.StoreSetting store ->
+                    action(store.tag(), () -> new StoredSettingCommands(context).run(store));
             case Command.Show show -> new SettingCommands(context).show(show.name());
             case Command.Discard discard ->
                     action("DISCARD " + discard.target(), () -> discard(discard.target()));
@@ -129,6 +131,8 @@ record StatementPlanner(Session session, @Nullable List<SqlType> parameterTypes)
         context.state().requireNoBlock(statement.command());
         context.forbidRepetition();
         change.run();
+        if (statement instanceof RoleStatement.Drop drop)
+            new StoredSettingCommands(context).forgetRoles(drop.names());
     }
 
     private Plan explain(Command.Explain explain) {

@@ -38,6 +38,10 @@ public interface KvDatabase {
     /// Reads a row outside transactions; null if it is absent.
     @Nullable Bytes get(String keyspace, Bytes key, @Nullable Consistency level);
 
+    /// Reads the newest value, or that of any replica if no leader answers at once. Fails with
+    /// `UNAVAILABLE` within seconds if no replica does.
+    @Nullable Bytes getNewestAtHand(String keyspace, Bytes key);
+
     KvPage scan(KvScan scan, @Nullable Consistency level);
 
     void put(String keyspace, Bytes key, Bytes value, @Nullable Consistency level);

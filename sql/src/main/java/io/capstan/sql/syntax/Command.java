@@ -14,6 +14,19 @@ public sealed interface Command extends Statement {
     /// RESET; null for ALL.
     record Reset(@Nullable String name) implements Command {}
 
+    /// ALTER DATABASE or ALTER ROLE with a [Set] or [Reset] for later sessions.
+    ///
+    /// @param role null for all roles, empty for the session's user
+    /// @param database null for all databases
+    /// @param fromCurrent whether the [Set] takes the session's value
+    record StoreSetting(
+            String tag,
+            @Nullable String role,
+            @Nullable String database,
+            Command change,
+            boolean fromCurrent)
+            implements Command {}
+
     /// SHOW; null for ALL.
     record Show(@Nullable String name) implements Command {}
 

@@ -17,9 +17,6 @@ final class EmptyTables {
               oid oid, conname name, connamespace oid, conowner oid, conforencoding int4,
               contoencoding int4, conproc regproc, condefault bool
 
-            pg_db_role_setting 2964
-              setdatabase oid, setrole oid, setconfig _text
-
             pg_default_acl 826
               oid oid, defaclrole oid, defaclnamespace oid, defaclobjtype char, defaclacl _aclitem
 

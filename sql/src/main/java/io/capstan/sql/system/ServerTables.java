@@ -13,10 +13,18 @@ import static io.capstan.sql.type.SqlType.TIMESTAMPTZ;
 import static io.capstan.sql.type.SqlType.XID;
 
 import io.capstan.core.access.Grant;
+import io.capstan.core.access.Role;
 import io.capstan.core.access.Roles;
 import io.capstan.sql.system.SystemSession.Setting;
+import io.capstan.sql.system.SystemSession.StoredSetting;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// The tables of `pg_catalog` about databases, roles, settings and storage.
 final class ServerTables {
@@ -31,13 +39,15 @@ final class ServerTables {
                 pgRoles(),
                 pgUser(),
                 pgSettings(),
+                pgDbRoleSetting(),
                 pgTablespace(),
                 pgAm(),
                 ActivityView.table(),
                 LocksView.table());
     }
 
-    /// Databases are known by name only, so the oid is derived from the name.
+    /// Databases are known by name only, so the oid is derived from the name. The empty name, which
+    /// stands for all databases or roles, gets 0.
     static int databaseOid(String name) {
         return name.hashCode() & Integer.MAX_VALUE;
     }
@@ -69,17 +79,53 @@ final class ServerTables {
     }
 
     /// Objects have no owners, so the session's user appears as the owner of all.
-    private record RoleRow(long oid, String name, boolean canLogIn, boolean isAdministrator) {}
+    private record RoleRow(
+            long oid,
+            String name,
+            boolean canLogIn,
+            boolean isAdministrator,
+            @Nullable List<String> settings) {}
 
     private static Stream<RoleRow> roles(CatalogObjects objects) {
+        List<StoredSetting> stored = objects.session().storedSettingsAtHand();
         Roles roles = objects.session().roles();
-        return roles.all().stream()
-                .map(role ->
+        SortedSet<String> names = new TreeSet<>();
+        roles.all().forEach(role -> names.add(role.name()));
+        // Every name is a user of an insecure cluster, and psql's \drds looks these up here.
+        if (!objects.session().isSecure()) stored.forEach(setting -> names.add(setting.role()));
+        names.remove("");
+        Map<Scope, List<String>> settings = byScope(stored);
+        return names.stream()
+                .map(name ->
                         new RoleRow(
-                                roleOid(objects, role.name()),
-                                role.name(),
-                                role.canLogIn(),
-                                roles.permissions(role.name()).include(Grant.EVERYTHING)));
+                                roleOid(objects, name),
+                                name,
+                                roles.find(name).map(Role::canLogIn).orElse(true),
+                                roles.find(name).isEmpty()
+                                        || roles.permissions(name).include(Grant.EVERYTHING),
+                                settings.get(new Scope("", name))));
+    }
+
+    private record Scope(String database, String role) {}
+
+    private static Map<Scope, List<String>> byScope(List<StoredSetting> settings) {
+        Map<Scope, List<String>> groups = new LinkedHashMap<>();
+        for (StoredSetting setting : settings)
+            groups.computeIfAbsent(
+                            new Scope(setting.database(), setting.role()), _ -> new ArrayList<>())
+                    .add(setting.assignment());
+        return groups;
+    }
+
+    private static SystemTable<?> pgDbRoleSetting() {
+        return inPgCatalog(
+                        "pg_db_role_setting",
+                        2964,
+                        objects -> byScope(objects.session().storedSettings()).entrySet().stream())
+                .column("setdatabase", OID, row -> databaseOid(row.getKey().database()))
+                .lookup("setrole", OID, (objects, row) -> roleOid(objects, row.getKey().role()))
+                .column("setconfig", TEXT.array(), Map.Entry::getValue)
+                .build();
     }
 
     private static SystemTable<?> pgRoles() {
@@ -95,7 +141,7 @@ final class ServerTables {
                 .constant("rolpassword", TEXT, "********")
                 .nulls(TIMESTAMPTZ, "rolvaliduntil")
                 .flags(false, "rolbypassrls")
-                .nulls(TEXT.array(), "rolconfig")
+                .column("rolconfig", TEXT.array(), RoleRow::settings)
                 .column("oid", OID, RoleRow::oid)
                 .build();
     }
@@ -109,7 +155,7 @@ final class ServerTables {
                 .flags(false, "userepl", "usebypassrls")
                 .constant("passwd", TEXT, "********")
                 .nulls(TIMESTAMPTZ, "valuntil")
-                .nulls(TEXT.array(), "useconfig")
+                .column("useconfig", TEXT.array(), RoleRow::settings)
                 .build();
     }
 

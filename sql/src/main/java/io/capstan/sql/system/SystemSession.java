@@ -13,6 +13,9 @@ public interface SystemSession {
     /// A row of `pg_settings`.
     record Setting(String name, String value, String description) {}
 
+    /// What ALTER DATABASE or ALTER ROLE has stored, as `name=value`. An empty name stands for all.
+    record StoredSetting(String database, String role, String assignment) {}
+
     /// The catalog as the running statement sees it.
     Catalog catalog();
 
@@ -25,6 +28,8 @@ public interface SystemSession {
 
     Roles roles();
 
+    boolean isSecure();
+
     /// Whether the role has the privilege on a schema or relation.
     boolean has(String role, Privilege privilege, CatalogEntry entry);
 
@@ -34,6 +39,11 @@ public interface SystemSession {
     List<String> databases();
 
     List<Setting> settings();
+
+    List<StoredSetting> storedSettings();
+
+    /// Those that `pg_roles` needs, as far as they can be read at once.
+    List<StoredSetting> storedSettingsAtHand();
 
     FunctionCatalog functionCatalog();
 }

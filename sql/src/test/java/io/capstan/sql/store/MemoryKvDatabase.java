@@ -110,6 +110,11 @@ public final class MemoryKvDatabase implements KvDatabase {
     }
 
     @Override
+    public @Nullable Bytes getNewestAtHand(String keyspace, Bytes key) {
+        return get(keyspace, key, null);
+    }
+
+    @Override
     public synchronized KvPage scan(KvScan scan, @Nullable Consistency level) {
         roundTrips++;
         return page(scan, time);

@@ -200,6 +200,10 @@ public enum Setting implements SettingDefinition {
         return description;
     }
 
+    boolean isReadOnly() {
+        return type.equals(READ_ONLY);
+    }
+
     @Override
     public String normalize(String value) {
         return type.normalize(this, value);

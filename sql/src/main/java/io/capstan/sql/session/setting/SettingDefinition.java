@@ -23,6 +23,13 @@ public sealed interface SettingDefinition permits Setting, TuningSetting {
                 value);
     }
 
+    default SqlException cannotChange() {
+        return SqlErrors.of(
+                SqlState.CANT_CHANGE_RUNTIME_PARAM,
+                "parameter \"%s\" cannot be changed",
+                sqlName());
+    }
+
     default SqlException unsupported(String value) {
         return SqlException.unsupported(sqlName() + " = '" + value + "'").withDetail(description());
     }

@@ -39,10 +39,7 @@ interface SettingType {
 
     SettingType READ_ONLY =
             (setting, _) -> {
-                throw SqlErrors.of(
-                        SqlState.CANT_CHANGE_RUNTIME_PARAM,
-                        "parameter \"%s\" cannot be changed",
-                        setting.sqlName());
+                throw setting.cannotChange();
             };
 
     SettingType FLOAT_DIGITS =

@@ -11,7 +11,9 @@ import io.capstan.sql.store.Isolation;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +37,8 @@ public final class Settings {
     private final SessionActivity activity;
     private final String user;
     private final BooleanSupplier isAdministrator;
-    private final Snapshot atConnection;
+    private final Set<String> chosenByClient;
+    private Snapshot atConnection;
     private Snapshot atTransactionStart;
     private Snapshot current;
     private boolean modesFixed;
@@ -51,8 +54,10 @@ public final class Settings {
         this.isAdministrator = isAdministrator;
         Map<String, String> values = new TreeMap<>();
         request.settings()
-                .forEach((name, value) -> values.put(canonicalName(name), normalize(name, value)));
+                .forEach((name, value) ->
+                        values.put(canonicalName(name), normalize(name, value, user)));
         values.put(Setting.SESSION_AUTHORIZATION.sqlName(), request.user());
+        chosenByClient = values.keySet();
         atConnection = snapshotOf(values, values);
         atTransactionStart = atConnection;
         current = atConnection;
@@ -119,9 +124,10 @@ public final class Settings {
     public void set(String name, @Nullable String value, boolean local) {
         String key = canonicalName(name);
         SettingDefinition setting = Setting.find(name).orElse(null);
+        if (setting instanceof Setting known && known.isReadOnly()) throw known.cannotChange();
         String normalized =
                 value != null
-                        ? normalize(name, value)
+                        ? normalize(name, value, user)
                         : atConnection
                                 .session()
                                 .getOrDefault(key, setting == null ? "" : setting.initialValue());
@@ -137,6 +143,30 @@ public final class Settings {
                                 ? current.session()
                                 : with(current.session(), key, normalized),
                         with(current.effective(), key, normalized)));
+    }
+
+    /// Throws unless new sessions of `role` can start with this value. Empty is every role.
+    public static void requireStorable(String name, String value, String role) {
+        SettingDefinition setting = Setting.find(name).orElse(null);
+        if (setting == Setting.TRANSACTION_ISOLATION || setting == Setting.TRANSACTION_READ_ONLY)
+            throw SqlException.unsupported("a stored value of " + name)
+                    .withHint("Set default_" + name + ".");
+        var _ = normalize(name, value, role);
+    }
+
+    /// Changes what RESET returns to, and the present value unless SET has changed that. The
+    /// parameters of the client's connection take precedence. Only between transactions.
+    public void setDefault(String name, String value) {
+        String key = canonicalName(name);
+        if (chosenByClient.contains(key)) return;
+        String normalized = normalize(name, value, user);
+        Map<String, String> defaults = with(atConnection.session(), key, normalized);
+        if (Objects.equals(current.session().get(key), atConnection.session().get(key))) {
+            Map<String, String> values = with(current.session(), key, normalized);
+            restore(snapshotOf(values, values));
+            atTransactionStart = current;
+        }
+        atConnection = snapshotOf(defaults, defaults);
     }
 
     /// Resets everything but the modes of the running transaction.
@@ -198,7 +228,7 @@ public final class Settings {
                 session, effective, ParsedSettings.of(setting -> valueIn(effective, setting)));
     }
 
-    private String normalize(String name, String value) {
+    private static String normalize(String name, String value, String user) {
         if (name.length() + value.length() > MAX_SETTING_CHARACTERS)
             throw SqlErrors.of(
                     SqlState.CONFIGURATION_LIMIT_EXCEEDED,

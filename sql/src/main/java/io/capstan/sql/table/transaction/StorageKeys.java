@@ -12,6 +12,7 @@ public final class StorageKeys {
     public static final Bytes CATALOG_ENTRIES = internal('e');
     public static final Bytes NEXT_ID = internal('i');
     public static final Bytes GARBAGE = internal('g');
+    static final Bytes SETTINGS = internal('p');
     private static final Bytes TABLE_VERSIONS = internal('t');
     private static final Bytes SEQUENCE_COUNTERS = internal('s');
 

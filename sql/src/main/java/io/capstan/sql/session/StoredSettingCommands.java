@@ -1,0 +1,166 @@
+package io.capstan.sql.session;
+
+import io.capstan.core.access.Grant;
+import io.capstan.core.access.Privilege;
+import io.capstan.sql.access.AccessPolicy;
+import io.capstan.sql.error.Notice;
+import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.session.setting.Settings;
+import io.capstan.sql.store.KvDatabase;
+import io.capstan.sql.store.KvException;
+import io.capstan.sql.syntax.Command;
+import io.capstan.sql.system.SystemSession.StoredSetting;
+import io.capstan.sql.table.transaction.KeyspaceNames;
+import io.capstan.sql.table.transaction.StoredSettings;
+import io.capstan.sql.table.transaction.StoredSettings.Entry;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// SET and RESET within ALTER DATABASE and ALTER ROLE. They are part of the transaction, and apply
+/// to sessions that connect after its commit.
+record StoredSettingCommands(SessionContext context) {
+    private static final String ALL_ROLES = "";
+
+    void run(Command.StoreSetting command) {
+        context.requireReadWrite(command.tag());
+        String role = role(command);
+        String database = command.database();
+        var place = new StoredSettings(database);
+        boolean exists = place.existsIn(store().keyspaces());
+        if (!exists && database != null && !KeyspaceNames.BUILT_IN_DATABASES.contains(database))
+            throw SqlErrors.of(
+                    SqlState.INVALID_CATALOG_NAME, "database \"%s\" does not exist", database);
+        context.policy().ifPresent(policy -> requireAccess(policy, role, database));
+        String name = name(command);
+        String value = name == null ? null : value(command, name, role);
+        if (!exists && value == null) return;
+        if (!exists) place.create(store());
+        context.policy()
+                .ifPresent(policy ->
+                        policy.auditSchemaChange(describe(role, database, name, value != null)));
+        place.change(context.transaction(), edit(role, name, value));
+    }
+
+    private String role(Command.StoreSetting command) {
+        if (command.role() == null) return ALL_ROLES;
+        return command.role().isEmpty() ? context.activity().user() : command.role();
+    }
+
+    /// Users choose their own settings, and a database's administrators those of the database.
+    private void requireAccess(AccessPolicy policy, String role, @Nullable String database) {
+        if (role.equals(context.activity().user())) return;
+        policy.require(
+                role.equals(ALL_ROLES) && database != null
+                        ? Grant.on(Privilege.ADMINISTER, Grant.sqlName(database) + "/*")
+                        : Grant.EVERYTHING);
+        if (!role.equals(ALL_ROLES) && policy.roles().find(role).isEmpty())
+            throw SqlErrors.of(SqlState.UNDEFINED_OBJECT, "role \"%s\" does not exist", role);
+    }
+
+    /// Null for RESET ALL.
+    private static @Nullable String name(Command.StoreSetting command) {
+        String name =
+                command.change() instanceof Command.Set set
+                        ? set.name()
+                        : ((Command.Reset) command.change()).name();
+        return name == null ? null : Settings.canonicalName(name);
+    }
+
+    /// Null to reset the setting.
+    private @Nullable String value(Command.StoreSetting command, String name, String role) {
+        if (!(command.change() instanceof Command.Set set)) return null;
+        if (set.values().isEmpty() && !command.fromCurrent()) return null;
+        String value =
+                command.fromCurrent() ? context.settings().get(name) : SettingCommands.value(set);
+        Settings.requireStorable(name, value, role);
+        return value;
+    }
+
+    private static Consumer<List<Entry>> edit(
+            String role, @Nullable String name, @Nullable String value) {
+        return entries -> {
+            if (name == null || value == null) {
+                entries.removeIf(entry ->
+                        entry.role().equals(role) && (name == null || entry.name().equals(name)));
+                return;
+            }
+            var changed = new Entry(role, name, value);
+            entries.replaceAll(
+                    old -> old.role().equals(role) && old.name().equals(name) ? changed : old);
+            if (!entries.contains(changed)) entries.add(changed);
+        };
+    }
+
+    /// Without the value, which may be an application's secret.
+    private static String describe(
+            String role, @Nullable String database, @Nullable String name, boolean sets) {
+        String target =
+                role.equals(ALL_ROLES) && database != null
+                        ? "DATABASE " + database
+                        : "ROLE "
+                                + (role.equals(ALL_ROLES) ? "ALL" : role)
+                                + (database == null ? "" : " IN DATABASE " + database);
+        return "ALTER " + target + (sets ? " SET " : " RESET ") + Objects.toString(name, "ALL");
+    }
+
+    /// After DROP ROLE, so that a later role of the same name starts without settings.
+    void forgetRoles(List<String> roles) {
+        for (StoredSettings place : StoredSettings.all(store())) {
+            try {
+                place.forgetRoles(roles, context.database());
+            } catch (KvException failure) {
+                String message =
+                        "settings of the dropped role may remain in table " + place.keyspace();
+                context.settings()
+                        .notice(
+                                Notice.warning(SqlState.WARNING, message)
+                                        .withDetail(String.valueOf(failure.getMessage()))
+                                        .withHint("Run DROP ROLE IF EXISTS again later."));
+            }
+        }
+    }
+
+    /// As the transaction sees them.
+    List<StoredSetting> all() {
+        return list(_ -> true, place -> place.read(context.transaction()));
+    }
+
+    /// For `pg_roles`, which must not fail because some database is down. A secure cluster knows
+    /// its roles, so only their settings for all databases are of interest.
+    List<StoredSetting> atHand() {
+        return list(
+                place -> place.database() == null || context.policy().isEmpty(),
+                place -> {
+                    try {
+                        return place.readAtHand(store());
+                    } catch (KvException _) {
+                        return List.of();
+                    }
+                });
+    }
+
+    private List<StoredSetting> list(
+            Predicate<StoredSettings> wanted, Function<StoredSettings, List<Entry>> read) {
+        List<StoredSetting> all = new ArrayList<>();
+        for (StoredSettings place : StoredSettings.all(store())) {
+            if (!wanted.test(place)) continue;
+            for (Entry entry : read.apply(place))
+                all.add(
+                        new StoredSetting(
+                                Objects.toString(place.database(), ""),
+                                entry.role(),
+                                entry.name() + "=" + entry.value()));
+        }
+        return all;
+    }
+
+    private KvDatabase store() {
+        return context.database().store();
+    }
+}
