@@ -127,6 +127,12 @@ record Coercions(Namespace namespace, ParameterTypes parameters, SlotAllocator s
                 operator, arguments(operator, List.of(left, right)), Call.Notation.OPERATOR);
     }
 
+    Call function(String name, Operand... operands) {
+        List<Operand> all = List.of(operands);
+        ResolvedCall function = namespace.functions().function(name, Operand.types(all));
+        return new Call(function, arguments(function, all), Call.Notation.FUNCTION);
+    }
+
     Call prefixOperator(String symbol, Operand operand) {
         ResolvedCall operator = namespace.functions().prefixOperator(symbol, operand.type());
         return new Call(operator, arguments(operator, List.of(operand)), Call.Notation.OPERATOR);

@@ -6,9 +6,11 @@ import io.capstan.sql.error.SqlState;
 import io.capstan.sql.expression.Composite;
 import io.capstan.sql.expression.Constant;
 import io.capstan.sql.expression.Expression;
+import io.capstan.sql.function.json.JsonAccess;
 import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.syntax.Exprs;
 import io.capstan.sql.type.CastContext;
+import io.capstan.sql.type.Casts;
 import io.capstan.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
@@ -168,12 +170,34 @@ record CompositeBinder(ExpressionBinder binder) {
                                 "jsonb subscript does not support slices")
                         .at(Exprs.start(Exprs.children(step).getLast()));
             }
-            result =
-                    result.with(
-                            binder.coercions()
-                                    .operator("->", result, binder.operand(subscript.index())));
+            result = result.with(jsonStep(result, binder.operand(subscript.index())));
         }
         return result.value();
+    }
+
+    /// A subscript is a step of a path: `1` and `'1'` both mean a key in an object and an index in
+    /// an array. Table definitions store the result, so it uses only operators that all releases
+    /// read alike; and `->` where that is the same, so that it matches an index on `j -> 'key'`.
+    private Expression jsonStep(Operand document, Operand step) {
+        Coercions coercions = binder.coercions();
+        if (step.value() instanceof Constant(String key, SqlType type)
+                && type.isUnknown()
+                && JsonAccess.asIndex(key).isEmpty()) {
+            return coercions.operator("->", document, step);
+        }
+        if (!Casts.isImplicit(step.type(), SqlType.TEXT)
+                && !Casts.isImplicit(step.type(), SqlType.INT4)) {
+            throw SqlErrors.of(
+                            SqlState.DATATYPE_MISMATCH,
+                            "subscript type %s is not supported",
+                            step.type().displayName())
+                    .withHint("jsonb subscript must be coercible to either integer or text.")
+                    .at(step.position());
+        }
+        var path =
+                new Composite.NewArray(
+                        List.of(coercions.explicit(step, SqlType.TEXT)), SqlType.TEXT.array());
+        return coercions.operator("#>", document, step.with(path));
     }
 
     static SqlException cannotSubscript(SqlType type) {

@@ -143,6 +143,9 @@ record WindowBinder(ExpressionBinder binder) {
         Coercions coercions = binder.coercions();
         SqlType keyType = order.value().type();
         Operand offset = written.with(coercions.implicit(written, offsetType(keyType, written)));
+        if (keyType.is(SqlType.TIME)) {
+            offset = withoutDays(offset);
+        }
         Operand key =
                 written.with(
                         coercions.implicit(written.with(order.value()), arithmeticType(keyType)));
@@ -150,7 +153,18 @@ record WindowBinder(ExpressionBinder binder) {
         Call negative =
                 coercions.operator("<", offset, written.with(new Constant("0", SqlType.UNKNOWN)));
         return new WindowFrame.Bound.Distance(
-                order.withValue(coercions.implicit(key, limit.type())), limit, negative);
+                order.withValue(coercions.implicit(key, limit.type())),
+                offset.value(),
+                preceding,
+                limit,
+                negative);
+    }
+
+    /// A time of day ignores the days and months of an interval.
+    private Operand withoutDays(Operand interval) {
+        var day = interval.with(new Constant("day", SqlType.TEXT));
+        Operand days = interval.with(binder.coercions().function("date_trunc", day, interval));
+        return interval.with(binder.coercions().operator("-", interval, days));
     }
 
     /// A type in which adding the offset neither overflows nor wraps around midnight.

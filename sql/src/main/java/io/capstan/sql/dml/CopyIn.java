@@ -5,10 +5,7 @@ import io.capstan.sql.api.ResultColumn;
 import io.capstan.sql.api.SqlClient;
 import io.capstan.sql.copy.CopyOptions;
 import io.capstan.sql.copy.CopyReader;
-import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
-import io.capstan.sql.error.SqlState;
-import io.capstan.sql.schema.ColumnDefault;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.syntax.Command;
 import io.capstan.sql.syntax.Name;
@@ -47,16 +44,10 @@ public final class CopyIn {
                 copy.columns().stream()
                         .map(column -> new Name(column, SqlException.NO_POSITION))
                         .toList();
-        for (int position : TargetColumns.positions(table.definition(), names)) {
-            TableColumn column = table.definition().columns().get(position);
-            if (column.defaultValue() instanceof ColumnDefault.Generated) {
-                if (names.isEmpty()) continue;
-                throw SqlErrors.of(
-                        SqlState.INVALID_COLUMN_REFERENCE,
-                        "column \"%s\" is a generated column",
-                        column.name());
-            }
-            positions.add(position);
+        // Unlike COPY TO, this cannot take a column twice.
+        var _ = TargetColumns.positions(table.definition(), names);
+        for (TableColumn column : CopyColumns.of(table.definition(), copy.columns())) {
+            positions.add(table.definition().position(column.number()));
             columns.add(
                     new ResultColumn(
                             column.name(), column.type(), table.stored().oid(), column.number()));

@@ -27,11 +27,17 @@ public record WindowFrame(Window.Unit unit, Bound start, Bound end, Window.Exclu
         /// A number of rows or peer groups away.
         record Count(Expression offset, boolean preceding) implements Bound {}
 
-        /// Where the sort key passes `limit`, which is the current row's key plus or minus an
-        /// offset.
+        /// Where the sort key passes `limit`, which is the current row's key plus or minus
+        /// `offset`.
         ///
         /// @param negative whether the offset is below zero
-        record Distance(Ordering key, Expression limit, Expression negative) implements Bound {}
+        record Distance(
+                Ordering key,
+                Expression offset,
+                boolean preceding,
+                Expression limit,
+                Expression negative)
+                implements Bound {}
     }
 
     void checkOffsets(Execution execution) {
@@ -47,7 +53,11 @@ public record WindowFrame(Window.Unit unit, Bound start, Bound end, Window.Exclu
                             count.offset().evaluate(execution) instanceof Long offset
                                     ? offset < 0
                                     : null;
-                    case Bound.Distance distance -> distance.negative().evaluate(execution);
+                    case Bound.Distance distance ->
+                            distance.offset().evaluate(execution) instanceof Double offset
+                                            && offset.isNaN()
+                                    ? Boolean.TRUE
+                                    : distance.negative().evaluate(execution);
                 };
         if (negative == null) {
             throw new SqlException(SqlState.NULL_VALUE_NOT_ALLOWED, name + " must not be null");

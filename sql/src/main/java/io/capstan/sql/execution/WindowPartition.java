@@ -74,8 +74,23 @@ final class WindowPartition {
                         frame.unit(), row, (count.preceding() ? -offset : offset) + (end ? 1 : 0));
             }
             case WindowFrame.Bound.Distance distance ->
-                    search(distance.key(), evaluate(distance.limit(), row), end);
+                    search(distance.key(), limit(distance, row, end), end);
         };
+    }
+
+    /// Unlike the operators, this may overflow to infinity. And an infinite distance back from
+    /// infinity reaches every number, where the operators give NaN.
+    private @Nullable Object limit(WindowFrame.Bound.Distance distance, int row, boolean end) {
+        if (!(evaluate(distance.key().value(), row) instanceof Double key
+                && distance.offset().evaluate(execution) instanceof Double offset)) {
+            return distance.limit().evaluate(execution);
+        }
+        boolean descending = distance.key().descending();
+        double limit = distance.preceding() == descending ? key + offset : key - offset;
+        if (key.isNaN() || !Double.isNaN(limit)) {
+            return limit;
+        }
+        return end == descending ? Double.NEGATIVE_INFINITY : Double.POSITIVE_INFINITY;
     }
 
     private int move(Window.Unit unit, int row, long steps) {

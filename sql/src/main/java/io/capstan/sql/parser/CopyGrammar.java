@@ -29,7 +29,7 @@ final class CopyGrammar {
         in.refuse("where", "COPY ... WHERE");
         return from
                 ? new Command.CopyFrom(table, columns, List.copyOf(options))
-                : new Command.CopyTo(SelectGrammar.columnsOf(table, columns), List.copyOf(options));
+                : new Command.CopyTableTo(table, columns, List.copyOf(options));
     }
 
     private static List<Option> clientAndOptions(Tokens in) {

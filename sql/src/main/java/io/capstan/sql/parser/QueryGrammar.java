@@ -1,5 +1,8 @@
 package io.capstan.sql.parser;
 
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.syntax.Expr;
+import io.capstan.sql.syntax.QualifiedName;
 import io.capstan.sql.syntax.Query;
 import io.capstan.sql.syntax.Statement;
 import io.capstan.sql.syntax.With;
@@ -90,7 +93,8 @@ final class QueryGrammar {
                             in.list(_ -> in.parenthesized(ExpressionGrammar::expressions))));
         }
         if (in.accept("table")) {
-            return SelectGrammar.columnsOf(NameGrammar.table(in), List.of());
+            QualifiedName table = NameGrammar.table(in);
+            return Query.from(table, List.of(new Expr.Star(List.of(), SqlException.NO_POSITION)));
         }
         return Query.of(SelectGrammar.select(in));
     }

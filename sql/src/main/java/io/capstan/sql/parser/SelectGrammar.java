@@ -3,7 +3,6 @@ package io.capstan.sql.parser;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.syntax.FromItem;
-import io.capstan.sql.syntax.QualifiedName;
 import io.capstan.sql.syntax.Query;
 import io.capstan.sql.syntax.SelectItem;
 import io.capstan.sql.syntax.Window;
@@ -68,22 +67,6 @@ final class SelectGrammar {
                     true;
             default -> token.kind() == Token.Kind.END;
         };
-    }
-
-    /// Builds `SELECT columns FROM table`, with `*` for no columns.
-    static Query columnsOf(QualifiedName table, List<String> columns) {
-        int position = SqlException.NO_POSITION;
-        List<SelectItem> items =
-                columns.isEmpty()
-                        ? List.of(
-                                new SelectItem(new Expr.Star(List.of(), position), null, position))
-                        : columns.stream()
-                                .map(name -> new Expr.ColumnRef(List.of(), name, position))
-                                .map(column -> new SelectItem(column, null, position))
-                                .toList();
-        List<FromItem> from = List.of(new FromItem.Table(table, null));
-        return Query.of(
-                new Query.Select(false, List.of(), items, from, null, List.of(), null, List.of()));
     }
 
     private static List<Expr> groupBy(Tokens in) {

@@ -18,6 +18,7 @@ import io.capstan.sql.expression.SlotList;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// Stacks the operators of one SELECT on its FROM clause: grouping, windows, set-returning
@@ -56,12 +57,12 @@ final class SelectPlanner {
                                         where,
                                         servesOuterGoal ? outerGoal : ownGoal));
 
-        Operator rows = expandSets(addWindows(group(from.operator())), query.setCalls());
+        Operator rows = addWindows(group(from.operator()));
         boolean needsSort = !query.order().isEmpty() && !(keepsOrder && from.sorted());
         LogicalQuery.Deduplication distinct = query.distinct();
         rows =
                 distinct == null
-                        ? sortAndLock(rows, needsSort, where)
+                        ? sortAndLock(expandSets(rows, query.setCalls()), needsSort, where)
                         : sortDistinct(rows, needsSort, distinct);
         if (query.limit() != null) {
             rows = new Limit(rows, query.limit());
@@ -166,13 +167,53 @@ final class SelectPlanner {
 
     private Operator sortDistinct(
             Operator input, boolean needsSort, LogicalQuery.Deduplication distinct) {
-        Operator rows = compute(input, query.outputs());
+        if (distinct.on() && !query.order().isEmpty()) {
+            var keys = new BitSet();
+            distinct.keys().forEach(key -> key.addSlotsTo(keys));
+            query.order().forEach(key -> key.value().addSlotsTo(keys));
+            if (!keys.intersects(setResults())) {
+                return distinctBeforeSets(input, needsSort, distinct, keys);
+            }
+        }
+        Operator rows = compute(expandSets(input, query.setCalls()), query.outputs());
         if (distinct.on()) {
             return new Distinct(
                     needsSort ? sort(rows, false) : rows, distinct.keys(), slots.allocate());
         }
         rows = new Distinct(rows, distinct.keys(), slots.allocate());
         return needsSort ? sort(rows, true) : rows;
+    }
+
+    /// With ORDER BY, set-returning and volatile functions that are no keys run only for the rows
+    /// that DISTINCT ON keeps. So `DISTINCT ON (shop) unnest(items) ... ORDER BY shop, day DESC`
+    /// gives all items of each shop's last day, and not just the first of them.
+    private Operator distinctBeforeSets(
+            Operator input, boolean needsSort, LogicalQuery.Deduplication distinct, BitSet keys) {
+        BitSet setResults = setResults();
+        Predicate<Compute.Output> isEarly =
+                output ->
+                        keys.get(output.slot())
+                                || !(setResults.get(output.slot())
+                                        || Expressions.isVolatile(output.value()));
+        Operator rows = compute(input, query.outputs().stream().filter(isEarly).toList());
+        rows =
+                new Distinct(
+                        needsSort ? sort(rows, false) : rows, distinct.keys(), slots.allocate());
+        return compute(
+                expandSets(rows, query.setCalls()),
+                query.outputs().stream().filter(isEarly.negate()).toList());
+    }
+
+    /// The slots of the set-returning calls, and of the outputs that read them.
+    private BitSet setResults() {
+        var results = new BitSet();
+        query.setCalls().forEach(level -> level.forEach(call -> results.set(call.slot())));
+        for (Compute.Output output : query.outputs()) {
+            if (Expressions.slots(output.value()).intersects(results)) {
+                results.set(output.slot());
+            }
+        }
+        return results;
     }
 
     private Operator sort(Operator input, boolean everyRowReachesLimit) {

@@ -3,13 +3,19 @@ package io.capstan.sql.session;
 import io.capstan.sql.api.ResultColumn;
 import io.capstan.sql.copy.CopyOptions;
 import io.capstan.sql.copy.CopyWriter;
+import io.capstan.sql.dml.CopyColumns;
 import io.capstan.sql.dml.CopyIn;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.syntax.Command;
+import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.syntax.Option;
+import io.capstan.sql.syntax.Query;
+import io.capstan.sql.table.StoredTable;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// COPY in both directions. Once data flows, the statement is not repeated.
@@ -19,6 +25,26 @@ record CopyCommands(Session session) {
         var load = new CopyIn(copy, session.context());
         session.context().forbidRepetition();
         return StatementResult.of("COPY " + load.run(session.client()));
+    }
+
+    /// A table is copied without its generated columns, so that COPY FROM can load the result.
+    Command.CopyTo asQuery(Command.CopyTableTo copy) {
+        int position = SqlException.NO_POSITION;
+        Function<String, Expr> column = name -> new Expr.ColumnRef(List.of(), name, position);
+        List<Expr> values;
+        if (session.context()
+                        .names()
+                        .relation(copy.table().schema(), copy.table().name())
+                        .orElse(null)
+                instanceof StoredTable table)
+            values =
+                    CopyColumns.of(table.definition(), copy.columns()).stream()
+                            .map(TableColumn::name)
+                            .map(column)
+                            .toList();
+        else if (copy.columns().isEmpty()) values = List.of(new Expr.Star(List.of(), position));
+        else values = copy.columns().stream().map(column).toList();
+        return new Command.CopyTo(Query.from(copy.table(), values), copy.options());
     }
 
     Plan planCopyOut(RowPlan source, List<Option> written) {

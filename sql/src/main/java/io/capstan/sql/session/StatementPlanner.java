@@ -27,6 +27,7 @@ record StatementPlanner(Session session, @Nullable List<SqlType> parameterTypes)
     static boolean needsStore(Statement statement) {
         return switch (statement) {
             case Query _, Dml _, Ddl _, TransactionControl.SetConstraints _ -> true;
+            case Command.CopyTableTo _ -> true;
             case Command.Execute _, Command.Explain _, Command.DeclareCursor _ -> true;
             case Command.CopyFrom _, Command.CopyTo _, Command.Vacuum _, Command.Analyze _ -> true;
             case Command.ChangeRoles _, Command.StoreSetting _, Command.Check _ -> true;
@@ -68,6 +69,7 @@ record StatementPlanner(Session session, @Nullable List<SqlType> parameterTypes)
             case Command.CopyFrom copy -> _ -> new CopyCommands(session).copyIn(copy);
             case Command.CopyTo copy ->
                     new CopyCommands(session).planCopyOut(rowPlan(copy.source()), copy.options());
+            case Command.CopyTableTo copy -> planCommand(new CopyCommands(session).asQuery(copy));
             case Command.Vacuum vacuum ->
                     action("VACUUM", () -> new VacuumCommands(context).vacuum(vacuum));
             case Command.Check check -> new CheckCommand(context, check);

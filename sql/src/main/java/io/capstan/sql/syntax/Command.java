@@ -50,8 +50,12 @@ public sealed interface Command extends Statement {
     record CopyFrom(QualifiedName table, List<String> columns, List<Option> options)
             implements Command {}
 
-    /// COPY ... TO STDOUT of a [Query] or [Dml]. `COPY t (a, b)` is `SELECT a, b FROM t`.
+    /// COPY ... TO STDOUT of a [Query] or [Dml].
     record CopyTo(Statement source, List<Option> options) implements Command {}
+
+    /// COPY ... TO STDOUT of a table. `columns` is empty if the statement names none.
+    record CopyTableTo(QualifiedName table, List<String> columns, List<Option> options)
+            implements Command {}
 
     /// VACUUM.
     record Vacuum(List<QualifiedName> tables, List<Option> options) implements Command {}

@@ -14,6 +14,16 @@ public record Query(
         boolean withTies,
         List<Locking> locking)
         implements Statement {
+    /// `SELECT values FROM table`.
+    public static Query from(QualifiedName table, List<Expr> values) {
+        List<SelectItem> items =
+                values.stream()
+                        .map(value -> new SelectItem(value, null, value.position()))
+                        .toList();
+        List<FromItem> from = List.of(new FromItem.Table(table, null));
+        return of(new Select(false, List.of(), items, from, null, List.of(), null, List.of()));
+    }
+
     public static Query of(Body body) {
         return new Query(null, body, List.of(), null, null, false, List.of());
     }

@@ -61,7 +61,9 @@ public final class JsonAccess {
     }
 
     /// A step of a path as an index into an array.
-    static OptionalInt asIndex(String step) {
+    public static OptionalInt asIndex(String step) {
+        // Java would also read the digits of other scripts.
+        if (step.chars().anyMatch(c -> c >= 0x80)) return OptionalInt.empty();
         try {
             return OptionalInt.of(Integer.parseInt(step.stripLeading()));
         } catch (NumberFormatException _) {

@@ -57,8 +57,9 @@ final class ForeignKeyChecks {
         if (before == null) return;
         @Nullable Object[] oldKey = link.keyOfParent(before);
         @Nullable Object[] newKey = after == null ? null : link.keyOfParent(after);
-        if (TableLink.hasNull(oldKey) || (newKey != null && link.isSameKey(oldKey, newKey))) return;
         ForeignKey.Action action = after == null ? link.key().onDelete() : link.key().onUpdate();
+        if (TableLink.hasNull(oldKey) || (newKey != null && link.isIdenticalKey(oldKey, newKey)))
+            return;
         boolean restricted = action == ForeignKey.Action.RESTRICT;
         if (!restricted && action != ForeignKey.Action.NO_ACTION)
             actions.add(new ReferentialAction(link, action, oldKey, newKey));

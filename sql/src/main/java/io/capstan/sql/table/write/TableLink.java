@@ -1,6 +1,7 @@
 package io.capstan.sql.table.write;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.wire.WireWriter;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.schema.Catalog;
 import io.capstan.sql.schema.ForeignKey;
@@ -9,6 +10,7 @@ import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.KvScan;
 import io.capstan.sql.table.KeyFormat;
 import io.capstan.sql.table.StoredTable;
+import io.capstan.sql.type.ValueEncoding;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -82,6 +84,18 @@ final class TableLink {
 
     boolean isSameKey(@Nullable Object[] one, @Nullable Object[] other) {
         return parentEntry(one).equals(parentEntry(other));
+    }
+
+    /// Whether two keys of the parent are also spelled alike, which `8.5` and `8.50` are not.
+    boolean isIdenticalKey(@Nullable Object[] one, @Nullable Object[] other) {
+        return spelling(one).equals(spelling(other));
+    }
+
+    private Bytes spelling(@Nullable Object[] values) {
+        var out = new WireWriter();
+        for (int i = 0; i < values.length; i++)
+            ValueEncoding.write(out, parent.column(key.parentColumns().get(i)).type(), values[i]);
+        return out.take();
     }
 
     /// The entries of the children that have this key.
