@@ -21,6 +21,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// What all parts of one statement share while it is bound.
 final class BindingState {
@@ -48,11 +50,18 @@ final class BindingState {
     private final List<Source.Stored> storedSources = new ArrayList<>();
     private final BitSet workingTableSlots = new BitSet();
     private final List<BoundStatement.Requirement> requirements = new ArrayList<>();
+    private final BitSet namedSlots = new BitSet();
+    private final List<FieldRead> fieldReads = new ArrayList<>();
+    private @Nullable ExplicitViewText viewText;
+    private boolean widensRows = true;
+    private int widenedRows;
     private int volatileCalls;
     private int subqueries;
     private int tables;
     private int depth;
     private boolean locksRows;
+
+    private record FieldRead(int relationOid, String column) {}
 
     /// A moment during binding. Slots that are allocated later belong to what is bound later.
     record Mark(int slots, int references, int volatileCalls, int tables) {}
@@ -79,6 +88,9 @@ final class BindingState {
         for (SlotValue reference : Expressions.references(List.of(value))) {
             slots.markUsed(reference.slot());
             references.add(reference);
+            if (value.type().relationOid() == 0) {
+                namedSlots.set(reference.slot());
+            }
         }
         return value;
     }
@@ -169,11 +181,68 @@ final class BindingState {
         storedSources.add(source);
     }
 
+    /// Notes that the statement selects a field from a whole row of a relation.
+    void noteField(Relation relation, String column, Namespace foundIn) {
+        fieldReads.add(new FieldRead(relation.oid(), column));
+        if (foundIn.equals(namespace)) {
+            namedRelations.putIfAbsent(relation.oid(), relation);
+        }
+    }
+
+    /// The relation of which this is the type of a whole row.
+    Optional<Relation> relationOf(SqlType row) {
+        return Optional.ofNullable(relations.get(row.relationOid()));
+    }
+
+    /// A whole row does not count, because it needs none of its columns in particular.
     boolean readsColumn(int tableOid, int position) {
-        return storedSources.stream()
-                .anyMatch(source ->
-                        source.table().oid() == tableOid
-                                && slots.isUsed(source.columns().get(position).slot()));
+        for (Source.Stored source : storedSources) {
+            if (source.table().oid() != tableOid) {
+                continue;
+            }
+            SlotValue column = source.columns().get(position);
+            if (namedSlots.get(column.slot())
+                    || fieldReads.contains(new FieldRead(tableOid, column.name()))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /// Binds the query of a view, whose whole rows show the columns that were added since. If those
+    /// make it invalid, as in `SELECT to_json(p) FROM pets p GROUP BY id, name`, it does without.
+    <T> T bindView(Supplier<T> query) {
+        int widenedBefore = widenedRows;
+        int depthBefore = depth;
+        int tablesBefore = tables;
+        try {
+            return query.get();
+        } catch (SqlException e) {
+            if (widenedRows == widenedBefore) {
+                throw e;
+            }
+        }
+        depth = depthBefore;
+        tables = tablesBefore;
+        widensRows = false;
+        T bound = query.get();
+        widensRows = true;
+        return bound;
+    }
+
+    /// Whether to give a whole row a column that is younger than the view being bound.
+    boolean widenRow() {
+        widenedRows += widensRows ? 1 : 0;
+        return widensRows;
+    }
+
+    void collect(ExplicitViewText text) {
+        viewText = text;
+    }
+
+    /// What collects the meaning of the names in `scope`, if these are in the statement's own text.
+    Optional<ExplicitViewText> viewText(Scope scope) {
+        return Optional.ofNullable(viewText).filter(_ -> scope.namespace().equals(namespace));
     }
 
     void noteVolatileCall() {

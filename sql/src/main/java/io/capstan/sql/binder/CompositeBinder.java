@@ -7,6 +7,7 @@ import io.capstan.sql.expression.Composite;
 import io.capstan.sql.expression.Constant;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.function.json.JsonAccess;
+import io.capstan.sql.relation.Relation;
 import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.syntax.Exprs;
 import io.capstan.sql.type.CastContext;
@@ -14,6 +15,7 @@ import io.capstan.sql.type.Casts;
 import io.capstan.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -66,8 +68,14 @@ record CompositeBinder(ExpressionBinder binder) {
     }
 
     Expression field(Expr.FieldAccess access) {
-        Operand row = binder.operand(access.row());
         String name = access.field();
+        Optional<Expr.Star> table = binder.scope().asColumnsOfRelation(access.row());
+        if (name != null && table.isPresent()) {
+            return binder.column(
+                            new Expr.ColumnRef(table.get().qualifier(), name, access.position()))
+                    .value();
+        }
+        Operand row = binder.operand(access.row());
         if (name == null) {
             throw new SqlException(
                             SqlState.FEATURE_NOT_SUPPORTED,
@@ -86,6 +94,7 @@ record CompositeBinder(ExpressionBinder binder) {
         }
         for (NamedValue field : fieldsOf(row)) {
             if (field.name().equals(name)) {
+                noteRead(row, field);
                 return field.value();
             }
         }
@@ -93,6 +102,29 @@ record CompositeBinder(ExpressionBinder binder) {
                         SqlState.UNDEFINED_COLUMN,
                         "could not identify column \"" + name + "\" in record data type")
                 .at(row.position());
+    }
+
+    /// Binds `(row).*`.
+    List<NamedValue> expand(Operand row) {
+        List<NamedValue> fields = fieldsOf(row);
+        Relation relation = binder.state().relationOf(row.type()).orElse(null);
+        if (relation != null) {
+            int last = binder.scope().namespace().lastKnownColumn(relation.oid());
+            long known =
+                    relation.columns().stream()
+                            .filter(column -> column.number() > 0 && column.number() <= last)
+                            .count();
+            fields = fields.stream().limit(known).toList();
+        }
+        fields.forEach(field -> noteRead(row, field));
+        return fields;
+    }
+
+    private void noteRead(Operand row, NamedValue field) {
+        BindingState state = binder.state();
+        state.relationOf(row.type())
+                .ifPresent(relation ->
+                        state.noteField(relation, field.name(), binder.scope().namespace()));
     }
 
     static List<NamedValue> fieldsOf(Operand row) {

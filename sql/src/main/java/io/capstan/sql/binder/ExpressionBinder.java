@@ -84,6 +84,7 @@ record ExpressionBinder(BindingState state, Scope scope, Clause clause, SelectCa
         }
         NamedValue column = scope.column(reference);
         state.use(column.value());
+        state.viewText(scope).ifPresent(text -> text.column(reference, column, scope));
         return column;
     }
 
@@ -174,7 +175,7 @@ record ExpressionBinder(BindingState state, Scope scope, Clause clause, SelectCa
     }
 
     private Expression cast(Expr.Cast cast) {
-        SqlType type = TypeResolver.resolve(cast.type());
+        SqlType type = TypeResolver.resolve(cast.type(), scope.namespace());
         if (cast.operand() instanceof Expr.ArrayConstructor array && type.isArray()) {
             return new CompositeBinder(this).array(array, type);
         }

@@ -34,7 +34,11 @@ final class FromBinder {
     ///
     /// @param lateral what it may refer to if it is LATERAL
     /// @param nullable whether an outer join may replace its row by nulls
-    record Place(VisibleNames lateral, boolean nullable) {}
+    record Place(VisibleNames lateral, boolean nullable) {
+        ScopeTable.WholeRow wholeRow() {
+            return nullable ? ScopeTable.WholeRow.RECORD_OR_NULL : ScopeTable.WholeRow.RECORD;
+        }
+    }
 
     FromBinder(BindingState state, Scope outer, LockingClauses locking) {
         this.state = state;
@@ -68,7 +72,7 @@ final class FromBinder {
 
     private BoundFrom subquery(FromItem.Subquery item, Place place) {
         Scope scope = scopeOf(item.lateral() ? place.lateral() : VisibleNames.NONE);
-        return named(derived(item.query(), scope, item.alias(), place), item.alias(), null, place);
+        return named(derived(item.query(), scope, item.alias(), place), item.alias(), place);
     }
 
     private BoundFrom join(FromItem.Join join, Place place) {
@@ -79,7 +83,7 @@ final class FromBinder {
             return joined;
         }
         locking.refuseNaming(join.alias().name(), "a join");
-        return named(joined, join.alias(), null, place);
+        return named(joined, join.alias(), place);
     }
 
     private BoundFrom tableName(FromItem.Table item, Place place) {
@@ -90,14 +94,15 @@ final class FromBinder {
                 name.schema() == null ? outer.commonTable(name.name()) : Optional.empty();
         if (common.isPresent()) {
             locking.refuseNaming(alias.name(), "a WITH query");
-            return named(commonTable(common.get(), name.position()), alias, null, place);
+            return named(commonTable(common.get(), name.position()), alias, place);
         }
         Relation relation = find(name);
         state.noteRelation(relation, outer.namespace());
+        state.viewText(outer).ifPresent(text -> text.table(name, relation));
         return switch (relation) {
-            case VirtualTable table -> named(virtualTable(table, alias), alias, table, place);
+            case VirtualTable table -> virtualTable(table, alias, place);
             case Table table -> storedTable(table, alias, place);
-            case View view -> named(view(view, alias, place), alias, view, place);
+            case View view -> view(view, alias, place);
         };
     }
 
@@ -126,42 +131,53 @@ final class FromBinder {
         state.noteStored(source);
         // A list of aliases relies on the positions of its columns.
         values.stream().limit(alias.columns().size()).forEach(state::use);
-        return named(withColumnsOf(table, source, values), alias, table, place);
+        return relation(table, source, values, alias, place);
     }
 
-    private BoundFrom virtualTable(VirtualTable table, FromItem.Alias alias) {
+    private BoundFrom virtualTable(VirtualTable table, FromItem.Alias alias, Place place) {
         locking.refuseFor(table, alias.name());
         List<SlotValue> values = state.newColumns(alias.name(), table.columns());
         var scan =
                 new SourceOperator.OfVirtualTable(
                         table, SlotList.of(values), state.virtualTableSlot(table));
-        return withColumnsOf(
+        return relation(
                 table,
                 new Source.Fixed(
                         scan, (double) table.estimatedRows(), scan.slots().toSet(), new BitSet()),
-                values);
+                values,
+                alias,
+                place);
     }
 
     private BoundFrom view(View view, FromItem.Alias alias, Place place) {
+        Scope scope = Scope.root(outer.namespace().forView(view));
+        BoundFrom rows;
         try {
-            BoundFrom rows =
-                    derived(
-                            view.query(),
-                            Scope.root(outer.namespace().forView(view)),
-                            alias,
-                            place);
-            return withColumnsOf(view, rows.source(), NamedValue.values(rows.names().columns()));
+            rows = state.bindView(() -> derived(view.query(), scope, alias, place));
         } catch (SqlException e) {
             throw e.withoutPosition();
         }
+        return relation(
+                view, rows.source(), NamedValue.values(rows.names().columns()), alias, place);
     }
 
-    private static BoundFrom withColumnsOf(
-            Relation relation, Source source, List<? extends Expression> values) {
-        return new BoundFrom(
-                source,
+    /// `values` has one for each column of the relation.
+    private BoundFrom relation(
+            Relation relation,
+            Source source,
+            List<? extends Expression> values,
+            FromItem.Alias alias,
+            Place place) {
+        List<Expression> added = new ArrayList<>();
+        for (int i = 0; i < relation.columns().size(); i++) {
+            if (relation.columns().get(i).isAddedLater() && state.widenRow()) {
+                added.add(values.get(i));
+            }
+        }
+        var names =
                 new VisibleNames(
-                        List.of(), ScopeTable.visible(relation.columns(), values, relation.oid())));
+                        List.of(), ScopeTable.visible(relation.columns(), values, relation.oid()));
+        return register(new BoundFrom(source, names), alias, relation, added, place.wholeRow());
     }
 
     private BoundFrom derived(Query query, Scope scope, FromItem.Alias alias, Place place) {
@@ -236,23 +252,19 @@ final class FromBinder {
                                 alias.name())
                         .bind();
         return rows.names().columns().size() == 1
-                ? register(rows, alias, null, ScopeTable.WholeRow.SCALAR)
-                : named(rows, alias, null, place);
+                ? register(rows, alias, null, List.of(), ScopeTable.WholeRow.SCALAR)
+                : named(rows, alias, place);
     }
 
-    private BoundFrom named(
-            BoundFrom rows, FromItem.Alias alias, @Nullable Relation relation, Place place) {
-        return register(
-                rows,
-                alias,
-                relation,
-                place.nullable() ? ScopeTable.WholeRow.RECORD_OR_NULL : ScopeTable.WholeRow.RECORD);
+    private BoundFrom named(BoundFrom rows, FromItem.Alias alias, Place place) {
+        return register(rows, alias, null, List.of(), place.wholeRow());
     }
 
     private BoundFrom register(
             BoundFrom rows,
             FromItem.Alias alias,
             @Nullable Relation relation,
+            List<Expression> addedValues,
             ScopeTable.WholeRow wholeRow) {
         List<NamedValue> columns = new ArrayList<>();
         for (NamedValue column :
@@ -281,7 +293,8 @@ final class FromBinder {
             source = derived.withOutput(new Compute.Output(Constant.TRUE, marker.slot()));
             presence = marker;
         }
-        tablesSoFar.add(new ScopeTable(alias.name(), relation, columns, wholeRow, presence));
+        tablesSoFar.add(
+                new ScopeTable(alias.name(), relation, columns, addedValues, wholeRow, presence));
         return new BoundFrom(source, VisibleNames.of(tablesSoFar.getLast()));
     }
 }

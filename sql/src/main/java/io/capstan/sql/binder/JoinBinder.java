@@ -81,6 +81,9 @@ record JoinBinder(BindingState state, FromBinder from, FromItem.Join join) {
                                 .distinct()
                                 .toList()
                         : join.using();
+        if (join.natural()) {
+            state.viewText(from.scopeOf(both)).ifPresent(text -> text.naturalJoin(join, names));
+        }
         List<NamedValue> columns = new ArrayList<>();
         List<Expression> equalities = new ArrayList<>();
         for (String name : names) {

@@ -43,6 +43,7 @@ public final class RowScope {
                         alias,
                         table,
                         ScopeTable.visible(columns, values, table == null ? 0 : table.oid()),
+                        List.of(),
                         ScopeTable.WholeRow.RECORD,
                         null);
         BitSet all = slots.toSet();

@@ -49,16 +49,41 @@ record Scope(
                     .or(() -> table.systemColumn(reference))
                     .orElseThrow(() -> NameErrors.missingColumn(this, reference));
         }
-        for (Scope scope = this; scope != null; scope = scope.parent) {
-            Optional<NamedValue> column = find(scope.names.columns(), reference);
-            if (column.isPresent()) {
-                return column.get();
-            }
+        Optional<NamedValue> column = unqualifiedColumn(reference);
+        if (column.isPresent()) {
+            return column.get();
         }
         ScopeTable table =
                 findTable(List.of(reference.name()), position)
                         .orElseThrow(() -> NameErrors.missingColumn(this, reference));
         return new NamedValue(table.name(), table.wholeRowAt(position), position);
+    }
+
+    private Optional<NamedValue> unqualifiedColumn(Expr.ColumnRef reference) {
+        for (Scope scope = this; scope != null; scope = scope.parent) {
+            Optional<NamedValue> column = find(scope.names.columns(), reference);
+            if (column.isPresent()) {
+                return column;
+            }
+        }
+        return Optional.empty();
+    }
+
+    /// `t.*`, if the expression is the whole row of a table or view `t`. Then `(t).a` means `t.a`.
+    Optional<Expr.Star> asColumnsOfRelation(Expr row) {
+        List<String> qualifier =
+                switch (row) {
+                    case Expr.Star star -> star.qualifier();
+                    case Expr.ColumnRef name
+                            when name.qualifier().isEmpty() && unqualifiedColumn(name).isEmpty() ->
+                            List.of(name.name());
+                    default -> List.of();
+                };
+        return qualifier.isEmpty()
+                ? Optional.empty()
+                : findTable(qualifier, row.position())
+                        .filter(table -> table.relation() != null)
+                        .map(_ -> new Expr.Star(qualifier, row.position()));
     }
 
     ScopeTable table(List<String> qualifier, int position) {

@@ -48,7 +48,10 @@ record SelectListBinder(ExpressionBinder binder) {
         return switch (expr) {
             case Expr.Star star -> star(star);
             case Expr.FieldAccess access when access.field() == null ->
-                    CompositeBinder.fieldsOf(binder.operand(access.row()));
+                    binder.scope()
+                            .asColumnsOfRelation(access.row())
+                            .map(this::star)
+                            .orElseGet(() -> fields(access.row()));
             case Expr.ColumnRef column -> List.of(binder.column(column));
             case Expr.ScalarSubquery subquery ->
                     List.of(new SubqueryBinder(binder).scalar(subquery));
@@ -57,6 +60,12 @@ record SelectListBinder(ExpressionBinder binder) {
                             new NamedValue(
                                     ColumnNames.of(expr), binder.bind(expr), Exprs.start(expr)));
         };
+    }
+
+    private List<NamedValue> fields(Expr row) {
+        List<NamedValue> fields = new CompositeBinder(binder).expand(binder.operand(row));
+        binder.state().viewText(binder.scope()).ifPresent(text -> text.fields(row, fields));
+        return fields;
     }
 
     private List<NamedValue> star(Expr.Star star) {
@@ -73,6 +82,7 @@ record SelectListBinder(ExpressionBinder binder) {
         List<NamedValue> columns =
                 visible.stream().map(column -> column.at(star.position())).toList();
         columns.forEach(column -> binder.state().use(column.value()));
+        binder.state().viewText(scope).ifPresent(text -> text.star(star, columns, scope));
         return columns;
     }
 }

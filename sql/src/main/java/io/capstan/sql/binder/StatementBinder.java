@@ -11,6 +11,7 @@ import io.capstan.sql.relation.Column;
 import io.capstan.sql.relation.Namespace;
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.relation.Table;
+import io.capstan.sql.relation.View;
 import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.syntax.FromItem;
 import io.capstan.sql.syntax.Query;
@@ -60,6 +61,11 @@ public final class StatementBinder {
     public QueryPlan query(Query query) {
         BoundQuery bound = new QueryBinder(state, scope).bind(query);
         return new QueryPlan(NamedValue.describe(bound.columns()), bound.plan(state.planner));
+    }
+
+    /// The query of a view. This binder must have the view's namespace.
+    public QueryPlan viewQuery(View view) {
+        return state.bindView(() -> query(view.query()));
     }
 
     /// The rows of INSERT, converted for `targets`, with [RowMarkers#DEFAULT] for DEFAULT. Without

@@ -1,6 +1,7 @@
 package io.capstan.sql.binder;
 
 import io.capstan.sql.error.SqlException;
+import io.capstan.sql.relation.Namespace;
 import io.capstan.sql.syntax.QualifiedName;
 import io.capstan.sql.syntax.TypeName;
 import io.capstan.sql.type.SqlType;
@@ -34,6 +35,17 @@ public final class TypeResolver {
         } catch (SqlException e) {
             throw e.at(type.position());
         }
+    }
+
+    /// Also recognizes the name of a table or view, which is the type of its rows.
+    static SqlType resolve(TypeName type, Namespace names) {
+        QualifiedName name = type.name();
+        if (TypeNames.find(name.name()).isEmpty()
+                && names.relation(name.schema(), name.name()).isPresent()) {
+            throw SqlException.unsupported("a cast to the row type of \"" + name + "\"")
+                    .at(type.position());
+        }
+        return resolve(type);
     }
 
     private static List<Integer> modifiers(TypeName type) {

@@ -46,15 +46,21 @@ record NewColumns(SchemaEdit edit, int tableOid) {
 
     /// The columns of a table or view that has the result of a query.
     static List<TableColumn> ofQuery(QueryPlan query, List<String> names) {
+        List<TableColumn> columns = ofView(query, names);
+        for (TableColumn column : columns) {
+            if (!column.type().isStorable())
+                throw SqlException.unsupported("a table's column that holds whole rows");
+        }
+        return columns;
+    }
+
+    /// A view can also have whole rows as columns. The catalog has them as `record`.
+    static List<TableColumn> ofView(QueryPlan query, List<String> names) {
         List<TableColumn> columns = new ArrayList<>();
         for (OutputColumn output : query.columns()) {
             int index = columns.size();
-            columns.add(
-                    column(
-                            columns,
-                            index + 1,
-                            index < names.size() ? names.get(index) : output.name(),
-                            output.type()));
+            String name = index < names.size() ? names.get(index) : output.name();
+            columns.add(column(columns, index + 1, name, output.type()));
         }
         return columns;
     }
@@ -67,6 +73,8 @@ record NewColumns(SchemaEdit edit, int tableOid) {
         if (earlier.stream().anyMatch(column -> column.name().equals(name)))
             throw SqlErrors.of(
                     SqlState.DUPLICATE_COLUMN, "column \"%s\" specified more than once", name);
+        if (type.relationOid() != 0)
+            return TableColumn.of(number, name, SqlType.byOid(type.oid()).orElseThrow());
         requireStorable(name, type);
         return TableColumn.of(number, name, type);
     }

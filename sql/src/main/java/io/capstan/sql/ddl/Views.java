@@ -39,7 +39,7 @@ record Views(SchemaEdit edit) {
                         old == null ? edit.newId() : old.oid(),
                         schemaOid,
                         name,
-                        NewColumns.ofQuery(query, create.columns()),
+                        NewColumns.ofView(query, create.columns()),
                         create.queryText(),
                         dependencies);
         if (old == null) edit.claimName(schemaOid, name, false);
@@ -118,7 +118,7 @@ record Views(SchemaEdit edit) {
         CatalogNamespace names = edit.context().names();
         var view = (View) names.relation(definition);
         StatementBinder binder = WritableTable.expressionBinder(names.forView(view));
-        var _ = binder.query(view.query());
+        var _ = binder.viewQuery(view);
         return binder;
     }
 
@@ -136,8 +136,16 @@ record Views(SchemaEdit edit) {
         CatalogNamespace before = edit.context().names();
         CatalogNamespace after = before.with(edit.catalog().with(changed));
         return reading(changed.oid()).stream()
+                .filter(view ->
+                        !knownColumns(view, edit.table(changed.oid()))
+                                .equals(knownColumns(view, changed)))
                 .filter(view -> !meaning(view, before).equals(meaning(view, after)))
                 .toList();
+    }
+
+    private List<TableColumn> knownColumns(ViewDefinition view, TableDefinition table) {
+        int last = view.lastKnownColumn(table.oid());
+        return table.columns().stream().filter(column -> column.number() <= last).toList();
     }
 
     private record Meaning(List<OutputColumn> columns, List<String> plan) {}
@@ -145,8 +153,7 @@ record Views(SchemaEdit edit) {
     private static Optional<Meaning> meaning(ViewDefinition definition, CatalogNamespace names) {
         var view = (View) names.relation(definition);
         try {
-            QueryPlan plan =
-                    WritableTable.expressionBinder(names.forView(view)).query(view.query());
+            QueryPlan plan = WritableTable.expressionBinder(names.forView(view)).viewQuery(view);
             return Optional.of(new Meaning(plan.columns(), plan.explain(null)));
         } catch (SqlException _) {
             return Optional.empty();

@@ -53,16 +53,16 @@ public record WindowFrame(Window.Unit unit, Bound start, Bound end, Window.Exclu
                             count.offset().evaluate(execution) instanceof Long offset
                                     ? offset < 0
                                     : null;
-                    case Bound.Distance distance ->
-                            distance.offset().evaluate(execution) instanceof Double offset
-                                            && offset.isNaN()
-                                    ? Boolean.TRUE
-                                    : distance.negative().evaluate(execution);
+                    case Bound.Distance distance -> distance.negative().evaluate(execution);
                 };
         if (negative == null) {
             throw new SqlException(SqlState.NULL_VALUE_NOT_ALLOWED, name + " must not be null");
         }
-        if ((Boolean) negative) {
+        boolean isNaN =
+                bound instanceof Bound.Distance distance
+                        && distance.offset().evaluate(execution) instanceof Double offset
+                        && offset.isNaN();
+        if ((Boolean) negative || isNaN) {
             throw new SqlException(
                     SqlState.INVALID_PRECEDING_OR_FOLLOWING_SIZE,
                     bound instanceof Bound.Count

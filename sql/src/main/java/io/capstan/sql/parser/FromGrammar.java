@@ -74,7 +74,7 @@ final class FromGrammar {
         return new Join(kind, left, right, false, null, columns, null);
     }
 
-    private static FromItem operand(Tokens in) {
+    static FromItem operand(Tokens in) {
         boolean lateral = in.accept("lateral");
         int position = in.position();
         if (in.at("(")) {

@@ -7,6 +7,11 @@ import io.capstan.sql.type.SqlType;
 /// @param number the column's `attnum`, which clients see in row descriptions
 /// @param hidden whether SQL cannot name the column, like the row id of a table without primary key
 public record Column(String name, SqlType type, int number, boolean notNull, boolean hidden) {
+    /// Whether the column is younger than the view that reads it. Then only whole rows show it.
+    public boolean isAddedLater() {
+        return hidden && number > 0;
+    }
+
     /// A visible column that may be null.
     public Column(String name, SqlType type, int number) {
         this(name, type, number, false, false);

@@ -22,6 +22,12 @@ public interface Namespace {
         return this;
     }
 
+    /// The number of the last column of a relation that `*` includes. In a view it stands only for
+    /// the columns that existed when the view was created.
+    default int lastKnownColumn(int relationOid) {
+        return Integer.MAX_VALUE;
+    }
+
     /// Used to check literals such as `'t'::regclass` while a statement is bound.
     TypeContext typeContext();
 }

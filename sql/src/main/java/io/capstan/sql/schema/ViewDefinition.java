@@ -15,7 +15,7 @@ public record ViewDefinition(
         List<Dependency> dependencies)
         implements RelationDefinition {
     /// A relation as the view knows it. Columns added after `lastColumnNumber` are hidden from the
-    /// query, so that its `*` keeps its meaning.
+    /// query, so that its names and its `*` keep their meaning. Only whole rows show them.
     public record Dependency(int oid, int lastColumnNumber) {}
 
     public ViewDefinition {
@@ -26,6 +26,14 @@ public record ViewDefinition(
     @Override
     public ViewDefinition renamed(int newSchemaOid, String newName) {
         return new ViewDefinition(oid, newSchemaOid, newName, columns, sql, dependencies);
+    }
+
+    public int lastKnownColumn(int relationOid) {
+        return dependencies.stream()
+                .filter(dependency -> dependency.oid() == relationOid)
+                .mapToInt(Dependency::lastColumnNumber)
+                .findFirst()
+                .orElse(Integer.MAX_VALUE);
     }
 
     public boolean reads(int relationOid) {

@@ -4,10 +4,13 @@ import io.capstan.core.access.Privilege;
 import io.capstan.core.access.Roles;
 import io.capstan.sql.activity.ClusterActivity;
 import io.capstan.sql.api.OpenSessionRequest;
+import io.capstan.sql.binder.ExplicitViewText;
 import io.capstan.sql.function.FunctionCatalog;
 import io.capstan.sql.function.FunctionContext;
+import io.capstan.sql.relation.View;
 import io.capstan.sql.schema.Catalog;
 import io.capstan.sql.schema.CatalogEntry;
+import io.capstan.sql.schema.ViewDefinition;
 import io.capstan.sql.system.ObjectNames;
 import io.capstan.sql.system.SystemSession;
 import io.capstan.sql.table.CatalogNamespace;
@@ -72,6 +75,12 @@ final class SessionValues implements FunctionContext, SystemSession {
     @Override
     public void checkInterrupt() {
         context.deadline().check();
+    }
+
+    @Override
+    public String queryText(ViewDefinition view) {
+        CatalogNamespace names = context.names();
+        return ExplicitViewText.of((View) names.relation(view), view.sql(), names);
     }
 
     @Override

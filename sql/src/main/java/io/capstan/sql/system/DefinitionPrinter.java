@@ -56,9 +56,9 @@ record DefinitionPrinter(CatalogObjects objects, boolean pretty) {
                 + (constraint.validated() ? "" : " NOT VALID");
     }
 
-    /// The query as its author wrote it, where PostgreSQL would print its own version.
-    static String view(RelationInfo.View view) {
-        return " " + view.definition().sql() + ";";
+    /// The query in its author's layout, where PostgreSQL would print its own.
+    static String view(CatalogObjects objects, RelationInfo.View view) {
+        return " " + objects.session().queryText(view.definition()) + ";";
     }
 
     static String action(ForeignKey.Action action) {

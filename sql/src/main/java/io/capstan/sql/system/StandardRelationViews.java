@@ -54,7 +54,7 @@ final class StandardRelationViews {
     private static SystemTable<?> views() {
         return inInformationSchema("views", 13_003, CatalogObjects::views)
                 .fullName("table", row -> row)
-                .column("view_definition", VARCHAR, DefinitionPrinter::view)
+                .lookup("view_definition", VARCHAR, DefinitionPrinter::view)
                 .constant("check_option", VARCHAR, "NONE")
                 .constant("is_updatable", VARCHAR, false)
                 .constant("is_insertable_into", VARCHAR, false)

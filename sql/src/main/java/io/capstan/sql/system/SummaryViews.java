@@ -35,7 +35,7 @@ final class SummaryViews {
                 .column("schemaname", NAME, row -> row.schema().name())
                 .column("viewname", NAME, RelationInfo::name)
                 .ownerName("viewowner")
-                .column("definition", TEXT, DefinitionPrinter::view)
+                .lookup("definition", TEXT, DefinitionPrinter::view)
                 .build();
     }
 

@@ -159,7 +159,7 @@ public final class SystemFunctions {
 
     private static Optional<String> viewDefinition(CatalogObjects objects, long oid) {
         return objects.relation(oid).orElse(null) instanceof RelationInfo.View view
-                ? Optional.of(DefinitionPrinter.view(view))
+                ? Optional.of(DefinitionPrinter.view(objects, view))
                 : Optional.empty();
     }
 

@@ -6,6 +6,7 @@ import io.capstan.sql.activity.ClusterActivity;
 import io.capstan.sql.function.FunctionCatalog;
 import io.capstan.sql.schema.Catalog;
 import io.capstan.sql.schema.CatalogEntry;
+import io.capstan.sql.schema.ViewDefinition;
 import java.util.List;
 
 /// What the system tables and functions need to know of the session that uses them.
@@ -44,6 +45,9 @@ public interface SystemSession {
 
     /// Those that `pg_roles` needs, as far as they can be read at once.
     List<StoredSetting> storedSettingsAtHand();
+
+    /// The query of a view, written so that it would mean the same if this session ran it.
+    String queryText(ViewDefinition view);
 
     FunctionCatalog functionCatalog();
 }

@@ -165,9 +165,13 @@ public final class CatalogNamespace implements Namespace {
             case ViewDefinition view -> {
                 List<Column> columns =
                         view.columns().stream()
-                                .limit(lastVisibleColumn)
                                 .map(column ->
-                                        new Column(column.name(), column.type(), column.number()))
+                                        new Column(
+                                                column.name(),
+                                                column.type(),
+                                                column.number(),
+                                                false,
+                                                column.number() > lastVisibleColumn))
                                 .toList();
                 yield new View(
                         schema, view.name(), view.oid(), columns, Parser.parseQuery(view.sql()));

@@ -29,6 +29,11 @@ record ViewNamespace(CatalogNamespace names, ViewDefinition view) implements Nam
     }
 
     @Override
+    public int lastKnownColumn(int relationOid) {
+        return view.lastKnownColumn(relationOid);
+    }
+
+    @Override
     public Namespace forView(View inner) {
         return names.forView(inner);
     }

@@ -9,8 +9,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /// The type of a column or an expression. `typmod` is PostgreSQL's encoding of a length or a
-/// precision, and `fields` are those of a record, if they are known. [#is] ignores both.
-public record SqlType(TypeKind kind, boolean isArray, int typmod, List<Field> fields) {
+/// precision, and `fields` are those of a record, if they are known. If the record is the whole row
+/// of a table or view, `relationOid` is that relation's, and otherwise 0. [#is] ignores all three.
+public record SqlType(
+        TypeKind kind, boolean isArray, int typmod, List<Field> fields, int relationOid) {
     /// One field of a record.
     public record Field(String name, SqlType type) {}
 
@@ -70,11 +72,15 @@ public record SqlType(TypeKind kind, boolean isArray, int typmod, List<Field> fi
     }
 
     public static SqlType of(TypeKind kind) {
-        return new SqlType(kind, false, NO_TYPMOD, List.of());
+        return new SqlType(kind, false, NO_TYPMOD, List.of(), 0);
     }
 
     public static SqlType record(List<Field> fields) {
-        return new SqlType(TypeKind.RECORD, false, NO_TYPMOD, fields);
+        return rowOf(0, fields);
+    }
+
+    public static SqlType rowOf(int relationOid, List<Field> fields) {
+        return new SqlType(TypeKind.RECORD, false, NO_TYPMOD, fields, relationOid);
     }
 
     public static List<SqlType> all() {
@@ -128,7 +134,7 @@ public record SqlType(TypeKind kind, boolean isArray, int typmod, List<Field> fi
 
     /// The array of this type. An array type covers any number of dimensions, so it is its own.
     public SqlType array() {
-        return new SqlType(kind, true, typmod, fields);
+        return new SqlType(kind, true, typmod, fields, relationOid);
     }
 
     public boolean hasElements() {
@@ -136,13 +142,15 @@ public record SqlType(TypeKind kind, boolean isArray, int typmod, List<Field> fi
     }
 
     public SqlType element() {
-        if (isArray) return new SqlType(kind, false, typmod, fields);
+        if (isArray) return new SqlType(kind, false, typmod, fields, relationOid);
         Invariant.check(hasElements(), "%s has no elements", kind);
         return kind == TypeKind.INT2VECTOR ? INT2 : OID;
     }
 
     public SqlType withTypmod(int newTypmod) {
-        return newTypmod == typmod ? this : new SqlType(kind, isArray, newTypmod, fields);
+        return newTypmod == typmod
+                ? this
+                : new SqlType(kind, isArray, newTypmod, fields, relationOid);
     }
 
     public SqlType withoutTypmod() {

@@ -137,15 +137,21 @@ public final class TextFormat {
     private static String objectName(TypeKind kind, long oid, TypeContext context) {
         if (oid == 0) return "-";
         if (kind != TypeKind.REGTYPE) return context.objectName(kind, oid);
-        return SqlType.byOid(oid).map(SqlType::displayName).orElse(Long.toString(oid));
+        return SqlType.byOid(oid)
+                .map(SqlType::displayName)
+                .orElseGet(() -> RowTypes.name(oid, context));
     }
 
     private static long objectId(TypeKind kind, String name, TypeContext context) {
         if (name.equals("-")) return 0;
         if (name.matches("\\d+")) return Integers.parseOid(name);
-        return kind == TypeKind.REGTYPE
-                ? TypeNames.parse(name).oid()
-                : context.objectId(kind, name);
+        if (kind != TypeKind.REGTYPE) return context.objectId(kind, name);
+        try {
+            return TypeNames.parse(name).oid();
+        } catch (SqlException unknown) {
+
+            return RowTypes.find(name, context).orElseThrow(() -> unknown);
+        }
     }
 
     static SqlException invalid(SqlType type, String text) {

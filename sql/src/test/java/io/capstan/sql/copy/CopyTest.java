@@ -11,6 +11,7 @@ import io.capstan.sql.api.SqlClient;
 import io.capstan.sql.copy.CopyOptions.Option;
 import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlException;
+import io.capstan.sql.session.TestDatabase;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TypeContext;
 import java.util.ArrayList;
@@ -50,6 +51,21 @@ class CopyTest {
 
         assertThat(read(options, client.written.bytes()))
                 .isEqualTo(names.stream().map(name -> "[null, " + name + "]").toList());
+    }
+
+    @Test
+    void aTableIsCopiedWithoutItsGeneratedColumns() {
+        var database = new TestDatabase();
+        database.execute("create table t (a int, b int generated always as (a * a) stored, c int)");
+        database.execute("insert into t (a, c) values (3, 4)");
+
+        database.execute("copy t to stdout (header)");
+        database.client().copyIn.add(Bytes.utf8(database.client().copyOut.toString()));
+        database.execute("copy t from stdin (header match)");
+
+        assertThat(database.rows("table t")).containsExactly("3|9|4", "3|9|4");
+        assertThat(database.outcome("copy t (a, b) to stdout")).isEqualTo("42P10");
+        assertThat(database.outcome("copy (select b from t) to stdout")).isEqualTo("COPY 2");
     }
 
     @Test

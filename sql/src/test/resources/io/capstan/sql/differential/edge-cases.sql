@@ -70,3 +70,119 @@ SELECT format_type(1043, 14), format_type(1700, 655366), format_type(1184, 3), f
 SELECT 'int'::regtype, 'character varying(3)[]'::regtype, 'timestamp(3) with time zone'::regtype::oid, '"char"'::regtype, 25::regtype, (-1)::oid
 SELECT ('1 2'::int2vector)[0], '1 2'::int2vector::int2[], '23 25'::oidvector, 2 = ANY ('1 2'::int2vector), 'pg_class'::regclass = 1259
 SELECT * FROM information_schema._pg_expandarray('4 5'::int2vector)
+
+-- DISTINCT ON with set-returning and volatile functions
+CREATE TABLE shops (shop text, day int, items text[]); INSERT INTO shops VALUES ('a', 2, '{tea,jam}'), ('a', 1, '{egg}'), ('b', 3, '{}'), ('b', 1, '{ham,oil}'), ('c', 1, '{tea,tea}')
+SELECT DISTINCT ON (shop) shop, unnest(items) FROM shops ORDER BY shop, day DESC -- ordered
+SELECT DISTINCT ON (shop) shop, unnest(items) FROM shops ORDER BY shop, day DESC LIMIT 3 OFFSET 1 -- ordered
+SELECT DISTINCT ON (shop) shop, unnest(items) FROM shops WHERE shop = 'c'
+SELECT DISTINCT ON (shop) shop, unnest(items) FROM shops WHERE shop = 'c' ORDER BY shop
+SELECT DISTINCT ON (shop) shop, unnest(items) u FROM shops ORDER BY shop, u -- ordered
+SELECT DISTINCT ON (u) shop, unnest(items) u FROM shops ORDER BY u, shop -- ordered
+SELECT DISTINCT ON (shop, u) shop, unnest(items) u FROM shops ORDER BY shop
+SELECT DISTINCT ON (shop, u) shop, unnest(items) u FROM shops WHERE shop = 'c' ORDER BY shop
+SELECT DISTINCT ON (upper(shop)) upper(shop), upper(unnest(items)) || day FROM shops ORDER BY upper(shop), -day -- ordered
+SELECT DISTINCT ON (shop) shop, generate_series(1, generate_series(1, day)) FROM shops ORDER BY shop, day DESC -- ordered
+SELECT DISTINCT ON (shop) shop, generate_series(1, count(*)), rank() OVER (ORDER BY shop) FROM shops GROUP BY shop ORDER BY shop -- ordered
+SELECT DISTINCT ON (shop) shop, unnest(items) FROM shops WHERE day < 3 GROUP BY 1, 2 HAVING shop = 'c' ORDER BY shop -- ordered
+SELECT DISTINCT shop, unnest(items) FROM shops ORDER BY shop
+SELECT DISTINCT unnest(items) FROM shops
+CREATE SEQUENCE visits; SELECT DISTINCT ON (shop) shop, nextval('visits') FROM shops ORDER BY shop
+SELECT count(*) FROM (SELECT DISTINCT ON (shop) shop, unnest(items) FROM shops ORDER BY shop, day DESC) s
+SELECT * FROM (SELECT DISTINCT ON (shop) shop, unnest(items) u FROM shops ORDER BY shop, day DESC) s WHERE u = 'jam'
+SELECT DISTINCT ON (shop) shop, unnest(items) FROM shops ORDER BY shop, day DESC FETCH FIRST 1 ROW WITH TIES
+
+-- Subscripts of jsonb
+SELECT ('["red", "blue"]'::jsonb)['1'], ('7'::jsonb)[0], ('{"tags": "solo"}'::jsonb)['tags'][0], ('{"1": 2}'::jsonb)[1], ('[1,2]'::jsonb)['-1'], ('[1,2]'::jsonb)[-3], ('[1,2]'::jsonb)[' 1'], ('[1,2]'::jsonb)['1 '], ('[1,2]'::jsonb)['+1'], ('[1,2]'::jsonb)[''], ('[1,2]'::jsonb)['٠'], ('[1]'::jsonb)[NULL]
+SELECT ('[1,2]'::jsonb)[1::int2], ('[1,2]'::jsonb)['1'::varchar], ('[1,2]'::jsonb)['1'::name], ('[1,2]'::jsonb)['1'::char(3)], ('[1,2]'::jsonb)[NULL::int]
+SELECT ('[1,2]'::jsonb)[1::int8]
+SELECT ('[1,2]'::jsonb)[1.0]
+SELECT '7'::jsonb #> '{0}', '7'::jsonb -> 0, '7'::json -> 0, '7'::jsonb ->> -1, '[7]'::jsonb #> '{0,0}', '[7]'::jsonb #>> '{٠}'
+
+-- Whole rows, in views and under aliases
+CREATE TABLE pets (id int, name text); CREATE TABLE vets (id int, town text); INSERT INTO pets VALUES (1, 'rex'); INSERT INTO vets VALUES (1, 'ely'), (2, NULL)
+CREATE VIEW pet_json AS SELECT to_jsonb(p) FROM pets p
+CREATE VIEW pet_all AS SELECT * FROM pets
+CREATE VIEW pet_more AS SELECT row_to_json(p.*) a, p::text b, row_to_json(ROW(p.*)) c, (SELECT to_json(s) FROM (SELECT * FROM pets) s) d, (p).*, (SELECT json_agg(q) FROM pets q) e, (SELECT to_json(j) FROM (pets JOIN vets USING (id)) j) f FROM pets p
+CREATE VIEW pet_outer AS SELECT v.id, to_json(p) p, town FROM vets v LEFT JOIN pets p ON p.id = v.id
+CREATE VIEW pet_natural AS SELECT * FROM pets NATURAL JOIN vets
+CREATE VIEW pet_nested AS SELECT to_json(a) FROM pet_all a
+CREATE VIEW pet_cmp AS SELECT p = ROW(1, 'rex'::text) a FROM pets p
+CREATE VIEW pet_cmp2 AS SELECT p IS NULL a, p IS NOT NULL b, (p).name, p = q e, p IS DISTINCT FROM q f FROM pets p, pets q
+CREATE VIEW pet_sub AS SELECT (x).*, town FROM (SELECT p x FROM pets p) s, vets
+CREATE VIEW pet_sub2 AS SELECT to_json(x) FROM (SELECT p x FROM pets p) s
+CREATE VIEW pet_grp AS SELECT to_json(p), count(*) FROM pets p GROUP BY p
+ALTER TABLE pets ADD town text DEFAULT 'rye'
+TABLE pet_json
+TABLE pet_all
+TABLE pet_more
+TABLE pet_outer
+TABLE pet_natural
+TABLE pet_nested
+TABLE pet_cmp
+TABLE pet_cmp2
+TABLE pet_sub
+TABLE pet_sub2
+TABLE pet_grp
+CREATE OR REPLACE VIEW pet_all AS SELECT * FROM pets
+TABLE pet_nested
+ALTER TABLE pets ADD age int DEFAULT 3
+ALTER TABLE pets RENAME age TO years
+TABLE pet_json
+ALTER TABLE pets ALTER years TYPE text
+ALTER TABLE pets DROP years
+TABLE pet_json
+CREATE TABLE cats (id int, name text, age int); INSERT INTO cats VALUES (1, 'tom', 2); CREATE VIEW cat_json AS SELECT to_json(c) FROM cats c
+ALTER TABLE cats RENAME name TO nick
+TABLE cat_json
+ALTER TABLE cats ALTER age TYPE text
+ALTER TABLE cats DROP age
+TABLE cat_json
+SELECT row_to_json(v), to_jsonb(v.*), v::text FROM vets v (a, b)
+SELECT (v).a FROM vets v (a, b)
+SELECT (v).id FROM vets v (a, b)
+SELECT (v).* FROM vets v (a, b)
+SELECT (v.*).* FROM vets v (a, b)
+SELECT (x).* FROM (SELECT v x FROM vets v (a, b)) s
+SELECT (x).id FROM (SELECT v x FROM vets v (a, b)) s
+SELECT row_to_json(v) FROM pet_all v (a, b)
+SELECT row_to_json(v) FROM (SELECT * FROM vets) v (a, b)
+WITH w (c, d) AS (SELECT * FROM vets) SELECT row_to_json(v) FROM w v (a)
+SELECT row_to_json(v) FROM json_each('{"a":1}') v (a, b)
+SELECT row_to_json(v) FROM (VALUES (1, 2)) v (a)
+SELECT row_to_json(v) FROM (pets JOIN vets USING (id)) v (a)
+SELECT row_to_json(v) FROM pets p LEFT JOIN vets v (a, b) ON a = p.id
+SELECT row_to_json(ROW(v.*)) FROM vets v (a, b)
+SELECT pg_typeof(v), pg_typeof(v.*), pg_typeof(ROW(v.*)), pg_typeof(v)::text, pg_typeof(ARRAY[v]) FROM pet_all v
+SELECT pg_typeof(x), pg_typeof(s) FROM (SELECT v x FROM vets v) s
+SELECT pg_typeof(array_agg(v)) FROM vets v
+CREATE VIEW wrapped AS SELECT v AS whole, ARRAY[v] many FROM vets v; CREATE VIEW unwrapped AS SELECT (whole).* FROM wrapped
+ALTER TABLE vets ADD phone int DEFAULT 5; SELECT whole::text, many::text, (whole).phone, pg_typeof(whole) = 'vets'::regtype FROM wrapped
+TABLE unwrapped
+ALTER TABLE vets DROP town
+
+-- Foreign keys whose parent changes only its spelling
+CREATE TABLE sizes (size numeric PRIMARY KEY, f float8 UNIQUE, i interval UNIQUE, j jsonb UNIQUE, c bpchar UNIQUE, a numeric[] UNIQUE)
+CREATE TABLE shoes (size numeric REFERENCES sizes ON UPDATE CASCADE, f float8 REFERENCES sizes (f) ON UPDATE CASCADE, i interval REFERENCES sizes (i) ON UPDATE CASCADE, j jsonb REFERENCES sizes (j) ON UPDATE CASCADE, c bpchar REFERENCES sizes (c) ON UPDATE CASCADE, a numeric[] REFERENCES sizes (a) ON UPDATE CASCADE)
+INSERT INTO sizes VALUES (8.5, 0, '1 day', '1.0', 'a', '{1}'); INSERT INTO shoes TABLE sizes
+UPDATE sizes SET size = 8.50, f = '-0', i = '24 hours', j = '1.00', c = 'a ', a = '{1.0}'
+TABLE shoes
+CREATE TABLE socks (size numeric PRIMARY KEY REFERENCES sizes ON UPDATE CASCADE); CREATE TABLE laces (size numeric REFERENCES socks ON UPDATE SET NULL, d numeric DEFAULT 8.5000 REFERENCES socks ON UPDATE SET DEFAULT, n numeric REFERENCES socks); INSERT INTO socks VALUES (8.5); INSERT INTO laces VALUES (8.5, 8.5, 8.5)
+UPDATE sizes SET size = size; TABLE laces
+UPDATE sizes SET size = 8.500; SELECT * FROM socks, laces
+CREATE TABLE boots (size numeric REFERENCES sizes ON UPDATE RESTRICT); INSERT INTO boots VALUES (8.5)
+UPDATE sizes SET size = 8.5
+UPDATE sizes SET size = size
+UPDATE boots SET size = 8.50000
+CREATE TABLE tree (id numeric PRIMARY KEY, up numeric REFERENCES tree ON UPDATE CASCADE); INSERT INTO tree VALUES (1, 1), (2, 1), (3, 2); UPDATE tree SET id = id * 1.0; TABLE tree
+
+-- RANGE frames with offsets that are not finite
+SELECT v, count(*) OVER (ORDER BY v RANGE BETWEEN 'Infinity' PRECEDING AND 'Infinity' FOLLOWING), count(*) OVER (ORDER BY v RANGE BETWEEN 'Infinity' PRECEDING AND 'Infinity' PRECEDING), count(*) OVER (ORDER BY v RANGE BETWEEN 'Infinity' FOLLOWING AND 'Infinity' FOLLOWING), count(*) OVER (ORDER BY v DESC RANGE BETWEEN 'Infinity' PRECEDING AND 1 FOLLOWING), count(*) OVER (ORDER BY v DESC RANGE BETWEEN 'Infinity' FOLLOWING AND 'Infinity' FOLLOWING), count(*) OVER (ORDER BY v RANGE BETWEEN 1 PRECEDING AND 1 FOLLOWING) FROM unnest('{2,3,inf,-inf,NaN,NULL}'::float8[]) v
+SELECT v, count(*) OVER (ORDER BY v RANGE BETWEEN 'Infinity' PRECEDING AND 'Infinity' FOLLOWING), count(*) OVER (ORDER BY v RANGE BETWEEN 'Infinity' PRECEDING AND 'Infinity' PRECEDING), count(*) OVER (ORDER BY v RANGE BETWEEN 'Infinity' FOLLOWING AND 'Infinity' FOLLOWING), count(*) OVER (ORDER BY v DESC RANGE BETWEEN 'Infinity' PRECEDING AND 1 FOLLOWING), count(*) OVER (ORDER BY v DESC RANGE BETWEEN 'Infinity' FOLLOWING AND 'Infinity' FOLLOWING), count(*) OVER (ORDER BY v RANGE BETWEEN 1 PRECEDING AND 1 FOLLOWING) FROM unnest('{2,3,inf,-inf,NaN,NULL}'::numeric[]) v
+SELECT v, count(*) OVER (ORDER BY v RANGE BETWEEN 'Infinity' PRECEDING AND 'Infinity' FOLLOWING) FROM unnest('{2,3,inf,-inf,NaN,NULL}'::float4[]) v
+SELECT v, count(*) OVER (ORDER BY v RANGE BETWEEN 1e308 PRECEDING AND 1e308 FOLLOWING) FROM unnest('{1e308,-1e308,0,inf}'::float8[]) v
+SELECT count(*) OVER (ORDER BY v RANGE 'NaN' PRECEDING) FROM (VALUES (2::numeric)) t (v)
+SELECT count(*) OVER (ORDER BY v RANGE 'NaN' PRECEDING) FROM (VALUES (2::float8)) t (v)
+SELECT count(*) OVER (ORDER BY v RANGE '-inf' PRECEDING) FROM (VALUES (2::float8)) t (v)
+SELECT v, count(*) OVER (ORDER BY v RANGE BETWEEN '1 day 1 hour' PRECEDING AND '1 day' FOLLOWING) FROM unnest('{01:00,02:00,10:00}'::time[]) v
+SELECT v, count(*) OVER (ORDER BY v RANGE BETWEEN '1 day -1 hour' PRECEDING AND '1 day' FOLLOWING) FROM unnest('{01:00,02:00,10:00}'::time[]) v

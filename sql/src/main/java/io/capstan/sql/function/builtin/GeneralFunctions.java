@@ -3,6 +3,7 @@ package io.capstan.sql.function.builtin;
 import io.capstan.sql.function.Arguments;
 import io.capstan.sql.function.FunctionContext;
 import io.capstan.sql.function.FunctionRegistry;
+import io.capstan.sql.type.RowTypes;
 import io.capstan.sql.type.SqlType;
 import java.util.UUID;
 import java.util.stream.IntStream;
@@ -14,7 +15,7 @@ final class GeneralFunctions {
 
     static void register(FunctionRegistry registry) {
         FunctionRegistry withNulls = registry.acceptingNulls();
-        withNulls.stable().scalar("pg_typeof(any) regtype", a -> (long) a.type(0).oid());
+        withNulls.stable().scalar("pg_typeof(any) regtype", a -> RowTypes.oidOf(a.type(0)));
         withNulls.stable().scalar("format_type(oid, int4) text", GeneralFunctions::formatType);
         withNulls.scalar("num_nulls(any...) int4", GeneralFunctions::countNulls);
         withNulls.scalar("num_nonnulls(any...) int4", a -> a.count() - countNulls(a));

@@ -1,0 +1,145 @@
+package io.capstan.sql.binder;
+
+import static java.util.stream.Collectors.joining;
+
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.expression.Expressions;
+import io.capstan.sql.expression.SlotValue;
+import io.capstan.sql.parser.Identifiers;
+import io.capstan.sql.parser.QueryText;
+import io.capstan.sql.relation.Column;
+import io.capstan.sql.relation.Namespace;
+import io.capstan.sql.relation.Relation;
+import io.capstan.sql.relation.View;
+import io.capstan.sql.syntax.Expr;
+import io.capstan.sql.syntax.FromItem;
+import io.capstan.sql.syntax.QualifiedName;
+import io.capstan.sql.syntax.Query;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Writes the query of a view so that a new view made from it has the same meaning.
+///
+/// The stored text is the author's, and leaves things to the catalog of that day. Binding it shows
+/// what they meant. If `pets` had the columns `id` and `name`, then `SELECT * FROM pets WHERE id >
+/// 1` becomes `SELECT pets.id, pets.name FROM pets WHERE pets.id > 1`.
+public final class ExplicitViewText {
+    private final Namespace reader;
+    private final QueryText text;
+
+    private ExplicitViewText(Namespace reader, QueryText text) {
+        this.reader = reader;
+        this.text = text;
+    }
+
+    /// The text for a session with the search path of `reader`.
+    public static String of(View view, String storedSql, Namespace reader) {
+        var explicit = new ExplicitViewText(reader, new QueryText(storedSql));
+        Namespace names = reader.forView(view);
+        var state =
+                new BindingState(
+                        names,
+                        new ParameterTypes(List.of(), 0),
+                        (_, _) -> {
+                            throw SqlException.unsupported("a data-modifying statement in a view");
+                        });
+        state.collect(explicit);
+        Query query = explicit.text.parse();
+        BoundQuery bound;
+        try {
+            bound = state.bindView(() -> new QueryBinder(state, Scope.root(names)).bind(query));
+        } catch (SqlException _) {
+            // One view that cannot be read any more must not hide the others in `pg_views`.
+            state.checkInterrupt();
+            return storedSql;
+        }
+        List<String> columns = view.columns().stream().map(Column::name).toList();
+        return bound.columns().stream().map(NamedValue::name).toList().equals(columns)
+                ? explicit.text.edited()
+                : renamed(explicit.text.edited(), view.name(), columns);
+    }
+
+    private static String renamed(String query, String alias, List<String> columns) {
+        String list = columns.stream().map(Identifiers::quote).collect(joining(", "));
+        return "SELECT "
+                + list
+                + " FROM ("
+                + query
+                + ") "
+                + Identifiers.quote(alias)
+                + " ("
+                + list
+                + ")";
+    }
+
+    void table(QualifiedName name, Relation relation) {
+        if (name.schema() == null
+                && reader.relation(null, name.name())
+                        .filter(found -> found.oid() == relation.oid())
+                        .isEmpty()) {
+            text.replaceName(name.position(), sql(List.of(relation.schema()), relation.name()));
+        }
+    }
+
+    void column(Expr.ColumnRef reference, NamedValue column, Scope scope) {
+        if (reference.qualifier().isEmpty()) {
+            nameOf(column, List.of(), scope)
+                    .ifPresent(name -> text.replaceName(reference.position(), name));
+        }
+    }
+
+    /// The star stays if no name reaches one of its columns, because another has the same.
+    void star(Expr.Star star, List<NamedValue> columns, Scope scope) {
+        List<String> names =
+                columns.stream()
+                        .flatMap(column -> nameOf(column, star.qualifier(), scope).stream())
+                        .toList();
+        if (names.size() == columns.size()) {
+            text.replaceStar(star.position(), names);
+        }
+    }
+
+    void fields(Expr row, List<NamedValue> fields) {
+        if (row instanceof Expr.ColumnRef column) {
+            String prefix = "(" + sql(column.qualifier(), column.name()) + ").";
+            text.replaceStar(
+                    row.position(),
+                    fields.stream()
+                            .map(field -> prefix + Identifiers.quote(field.name()))
+                            .toList());
+        }
+    }
+
+    void naturalJoin(FromItem.Join join, List<String> columns) {
+        text.replaceNatural(join, columns);
+    }
+
+    private static Optional<String> nameOf(NamedValue column, List<String> written, Scope scope) {
+        List<String> qualifier =
+                written.isEmpty()
+                                && column.value() instanceof SlotValue slot
+                                && slot.table() != null
+                        ? List.of(slot.table())
+                        : written;
+        return Stream.of(qualifier, List.<String>of())
+                .filter(candidate -> finds(candidate, column, scope))
+                .map(candidate -> sql(candidate, column.name()))
+                .findFirst();
+    }
+
+    private static boolean finds(List<String> qualifier, NamedValue column, Scope scope) {
+        try {
+            var reference = new Expr.ColumnRef(qualifier, column.name(), column.position());
+            return Expressions.same(scope.column(reference).value(), column.value());
+        } catch (SqlException _) {
+            return false;
+        }
+    }
+
+    private static String sql(List<String> qualifier, String name) {
+        return Stream.concat(qualifier.stream(), Stream.of(name))
+                .map(Identifiers::quote)
+                .collect(joining("."));
+    }
+}

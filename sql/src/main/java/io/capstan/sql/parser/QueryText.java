@@ -1,0 +1,159 @@
+package io.capstan.sql.parser;
+
+import static java.util.stream.Collectors.joining;
+
+import io.capstan.sql.syntax.FromItem;
+import io.capstan.sql.syntax.Query;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+
+/// Edits the text of a query at the positions that its syntax tree gives. All else keeps its
+/// spelling.
+public final class QueryText {
+    /// Replaces the characters from the entry's key up to `end`.
+    private record Edit(int end, String replacement) {}
+
+    private final String text;
+    private final List<Token> tokens;
+    private final Map<Integer, Integer> indexByPosition = new TreeMap<>();
+    private final Map<Integer, Edit> edits = new TreeMap<>();
+
+    /// `TABLE t` is first written as `SELECT * FROM t`, so that its star has a position.
+    public QueryText(String original) {
+        List<Token> written = tokensOf(original);
+        Map<Integer, Edit> shorthands = new TreeMap<>();
+        for (int i = 0; i + 1 < written.size(); i++) {
+            Token word = written.get(i);
+            Token next = written.get(i + 1);
+            boolean isLabel = i > 0 && List.of("as", ".").contains(written.get(i - 1).syntax());
+            if (word.syntax().equals("table")
+                    && !isLabel
+                    && (next.isName() || next.syntax().equals("only"))) {
+                shorthands.put(word.start(), new Edit(word.end(), "SELECT * FROM"));
+            }
+        }
+        text = apply(shorthands, original);
+        tokens = tokensOf(text);
+        tokens.forEach(token -> indexByPosition.put(token.position(), indexByPosition.size()));
+    }
+
+    public Query parse() {
+        return Parser.parseQuery(text);
+    }
+
+    public String edited() {
+        return apply(edits, text);
+    }
+
+    /// Replaces the unqualified name at this position.
+    public void replaceName(int position, String replacement) {
+        Integer index = indexByPosition.get(position);
+        if (index != null) {
+            replace(index, index, replacement);
+        }
+    }
+
+    /// Replaces `*`, `t.*` or `(t).*`. The position is that of `t`, if there is one.
+    public void replaceStar(int position, List<String> items) {
+        Integer first = indexByPosition.get(position);
+        if (first == null || items.isEmpty()) {
+            return;
+        }
+        int last = first;
+        while (areAt(last + 1, ".")) {
+            last += 2;
+        }
+        if (areAt(first - 1, "(") && areAt(last + 1, ")", ".", "*")) {
+            edits.remove(tokens.get(first).start());
+            replace(first - 1, last + 3, String.join(", ", items));
+        } else if (areAt(last, "*")
+                && !hasAlias(last)
+                && !(areAt(first - 1, "(") && !isListStart(first - 1))) {
+            replace(first, last, String.join(", ", items));
+        }
+    }
+
+    /// Turns `a NATURAL JOIN b` into `a JOIN b USING (columns)`.
+    public void replaceNatural(FromItem.Join join, List<String> columns) {
+        String condition =
+                columns.isEmpty()
+                        ? " ON true"
+                        : columns.stream()
+                                .map(Identifiers::quote)
+                                .collect(joining(", ", " USING (", ")"));
+        for (int i = 1; i < tokens.size(); i++) {
+            int keyword = i;
+            while (areAt(i, "natural") && keyword < i + 3 && !areAt(keyword, "join")) {
+                keyword++;
+            }
+            if (keyword > i && areAt(keyword, "join")) {
+                var in = new Tokens(text, _ -> {});
+                IntStream.rangeClosed(0, keyword).forEach(_ -> in.next());
+                if (FromGrammar.operand(in).equals(join.right())) {
+                    int end =
+                            tokens.get(
+                                            indexByPosition.getOrDefault(
+                                                            in.position(), tokens.size())
+                                                    - 1)
+                                    .end();
+                    edits.put(tokens.get(i).start(), new Edit(tokens.get(i + 1).start(), ""));
+                    edits.put(end, new Edit(end, condition));
+                }
+            }
+        }
+    }
+
+    private boolean hasAlias(int star) {
+        return areAt(star + 1, "as") || (star + 1 < tokens.size() && tokens.get(star + 1).isName());
+    }
+
+    /// Tells `ROW(t.*)` and `VALUES (t.*)` from `(t.*)`, which would become a row.
+    private boolean isListStart(int parenthesis) {
+        return areAt(parenthesis - 1, "row") || areAt(parenthesis - 1, "values");
+    }
+
+    private boolean areAt(int index, String... syntax) {
+        return index >= 0
+                && index + syntax.length <= tokens.size()
+                && IntStream.range(0, syntax.length)
+                        .allMatch(i -> tokens.get(index + i).syntax().equals(syntax[i]));
+    }
+
+    /// `SELECT*FROM` needs spaces once the star is a name.
+    private void replace(int first, int last, String replacement) {
+        int start = tokens.get(first).start();
+        int end = tokens.get(last).end();
+        String before =
+                first > 0 && tokens.get(first - 1).isLabel() && tokens.get(first - 1).end() == start
+                        ? " "
+                        : "";
+        String after =
+                last + 1 < tokens.size()
+                                && tokens.get(last + 1).isLabel()
+                                && tokens.get(last + 1).start() == end
+                        ? " "
+                        : "";
+        edits.put(start, new Edit(end, before + replacement + after));
+    }
+
+    private static List<Token> tokensOf(String text) {
+        List<Token> tokens = new ArrayList<>();
+        for (var in = new Tokens(text, _ -> {}); !in.at(Token.Kind.END); ) {
+            tokens.add(in.next());
+        }
+        return tokens;
+    }
+
+    private static String apply(Map<Integer, Edit> edits, String text) {
+        var result = new StringBuilder();
+        int copied = 0;
+        for (Map.Entry<Integer, Edit> edit : edits.entrySet()) {
+            result.append(text, copied, edit.getKey()).append(edit.getValue().replacement());
+            copied = edit.getValue().end();
+        }
+        return result.append(text, copied, text.length()).toString();
+    }
+}
