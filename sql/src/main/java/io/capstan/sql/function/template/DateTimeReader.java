@@ -1,164 +1,229 @@
 package io.capstan.sql.function.template;
 
+import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.function.template.DateTimeFields.Field;
 import io.capstan.sql.type.time.CalendarNames;
-import io.capstan.sql.type.time.DateTimes;
-import java.time.ZoneId;
-import java.time.ZoneOffset;
 import java.util.List;
+import java.util.regex.Pattern;
 
-/// Reads a date and a time by a template. Any separator in the template matches any in the text,
-/// and fields for which the text is too short keep their lowest value.
+/// Reads a date and a time by a template. Fields for which the text is too short stay unset.
+///
+/// Blanks around a field are skipped, and a separator in the template matches any separator in the
+/// text, or none. Any other character in the template skips one character of the text, unless a
+/// blank was skipped in its place: `2024 11` and `2024/11` both fit `YYYYzMM`. After the prefix
+/// `FX`, no blanks are skipped and every character of the template skips one.
 final class DateTimeReader {
-    private static final int MAX_DIGITS = 9;
+    private static final List<String> ROMAN_MONTHS =
+            List.of("I", "II", "III", "IV", "V", "VI", "VII", "VIII", "IX", "X", "XI", "XII");
+
+    /// The fields that do not start with a digit.
+    private static final Pattern WORDS =
+            Pattern.compile("MON.*|DA?Y|[AP]\\.?M\\.?|A\\.?D\\.?|B\\.?C\\.?|RM|TZH?|OF|FX");
 
     private final String text;
+    private final DateTimeFields fields;
     private int at;
+    private boolean exact;
 
-    /// Whether another field follows the current one directly, which then has its fixed width.
+    /// The characters skipped since the last field, less those that the template has there.
+    private int surplus;
+
+    /// Whether a digit follows the current field in the template. Then it has its fixed width.
     private boolean fixedWidth;
 
-    private int year;
-    private int month;
-    private int day;
-    private int dayOfYear;
-    private int hour;
-    private int minute;
-    private int second;
-    private long micros;
-    private boolean twelveHours;
-    private boolean afternoon;
-    private boolean beforeChrist;
-    private int offsetSign;
-    private long offsetMinutes;
+    private DateTimeReader(String text) {
+        this.text = text;
+        this.fields = new DateTimeFields(text);
+    }
 
-    DateTimeReader(String text, String template) {
-        this.text = text.strip();
-        List<TemplatePart> parts = TemplatePart.ofDateTime(template.strip());
-        for (int i = 0; i < parts.size() && at < this.text.length(); i++) {
+    static DateTimeFields read(String text, String template) {
+        var reader = new DateTimeReader(text);
+        List<TemplatePart> parts = TemplatePart.ofDateTime(template);
+        for (int i = 0; i < parts.size() && reader.at < text.length(); i++) {
             TemplatePart part = parts.get(i);
-            fixedWidth =
-                    !part.unpadded() && i + 1 < parts.size() && !parts.get(i + 1).field().isEmpty();
-            if (part.field().isEmpty()) skip(part.text());
-            else read(part);
+            reader.exact |= part.field().equals("FX");
+            if (i == 0 || !part.field().isEmpty()) reader.skipBlanks();
+            reader.fixedWidth =
+                    !part.unpadded()
+                            && part.ordinal().isEmpty()
+                            && i + 1 < parts.size()
+                            && startsWithDigit(parts.get(i + 1));
+            if (part.field().isEmpty())
+                part.text().codePoints().forEach(c -> reader.skip(c, part.quoted()));
+            else if (reader.at < text.length() && !part.field().equals("FX"))
+                reader.readField(part);
         }
+        return reader.fields;
     }
 
-    long date() {
-        int signedYear = beforeChrist ? 1 - year : year;
-        if (dayOfYear == 0) return DateTimes.date(signedYear, Math.max(1, month), Math.max(1, day));
-        long date = DateTimes.date(signedYear, 1, 1) + dayOfYear - 1;
-        if (date > DateTimes.date(signedYear, 12, 31)) throw overflow();
-        return date;
+    private static boolean startsWithDigit(TemplatePart part) {
+        return part.field().isEmpty()
+                ? !part.text().isEmpty() && isDigit(part.text().charAt(0))
+                : !WORDS.matcher(part.field()).matches();
     }
 
-    long instant(ZoneId sessionZone) {
-        if (twelveHours && (hour < 1 || hour > 12))
-            throw new SqlException(
-                    SqlState.INVALID_DATETIME_FORMAT,
-                    "hour \"" + hour + "\" is invalid for the 12-hour clock");
-        if (hour > 23 || minute > 59 || second > 59 || offsetMinutes >= 16 * 60) throw overflow();
-        int hourOfDay = twelveHours ? hour % 12 + (afternoon ? 12 : 0) : hour;
-        long local =
-                DateTimes.timestamp(
-                        date(),
-                        ((hourOfDay * 60L + minute) * 60 + second) * DateTimes.SECOND_MICROS
-                                + micros);
-        return DateTimes.toInstant(
-                local,
-                offsetSign == 0
-                        ? sessionZone
-                        : ZoneOffset.ofTotalSeconds(offsetSign * (int) offsetMinutes * 60));
-    }
-
-    private void read(TemplatePart part) {
-        skipSpaces();
+    private void readField(TemplatePart part) {
+        fields.noteConvention(part.field());
         switch (part.field()) {
-            case "YYYY" -> year = number(part, 4);
-            case "YY" -> year = nearYear2020(number(part, 2));
-            case "MM" -> month = number(part, 2);
-            case "MONTH" -> month = word(part, CalendarNames.MONTHS, Integer.MAX_VALUE);
-            case "MON" -> month = word(part, CalendarNames.MONTHS, 3);
-            case "DAY" -> word(part, CalendarNames.WEEKDAYS, Integer.MAX_VALUE);
-            case "DY" -> word(part, CalendarNames.WEEKDAYS, 3);
-            case "DD" -> day = number(part, 2);
-            case "DDD" -> dayOfYear = number(part, 3);
-            case "HH24", "HH12", "HH" -> hour = number(part, 2);
-            case "MI" -> minute = number(part, 2);
-            case "SS" -> second = number(part, 2);
-            case "MS", "FF3" -> micros += fraction(part, 3);
-            case "US", "FF6" -> micros += fraction(part, 6);
-            case "AM", "PM" -> afternoon = word(part, List.of("AM", "PM"), 2) == 2;
-            case "AD", "BC" -> beforeChrist = word(part, List.of("AD", "BC"), 2) == 2;
+            case "YYYY", "IYYY" -> fields.setYear(part, number(part, 4), false);
+            case "YYY", "IYY" -> readShortYear(part, 3);
+            case "YY", "IY" -> readShortYear(part, 2);
+            case "Y", "I" -> readShortYear(part, 1);
+            case "Y,YYY" -> readYearWithComma(part);
+            case "CC" -> fields.set(Field.CENTURY, part, number(part, 2));
+            case "MM" -> fields.set(Field.MONTH, part, number(part, 2));
+            case "MONTH" ->
+                    fields.set(
+                            Field.MONTH, part, word(part, CalendarNames.MONTHS, Integer.MAX_VALUE));
+            case "MON" -> fields.set(Field.MONTH, part, word(part, CalendarNames.MONTHS, 3));
+            case "RM" -> fields.set(Field.MONTH, part, word(part, ROMAN_MONTHS, Integer.MAX_VALUE));
+            case "WW", "IW" -> fields.set(Field.WEEK, part, number(part, 2));
+            case "W" -> fields.set(Field.WEEK_OF_MONTH, part, number(part, 1));
+            case "DAY" -> fields.setWeekday(word(part, CalendarNames.WEEKDAYS, Integer.MAX_VALUE));
+            case "DY" -> fields.setWeekday(word(part, CalendarNames.WEEKDAYS, 3));
+            case "ID" -> fields.setWeekday(number(part, 1));
+            case "D", "Q" -> number(part, 1);
+            case "DD" -> fields.set(Field.DAY, part, number(part, 2));
+            case "DDD", "IDDD" -> fields.set(Field.DAY_OF_YEAR, part, number(part, 3));
+            case "J" -> fields.set(Field.JULIAN_DAY, part, number(part, 1));
+            case "HH24", "HH12", "HH" -> fields.set(Field.HOUR, part, number(part, 2));
+            case "MI" -> fields.set(Field.MINUTE, part, number(part, 2));
+            case "SS" -> fields.set(Field.SECOND, part, number(part, 2));
+            case "SSSS", "SSSSS" -> fields.set(Field.SECOND_OF_DAY, part, number(part, 4));
+            case "MS" -> fields.set(Field.MILLISECOND, part, fraction(part, 3, 3));
+            case "US" -> fields.set(Field.MICROSECOND, part, fraction(part, 6, 6));
+            case "FF1", "FF2", "FF3", "FF4", "FF5", "FF6" -> {
+                int digits = part.field().charAt(2) - '0';
+                fields.set(Field.MICROSECOND, part, fraction(part, digits, 6));
+                fields.roundTo(digits);
+            }
+            case "AM", "PM" -> fields.set(Field.AFTERNOON, part, oneOf(part, "AM", "PM"));
+            case "A.M.", "P.M." -> fields.set(Field.AFTERNOON, part, oneOf(part, "A.M.", "P.M."));
+            case "AD", "BC" -> fields.set(Field.BEFORE_CHRIST, part, oneOf(part, "AD", "BC"));
+            case "A.D.", "B.C." ->
+                    fields.set(Field.BEFORE_CHRIST, part, oneOf(part, "A.D.", "B.C."));
             case "TZH" -> readOffsetHours(part);
-            case "TZM" -> offsetMinutes += number(part, 2);
+            case "TZM" -> fields.set(Field.OFFSET_MINUTES, part, number(part, 2));
             default -> throw part.unsupported();
         }
-        twelveHours |= List.of("HH12", "HH", "AM", "PM").contains(part.field());
-        at += part.ordinal().length();
-        skipSpaces();
+        at = Math.min(text.length(), at + part.ordinal().length());
+        surplus = 0;
+        skipBlanks();
     }
 
-    /// A separator in the template may already have taken the sign.
+    private void readShortYear(TemplatePart part, int width) {
+        int start = at;
+        fields.setYear(part, number(part, width), width <= 2);
+        if (at - start < 4) fields.moveYearNear2020();
+    }
+
+    private void readYearWithComma(TemplatePart part) {
+        fixedWidth = false;
+        int thousands = number(part, 1);
+        if (!text.startsWith(",", at++) || Math.abs(thousands) > 1_000_000)
+            throw invalid(part, text);
+        fields.setYear(
+                part, thousands * 1000 + integer(part, Math.min(text.length(), at + 3)), false);
+    }
+
+    /// A minus that a separator of the template has taken is still the sign, if the text has more
+    /// separators than the template: `2024 -03` is west of Greenwich by `YYYY TZH`, but `2024-03`
+    /// is not.
     private void readOffsetHours(TemplatePart part) {
-        if (text.startsWith("+", at) || text.startsWith("-", at)) at++;
-        offsetSign = text.startsWith("-", at - 1) ? -1 : 1;
-        offsetMinutes += 60L * number(part, 2);
+        boolean signed = "+- ".indexOf(text.charAt(at)) >= 0;
+        if (signed) at++;
+        if ((signed || surplus > 0) && text.charAt(at - 1) == '-') fields.setWestOfGreenwich();
+        fields.set(Field.OFFSET_HOURS, part, number(part, 2));
     }
 
-    private void skip(String literal) {
-        boolean isSeparator =
-                literal.length() == 1 && !Character.isLetterOrDigit(literal.charAt(0));
-        if (!isSeparator || !Character.isLetterOrDigit(text.charAt(at))) at += literal.length();
+    private void skip(int expected, boolean quoted) {
+        if (at == text.length()) return;
+        int found = text.codePointAt(at);
+        boolean isSeparator = !quoted && expected < 0x80 && !Character.isLetterOrDigit(expected);
+        if (exact || (isSeparator ? !Character.isLetterOrDigit(found) : surplus <= 0))
+            at += Character.charCount(found);
+        else surplus--;
     }
 
-    private void skipSpaces() {
-        while (text.startsWith(" ", at)) at++;
+    private void skipBlanks() {
+        for (; !exact && atBlank(); at++) surplus++;
+    }
+
+    private boolean atBlank() {
+        return at < text.length() && Character.isWhitespace(text.charAt(at));
     }
 
     private int number(TemplatePart part, int width) {
-        int start = at;
-        while (at < text.length()
-                && text.charAt(at) >= '0'
-                && text.charAt(at) <= '9'
-                && (!fixedWidth || at - start < width)) at++;
-        if (at == start) throw invalid(part);
-        if (at - start > MAX_DIGITS) throw overflow();
-        return Integer.parseInt(text, start, at, 10);
+        while (atBlank()) at++;
+        if (!fixedWidth) return integer(part, text.length());
+        int end = at + width;
+        if (end > text.length())
+            throw SqlErrors.of(
+                            SqlState.INVALID_DATETIME_FORMAT,
+                            "source string too short for \"%s\" formatting field",
+                            part.text())
+                    .withHint(
+                            "If your source string is not fixed-width, try using the \"FM\" modifier.");
+        int value = integer(part, end);
+        if (at < end) throw invalid(part, text.substring(end - width, end));
+        return value;
     }
 
-    private long fraction(TemplatePart part, int width) {
+    private int integer(TemplatePart part, int limit) {
         int start = at;
-        long digits = number(part, width);
-        if (at - start > width) throw overflow();
-        return digits * Math.powExact(10, 6 - (at - start));
+        if (at < limit && "+-".indexOf(text.charAt(at)) >= 0) at++;
+        int firstDigit = at;
+        while (at < limit && isDigit(text.charAt(at))) at++;
+        if (at == firstDigit) throw invalid(part, text.substring(start, limit));
+        try {
+            return Integer.parseInt(text, start, at, 10);
+        } catch (NumberFormatException _) {
+            throw SqlErrors.of(
+                    SqlState.DATETIME_FIELD_OVERFLOW,
+                    "value for \"%s\" in source string is out of range",
+                    part.text());
+        }
     }
 
-    /// Returns the position, from 1, of the word whose first letters come next.
+    /// Reads the digits after a decimal point: with a scale of 3, `5` is 500.
+    private int fraction(TemplatePart part, int width, int scale) {
+        int start = at;
+        int digits = number(part, width);
+        return digits * Math.powExact(10, Math.max(0, scale - (at - start)));
+    }
+
+    /// 0 if the first of the words comes next, 1 if the second does.
+    private int oneOf(TemplatePart part, String first, String second) {
+        return word(part, List.of(first, second), Integer.MAX_VALUE) - 1;
+    }
+
+    /// Returns the position, from 1, of the longest word whose first letters come next.
     private int word(TemplatePart part, List<String> words, int maxLetters) {
+        int found = 0;
+        int foundLength = 0;
         for (int i = 0; i < words.size(); i++) {
             int length = Math.min(maxLetters, words.get(i).length());
-            if (!text.regionMatches(true, at, words.get(i), 0, length)) continue;
-            at += length;
-            return i + 1;
+            if (length > foundLength && text.regionMatches(true, at, words.get(i), 0, length)) {
+                found = i + 1;
+                foundLength = length;
+            }
         }
-        throw invalid(part);
+        if (found == 0) throw invalid(part, text.substring(at));
+        at += foundLength;
+        return found;
     }
 
-    private static int nearYear2020(int year) {
-        return year >= 100 ? year : year + (year < 70 ? 2000 : 1900);
+    private static boolean isDigit(char c) {
+        return c >= '0' && c <= '9';
     }
 
-    private SqlException invalid(TemplatePart part) {
-        return new SqlException(
+    private static SqlException invalid(TemplatePart part, String value) {
+        return SqlErrors.of(
                 SqlState.INVALID_DATETIME_FORMAT,
-                "invalid value \"" + text.substring(at) + "\" for \"" + part.text() + "\"");
-    }
-
-    private SqlException overflow() {
-        return new SqlException(
-                SqlState.DATETIME_FIELD_OVERFLOW,
-                "date/time field value out of range: \"" + text + "\"");
+                "invalid value \"%s\" for \"%s\"",
+                value,
+                part.text());
     }
 }

@@ -24,10 +24,10 @@ public final class TemplateFunctions {
                 "to_char(interval, text) text",
                 a -> new DateTimePrinter(a.interval(0)).print(a.text(1)));
         stable.scalar(
-                "to_date(text, text) date", a -> new DateTimeReader(a.text(0), a.text(1)).date());
+                "to_date(text, text) date", a -> DateTimeReader.read(a.text(0), a.text(1)).date());
         stable.scalar(
                 "to_timestamp(text, text) timestamptz",
-                a -> new DateTimeReader(a.text(0), a.text(1)).instant(a.context().timeZone()));
+                a -> DateTimeReader.read(a.text(0), a.text(1)).instant(a.context().timeZone()));
     }
 
     private static @Nullable String printTimestamp(Arguments a, @Nullable ZoneId zone) {

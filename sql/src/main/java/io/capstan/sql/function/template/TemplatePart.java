@@ -14,7 +14,8 @@ import java.util.regex.Pattern;
 /// @param text the spelling, which decides the letter case of words
 /// @param unpadded whether the prefix `FM` or `TM` was given
 /// @param ordinal the suffix `TH` or `th`, or nothing
-record TemplatePart(String field, String text, boolean unpadded, String ordinal) {
+/// @param quoted whether literal text stands in double quotes
+record TemplatePart(String field, String text, boolean unpadded, String ordinal, boolean quoted) {
     /// A longer template is refused with 54000.
     private static final int MAX_LENGTH = 10_000;
 
@@ -75,12 +76,14 @@ record TemplatePart(String field, String text, boolean unpadded, String ordinal)
                     Texts.upper(field),
                     field,
                     !match.group("prefix").isEmpty(),
-                    match.group("suffix"));
+                    match.group("suffix"),
+                    false);
         String literal = Objects.requireNonNullElse(match.group("quoted"), match.group());
         return new TemplatePart(
                 "",
                 literal.contains("\\") ? literal.replaceAll("\\\\(.)", "$1") : literal,
                 false,
-                "");
+                "",
+                match.group("quoted") != null);
     }
 }
