@@ -1,0 +1,52 @@
+package io.capstan.sqlsim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.capstan.sim.fault.FaultKind;
+import io.capstan.sim.fault.ToleratedFaults;
+import io.capstan.sim.invariant.InvariantViolation;
+import io.capstan.sim.invariant.ViolationCollector;
+import io.capstan.sim.simulation.Simulation;
+import io.capstan.sim.simulation.SimulationPlan;
+import io.capstan.sim.simulation.SimulationResult;
+import io.capstan.sim.swarm.PlanOverrides;
+import io.capstan.sqlsim.program.SqlMark;
+import java.util.Optional;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("slow")
+class SqlLoadTest {
+    private static SimulationPlan plan(long seed, PlanOverrides overrides, String isolation) {
+        return SimulationPlan.generate(
+                        seed, "raft", 200, ToleratedFaults.of("raft", FaultKind.parse("all")), true)
+                .withOverrides(SqlPlan.withWorkload(overrides, "sql", isolation));
+    }
+
+    @Test
+    void aSeedGivesTheSameRunAlthoughSessionsAreThreads() {
+        SimulationResult first = Simulation.run(plan(1, PlanOverrides.NONE, ""));
+        SimulationResult second = Simulation.run(plan(1, PlanOverrides.NONE, ""));
+
+        assertThat(first.violation()).isEmpty();
+        assertThat(first.counters().marks())
+                .containsKeys(SqlMark.AUDITED.name(), SqlMark.RESTORED.name());
+        assertThat(second.traceHash()).isEqualTo(first.traceHash());
+    }
+
+    @Test
+    void readCommittedSessionsAreFoundNotToBeSerializable() {
+        PlanOverrides claim = PlanOverrides.NONE.withClaim("isolation=serializable");
+
+        assertThat(
+                        LongStream.rangeClosed(1, 20)
+                                .mapToObj(seed ->
+                                        Simulation.run(plan(seed, claim, "read-committed"))
+                                                .violation())
+                                .flatMap(Optional::stream)
+                                .findFirst())
+                .map(InvariantViolation::invariant)
+                .contains(ViolationCollector.ISOLATION);
+    }
+}
