@@ -74,6 +74,9 @@ final class Routes implements AutoCloseable {
         routes.put(
                 "/api/user",
                 new Route("GET", STATUS, query -> Map.of("name", query.caller().user())));
+        routes.put(
+                "/api/sql-tables",
+                new Route("GET", STATUS, _ -> node.runner().telemetry().names().sqlTables()));
         routes.put("/api/node", new Route("GET", STATUS, _ -> figures()));
         post(
                 "shards",

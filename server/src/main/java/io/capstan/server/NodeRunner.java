@@ -200,6 +200,7 @@ public final class NodeRunner implements AutoCloseable {
                                     openSessions,
                                     new PeerSessions(this::status, new PeerHttp(security))));
             admin.mountSessions(new SessionPages(openSessions, security.isPresent())::handle);
+            telemetry.names().readSqlNamesWith(sqlSessions::tableNames);
             joinVerifier.ifPresent(JoinVerifier::verify);
             loop.start(
                     host,

@@ -5,6 +5,7 @@ import io.capstan.cli.common.ServerOptions;
 import io.capstan.cli.common.Terminal;
 import io.capstan.client.net.Address;
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.sqlstore.SqlTableNames;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -57,7 +58,11 @@ public final class StatusCommand implements Callable<Integer> {
                     List<String> lines =
                             json
                                     ? report.get().json(tables, jobs)
-                                    : report.get().lines(tables, map.shards(), jobs);
+                                    : report.get()
+                                            .lines(
+                                                    SqlTableNames.renamed(client, tables),
+                                                    map.shards(),
+                                                    jobs);
                     lines.forEach(terminal.out()::println);
                     return report.get().isHealthy() ? ExitCode.OK : ExitCode.FAILED;
                 });

@@ -21,8 +21,10 @@ import io.capstan.core.policy.PolicyCheck;
 import io.capstan.core.policy.PolicyOptions;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.sqlstore.SqlTableNames;
 import java.time.Duration;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import picocli.CommandLine;
@@ -126,8 +128,13 @@ public final class TableCommand implements Runnable {
         return server.withCatalog(
                 terminal,
                 (client, map) -> {
-                    for (TableEntry table : map.tables())
-                        terminal.out().println(json ? json(table) : line(table));
+                    Map<String, String> sqlTables = SqlTableNames.read(client, map.tables());
+                    for (TableEntry table : map.tables()) {
+                        Map<String, String> fields = new TreeMap<>(options(table.policy()));
+                        if (sqlTables.containsKey(table.name()))
+                            fields.put("sql_tables", sqlTables.get(table.name()));
+                        terminal.out().println(json ? json(table, fields) : line(table, fields));
+                    }
                     return ExitCode.OK;
                 });
     }
@@ -205,10 +212,10 @@ public final class TableCommand implements Runnable {
         };
     }
 
-    private static String line(TableEntry table) {
+    private static String line(TableEntry table, Map<String, String> fields) {
         return table.name()
                 + "  "
-                + options(table.policy()).entrySet().stream()
+                + fields.entrySet().stream()
                         .map(Map.Entry::toString)
                         .collect(Collectors.joining(" "));
     }
@@ -218,7 +225,11 @@ public final class TableCommand implements Runnable {
     }
 
     static String json(TableEntry table) {
-        return options(table.policy()).entrySet().stream()
+        return json(table, options(table.policy()));
+    }
+
+    private static String json(TableEntry table, Map<String, String> fields) {
+        return fields.entrySet().stream()
                 .map(o -> JsonText.quoted(o.getKey()) + ":" + JsonText.quoted(o.getValue()))
                 .collect(
                         Collectors.joining(

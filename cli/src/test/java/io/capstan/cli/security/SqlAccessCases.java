@@ -1,9 +1,12 @@
 package io.capstan.cli.security;
 
+import static io.capstan.cli.Retries.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.capstan.core.access.Grant;
+import io.capstan.server.telemetry.DisplayNames;
+import io.capstan.server.telemetry.Telemetry;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -170,6 +173,31 @@ abstract class SqlAccessCases {
         assertThat(warning("revoke all on orders from eve")).isEmpty();
         run(admin, "grant dba to eve");
         assertThat(warning("alter role eve nosuperuser")).contains("administer on * through dba");
+    }
+
+    @Test
+    void operatorsSeeTheNamesOfSqlTables() throws SQLException {
+        run(admin, "create table carts (id int primary key) with (shards = 1)");
+        eventually(() ->
+                assertThat(cluster.run("table list").text())
+                        .contains("sql_tables=capstan/public/carts"));
+        assertThat(cluster.run("status").text())
+                .contains("capstan/public/carts")
+                .doesNotContain(".table_");
+        Telemetry node = cluster.nodes.nodes().getLast().runner().telemetry();
+        eventually(() ->
+                assertThat(node.metrics().scrape())
+                        .contains("table_name=\"capstan/public/carts\"", "table_name=\"orders\""));
+    }
+
+    @Test
+    void textsOfReplicasGetTheNamesOfNodesAndTables() {
+        DisplayNames names = cluster.nodes.nodes().getFirst().runner().telemetry().names();
+        String replica = cluster.nodes.entries().getFirst().id() + "/s1/r1";
+        assertThat(names.replaceIn(replica + " has key t1"))
+                .isEqualTo("shard s1 of system on n1 has key t1");
+        assertThat(names.replaceIn(replica, false)).isEqualTo("shard s1 on n1");
+        assertThat(cluster.log()).containsPattern("shard s\\d+ of orders on n\\d became leader");
     }
 
     private String warning(String sql) throws SQLException {

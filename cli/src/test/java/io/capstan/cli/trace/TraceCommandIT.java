@@ -142,7 +142,7 @@ class TraceCommandIT {
             Matcher told = traced(node, "kv", "put", "k", "v", "--trace");
             List<String> lines = completeTrace(told.group(1));
 
-            assertThat(has(lines, node, "request write t2, done")).as(lines.toString()).isTrue();
+            assertThat(has(lines, node, "request write demo, done")).as(lines.toString()).isTrue();
             for (String replica : List.of("n1", "n2", "n3"))
                 for (String part : List.of("append", "fsync", "commit", "apply"))
                     assertThat(has(lines, replica, part))
@@ -161,9 +161,9 @@ class TraceCommandIT {
     void readsAndCompareAndSetsCanBeTraced() {
         output("n1", "kv", "put", "r", "v");
         String get = traced("n2", "kv", "get", "r", "--trace").group(1);
-        assertThat(output("n3", "trace", get)).contains("request get t2, done", "read ");
+        assertThat(output("n3", "trace", get)).contains("request get demo, done", "read ");
         String cas = traced("n2", "kv", "cas", "r", "w", "--expect", "v", "--trace").group(1);
-        assertThat(output("n3", "trace", cas)).contains("request cas t2, done");
+        assertThat(output("n3", "trace", cas)).contains("request cas demo, done");
         assertThat(output("n3", "trace", cas, "--json"))
                 .startsWith("{\"trace\":\"" + cas + "\",\"node\":\"")
                 .contains("\"name\":\"fsync\"");

@@ -8,7 +8,7 @@ import { Badge, Button, Failure, html } from './ui.js';
 /**
  * @typedef {{name: string, address: string, alive: boolean, replicas: number, leads: number, unheard: string[],
  *   figures: ?{requests: object, events: object[], roundTrips: {to: string, micros: number}[], faults: ?object}}} Node
- * @typedef {{name: string, replication: string, shards: number, level: string}} Table
+ * @typedef {{name: string, label: string, replication: string, shards: number, level: string}} Table
  * @typedef {{self: string, timeMillis: number, summary: object, nodes: Node[], tables: Table[],
  *   latencyBoundsMillis: number[]}} Cluster
  * @typedef {{cluster: Cluster, load: import('./overview/load.js').Load[], table?: Table}} PageProps
@@ -17,12 +17,17 @@ import { Badge, Button, Failure, html } from './ui.js';
 /** Each page is the default export of page.js in the folder of its name. */
 const TITLES = { overview: 'Overview', cluster: 'Cluster', lab: 'Fault lab', consistency: 'Consistency', tables: 'Tables', sql: 'SQL' };
 
+/** How often the page asks which SQL tables the key-value tables hold. */
+const NAMES_MILLIS = 5000;
+
 function App() {
   const [path, query] = useProperty(window, 'hashchange', () => location.hash).slice('#/'.length).split('?');
   const page = Object.hasOwn(TITLES, path) ? path : 'overview';
   const module = useAnswer(() => import(`./${page}/page.js`), [page]);
   const { value: cluster, error } = useEvents('events');
   const user = useAnswer(() => get('user'), [!error]).value?.name;
+  const sqlTables = useAnswer(() => get('sql-tables'), [Math.floor((cluster?.timeMillis ?? 0) / NAMES_MILLIS)]).value;
+  for (const each of cluster?.tables ?? []) each.label = each.name.startsWith('sql.') && sqlTables?.[each.name] || each.name;
   const history = useRef({ points: [] });
   const load = useMemo(() => cluster && addLoad(history.current, cluster), [cluster?.timeMillis]);
   const table = cluster?.tables.find(each => each.name === new URLSearchParams(query).get('table')) ?? cluster?.tables[0];

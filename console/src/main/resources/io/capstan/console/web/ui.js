@@ -91,10 +91,10 @@ export function Grid({ label, kind = '', columns, rows, empty }) {
 /** Text for screen readers only. */
 export const unseen = text => html`<span class="unseen">${text}</span>`;
 
-/** @param {{label: string, value: string, options: string[], onChange: (value: string) => void}} props */
-export const Choice = ({ label, value, options, onChange }) => html`
+/** @param {{label: string, value: string, options: string[], labels?: string[], onChange: (value: string) => void}} props */
+export const Choice = ({ label, value, options, labels = options, onChange }) => html`
   <label>${label}<select value=${value} onChange=${event => onChange(event.target.value)}>
-    ${options.map(option => html`<option value=${option}>${option}</option>`)}
+    ${options.map((option, i) => html`<option value=${option}>${labels[i]}</option>`)}
   </select></label>`;
 
 /** @param {{page: number, hasMore: boolean, onChange: (page: number) => void}} props */

@@ -5,11 +5,13 @@ import io.capstan.core.actor.ActorAddress;
 import io.capstan.core.actor.ActorEvent;
 import io.capstan.core.actor.ActorInput;
 import io.capstan.core.catalog.NodeEntry;
+import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Request;
 import io.capstan.core.shard.Position;
+import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.trace.TraceContext;
 import io.capstan.core.trace.TraceStage;
@@ -39,6 +41,9 @@ public interface HostObserver {
     /// The known nodes, with the addresses to which their frames go. Called at the first turn, and
     /// whenever they may have changed.
     default void nodesChanged(Collection<NodeEntry> nodes) {}
+
+    /// Called together with [#nodesChanged]. The collections are valid only during the call.
+    default void tablesChanged(Collection<TableEntry> tables, Collection<ShardDescriptor> shards) {}
 
     /// `witness` has proved that this node's data folder is an old copy.
     default void folderIsOutdated(NodeId witness) {}

@@ -89,7 +89,9 @@ final class CatalogSync {
     /// Tells the observer of new nodes and addresses. Call it before frames are sent.
     void reportNodes() {
         long changes = catalog.changes() + peers.changes();
-        if (changes != nodeChangesSeen) observer.nodesChanged(peers.nodes());
+        if (changes == nodeChangesSeen) return;
+        observer.nodesChanged(peers.nodes());
+        observer.tablesChanged(catalog.tables(), catalog.shards());
         nodeChangesSeen = changes;
     }
 

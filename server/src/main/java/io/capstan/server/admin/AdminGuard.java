@@ -41,7 +41,9 @@ record AdminGuard(NodeSecurity security, RefusalListener refusals) {
                             channel.remoteAddress(),
                             NodeTls.session(channel),
                             "use https");
-            if (OPEN_PAGES.contains(query.path())) return handlers.handle(query);
+            if (OPEN_PAGES.contains(query.path()))
+                return handlers.handle(
+                        peer.certifiedName().isPresent() ? query : query.from(Caller.ANONYMOUS));
             Optional<AdminResponse> logout = BrowserPages.logout(query, peer);
             if (logout.isPresent()) return CompletableFuture.completedStage(logout.get());
             if (BrowserPages.claimsNoUser(query, peer))

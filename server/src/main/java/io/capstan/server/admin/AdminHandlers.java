@@ -3,6 +3,7 @@ package io.capstan.server.admin;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.trace.TraceContext;
 import io.capstan.node.host.NodeStatus;
+import io.capstan.server.security.Caller;
 import io.capstan.server.telemetry.Telemetry;
 import java.util.ArrayList;
 import java.util.List;
@@ -86,7 +87,7 @@ final class AdminHandlers {
                                             AdminResponse.OK,
                                             PROMETHEUS,
                                             telemetry.metrics().scrape()));
-            case "/readyz" -> respondWithStatus(what, this::readiness);
+            case "/readyz" -> respondWithStatus(what, now -> readiness(now, what));
             case "/safe-to-stop" ->
                     what.isRead() ? respondWithSafety() : completed(wrongMethod(what));
             case "/status" ->
@@ -153,21 +154,27 @@ final class AdminHandlers {
                 "the node did not report its status within " + STATUS_TIMEOUT_SECONDS + " s");
     }
 
-    private AdminResponse readiness(NodeStatus now) {
+    private AdminResponse readiness(NodeStatus now, AdminQuery what) {
         List<String> missing = stopping ? List.of("the node is stopping") : Readiness.missing(now);
         if (!started && missing.isEmpty())
             missing = List.of("the other nodes have not accepted this process yet");
-        return checkResponse("ready", ErrorCode.NOT_READY, missing);
-    }
-
-    private static AdminResponse safety(NodeStatus now, List<NodeReport> others) {
         return checkResponse(
-                "safe", ErrorCode.NOT_SAFE_TO_STOP, StopSafety.shardsLosingMajority(now, others));
+                "ready", ErrorCode.NOT_READY, missing, !what.caller().equals(Caller.ANONYMOUS));
     }
 
-    private static AdminResponse checkResponse(String good, ErrorCode code, List<String> against) {
+    private AdminResponse safety(NodeStatus now, List<NodeReport> others) {
+        return checkResponse(
+                "safe",
+                ErrorCode.NOT_SAFE_TO_STOP,
+                StopSafety.shardsLosingMajority(now, others),
+                true);
+    }
+
+    private AdminResponse checkResponse(
+            String good, ErrorCode code, List<String> against, boolean namesTables) {
         if (against.isEmpty()) return AdminResponse.text(good + "\n");
         List<String> told = new ArrayList<>(against.stream().limit(MAX_REASONS).toList());
+        told.replaceAll(reason -> telemetry.names().replaceIn(reason, namesTables));
         if (against.size() > MAX_REASONS)
             told.add("and " + (against.size() - MAX_REASONS) + " more");
         String message = "not " + good + ": " + String.join("; ", told);

@@ -2,6 +2,7 @@ package io.capstan.server.postgres;
 
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.LocalNode;
+import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.trace.TraceContext;
 import io.capstan.server.security.Caller;
 import io.capstan.server.security.NodeSecurity;
@@ -11,6 +12,9 @@ import io.capstan.sql.api.SqlSession;
 import io.capstan.sql.session.Engine;
 import io.capstan.sqlstore.ClusterStore;
 import io.capstan.sqlstore.Keyspaces;
+import io.capstan.sqlstore.SqlTableNames;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -69,6 +73,10 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
                 sqlClient,
                 security.map(secure -> new ClusterAccessPolicy(secure, caller, node)),
                 new ClusterDirectory(local, peers, caller, socket));
+    }
+
+    public Map<String, String> tableNames(List<TableEntry> tables) {
+        return SqlTableNames.read(client, tables);
     }
 
     @Override

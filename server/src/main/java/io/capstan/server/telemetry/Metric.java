@@ -16,6 +16,13 @@ enum Metric {
             "node",
             "cluster",
             "incarnation"),
+    TABLE_INFO(
+            Kind.GAUGE,
+            "capstan.table.info",
+            "capstan_table_info",
+            "always 1; gives the name for the id in the label `table` of other metrics",
+            "table",
+            "table_name"),
     REQUEST_DURATION(
             Kind.HISTOGRAM,
             "capstan.request.duration",

@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
 /// All metrics of one node, for Prometheus. The host's thread counts events here directly. Gauges
 /// come from the latest status in [LatestStatus], so that scrapes cost the host nothing.
 ///
-/// The number of series is bounded: [ShardMetrics] limits the series per shard, and no text chosen
-/// by a client becomes a label.
+/// The number of series is bounded: [ShardMetrics] limits the series per shard, and of the texts
+/// that clients choose only the names of those shards' tables become labels.
 public final class NodeMetrics implements AutoCloseable {
     private static final double MILLIS_A_SECOND = 1_000;
     private static final List<String> PORTS = List.of("admin", "native", "sql");
@@ -44,7 +44,7 @@ public final class NodeMetrics implements AutoCloseable {
     private final LatestStatus latestStatus;
     private final JvmGcMetrics gcMetrics = new JvmGcMetrics();
     private final RequestMetrics requestMetrics = new RequestMetrics(registry);
-    private final ShardMetrics shardMetrics = new ShardMetrics(registry);
+    private final ShardMetrics shardMetrics;
     private final Timer fsync;
     private final Map<ShardId, Counter> elections = new TreeMap<>();
     private final Counter leaderChanges = counter(Metric.LEADER_CHANGES);
@@ -55,8 +55,9 @@ public final class NodeMetrics implements AutoCloseable {
     private final Map<String, Map<RefusalReason, Counter>> refusedConnections = new TreeMap<>();
 
     /// `latestStatus`: the host's latest published status.
-    NodeMetrics(LatestStatus latestStatus) {
+    NodeMetrics(LatestStatus latestStatus, DisplayNames names) {
         this.latestStatus = latestStatus;
+        shardMetrics = new ShardMetrics(registry, names);
         fsync =
                 Timer.builder(Metric.FSYNC.key())
                         .description(Metric.FSYNC.doc())

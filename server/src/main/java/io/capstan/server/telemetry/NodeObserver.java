@@ -4,12 +4,14 @@ import io.capstan.core.actor.ActorAddress;
 import io.capstan.core.actor.ActorEvent;
 import io.capstan.core.actor.Liveness;
 import io.capstan.core.catalog.NodeEntry;
+import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.port.Clock;
 import io.capstan.core.request.OperationKind;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Request;
+import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.trace.TraceContext;
 import io.capstan.core.trace.TraceStage;
 import io.capstan.node.actor.HostObserver;
@@ -34,8 +36,7 @@ final class NodeObserver implements HostObserver {
     private final TraceBuffer traceBuffer;
     private final Consumer<NodeEntry> onNodeAddress;
     private final BiConsumer<NodeId, String> onRefusedFrame;
-    private final Map<String, String> names = new TreeMap<>();
-    private final Map<NodeId, String> nodes = new TreeMap<>();
+    private final DisplayNames names;
     private final Map<ShardId, NodeId> leaders = new TreeMap<>();
 
     /// `known` receives each node entry of the catalog. `onRefusedFrame` receives the sender of
@@ -44,12 +45,14 @@ final class NodeObserver implements HostObserver {
             Clock clock,
             NodeMetrics metrics,
             LogEvents log,
+            DisplayNames names,
             TraceBuffer traceBuffer,
             Consumer<NodeEntry> known,
             BiConsumer<NodeId, String> onRefusedFrame) {
         this.clock = clock;
         this.metrics = metrics;
         this.log = log;
+        this.names = names;
         this.traceBuffer = traceBuffer;
         this.onNodeAddress = known;
         this.onRefusedFrame = onRefusedFrame;
@@ -61,7 +64,7 @@ final class NodeObserver implements HostObserver {
                 LogEvent.of(
                         LogEventKind.NODE_OUTDATED,
                         "the data folder is an old copy: "
-                                + nodes.getOrDefault(witness, witness.toString())
+                                + names.node(witness.toString())
                                 + " has seen a later state of this node. Its replicas are filled"
                                 + " again from the other nodes, which needs a majority of each"
                                 + " shard; if most nodes were restored from old copies, start one"
@@ -71,10 +74,14 @@ final class NodeObserver implements HostObserver {
     @Override
     public void nodesChanged(Collection<NodeEntry> entries) {
         for (NodeEntry entry : entries) {
-            nodes.put(entry.id(), entry.name());
-            names.put(entry.id().toString(), entry.name());
+            names.nodeKnown(entry);
             onNodeAddress.accept(entry);
         }
+    }
+
+    @Override
+    public void tablesChanged(Collection<TableEntry> tables, Collection<ShardDescriptor> shards) {
+        names.tablesChanged(tables, shards);
     }
 
     @Override
@@ -95,7 +102,7 @@ final class NodeObserver implements HostObserver {
         log.log(
                 LogEvent.of(
                                 LogEventKind.ROWS_MENDED,
-                                actor
+                                nameOf(actor)
                                         + " lacked rows whose writes it had stored; they were"
                                         + " restored")
                         .with("shard", actor.shard().toString())
@@ -118,14 +125,12 @@ final class NodeObserver implements HostObserver {
     }
 
     private void logLeadership(LogEventKind kind, String what, ActorAddress actor, long term) {
-        log.log(
-                withReplica(LogEvent.of(kind, actor.shard() + "/" + actor.replica() + what), actor)
-                        .with("term", term));
+        log.log(withReplica(LogEvent.of(kind, nameOf(actor) + what), actor).with("term", term));
     }
 
     private void suspicionChanged(ActorEvent.LivenessChanged now) {
         if (now.liveness() != Liveness.ALIVE) metrics.suspected();
-        String member = nodes.getOrDefault(now.node(), now.node().toString());
+        String member = names.node(now.node().toString());
         LogEventKind kind =
                 switch (now.liveness()) {
                     case ALIVE -> LogEventKind.MEMBER_ALIVE;
@@ -135,7 +140,7 @@ final class NodeObserver implements HostObserver {
         log.log(
                 LogEvent.of(kind, kind.doc() + ": " + member)
                         .with("member", member)
-                        .with("why", now.why()));
+                        .with("why", names.replaceIn(now.why())));
     }
 
     @Override
@@ -145,7 +150,9 @@ final class NodeObserver implements HostObserver {
                 withReplica(
                                 LogEvent.of(
                                         LogEventKind.SNAPSHOT_INSTALLED,
-                                        replica + " installed a snapshot up to index " + index),
+                                        nameOf(replica)
+                                                + " installed a snapshot up to index "
+                                                + index),
                                 replica)
                         .with("index", index));
     }
@@ -155,8 +162,15 @@ final class NodeObserver implements HostObserver {
         LogEventKind kind =
                 actor.shard().isNone() ? LogEventKind.NODE_FAILED : LogEventKind.REPLICA_STOPPED;
         log.log(
-                withReplica(LogEvent.of(kind, actor + " has stopped: " + why.getMessage()), actor),
+                withReplica(
+                        LogEvent.of(
+                                kind, names.replaceIn(actor + " has stopped: " + why.getMessage())),
+                        actor),
                 why);
+    }
+
+    private String nameOf(ActorAddress actor) {
+        return names.replaceIn(actor.toString());
     }
 
     private static LogEvent withReplica(LogEvent logEvent, ActorAddress actor) {
@@ -174,9 +188,9 @@ final class NodeObserver implements HostObserver {
                 LogEvent.of(
                                 LogEventKind.FRAME_REFUSED,
                                 "refused a frame from "
-                                        + nodes.getOrDefault(from, from.toString())
+                                        + names.node(from.toString())
                                         + ": "
-                                        + why)
+                                        + names.replaceIn(why))
                         .with("peer", from.toString()));
     }
 
@@ -184,8 +198,15 @@ final class NodeObserver implements HostObserver {
     public void traceStageReached(
             TraceContext trace, TraceStage stage, ActorAddress where, String detail) {
         traceBuffer.add(
-                new TracePoint(
-                        trace, stage, where, names.getOrDefault(detail, detail), wallMicros()));
+                new TracePoint(trace, stage, where, withNames(stage, detail), wallMicros()));
+    }
+
+    /// The router describes a request as `get t4`. Operations on the cluster have no table.
+    private String withNames(TraceStage stage, String detail) {
+        int blank = detail.lastIndexOf(' ');
+        if (stage != TraceStage.ROUTED || blank < 0) return names.replaceIn(names.node(detail));
+        return (detail.substring(0, blank + 1) + names.tableOf(detail.substring(blank + 1)))
+                .strip();
     }
 
     private static long wallMicros() {
@@ -198,17 +219,18 @@ final class NodeObserver implements HostObserver {
         long took = clock.monotonicNanos() - begunNanos;
         metrics.answered(request, outcome, took);
         if (request.trace().isNone()) return;
+        String table = names.of(request.table());
         log.log(
                 LogEvent.of(
                                 LogEventKind.REQUEST_TRACED,
                                 OperationKind.of(request.operation()).label()
-                                        + " of "
-                                        + request.table()
+                                        + (table.isEmpty() ? "" : " of " + table)
                                         + " took "
                                         + took / NANOS_A_MICRO
                                         + " us")
                         .with(LogEvent.TRACE, request.trace().id())
                         .with("table", request.table().toString())
+                        .with("table_name", table)
                         .with("outcome", outcomeWord(outcome)));
     }
 

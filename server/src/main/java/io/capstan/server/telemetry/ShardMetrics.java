@@ -3,6 +3,7 @@ package io.capstan.server.telemetry;
 import io.capstan.core.actor.ActorStatus;
 import io.capstan.core.actor.Liveness;
 import io.capstan.core.id.NodeId;
+import io.capstan.core.id.TableId;
 import io.capstan.node.host.NodeStatus;
 import io.capstan.node.host.NodeStatus.PeerStatus;
 import io.capstan.node.host.NodeStatus.ReplicaStatus;
@@ -38,11 +39,17 @@ final class ShardMetrics {
                     Metric.APPLIED);
 
     private final Map<Metric, MultiGauge> gauges = new EnumMap<>(Metric.class);
+    private final DisplayNames displayNames;
 
-    ShardMetrics(MeterRegistry registry) {
+    ShardMetrics(MeterRegistry registry, DisplayNames displayNames) {
+        this.displayNames = displayNames;
         for (Metric metric : REPLICA_METRICS) gauges.put(metric, gauge(metric, registry));
-        for (Metric metric : List.of(Metric.FOLLOWER_LAG, Metric.MEMBER_STATE, Metric.NODE_INFO))
-            gauges.put(metric, gauge(metric, registry));
+        for (Metric metric :
+                List.of(
+                        Metric.FOLLOWER_LAG,
+                        Metric.MEMBER_STATE,
+                        Metric.NODE_INFO,
+                        Metric.TABLE_INFO)) gauges.put(metric, gauge(metric, registry));
     }
 
     private static MultiGauge gauge(Metric metric, MeterRegistry registry) {
@@ -59,6 +66,17 @@ final class ShardMetrics {
         publish(Metric.FOLLOWER_LAG, lags(status, told));
         publish(Metric.MEMBER_STATE, members(status));
         publish(Metric.NODE_INFO, List.of(info(status)));
+        publish(
+                Metric.TABLE_INFO,
+                told.stream()
+                        .map(one -> one.descriptor().table())
+                        .distinct()
+                        .<Row<?>>map(this::info)
+                        .toList());
+    }
+
+    private Row<?> info(TableId table) {
+        return Row.of(Tags.of("table", table.toString(), "table_name", displayNames.of(table)), 1);
     }
 
     private void replicas(

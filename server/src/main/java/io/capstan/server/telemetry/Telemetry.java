@@ -23,6 +23,7 @@ import java.util.function.Consumer;
 public final class Telemetry implements RefusalListener, AutoCloseable {
     private final String node;
     private final LatestStatus latestStatus = new LatestStatus();
+    private final DisplayNames names = new DisplayNames();
     private final CompletableFuture<NodeMetrics> metrics;
     private final TraceBuffer traceBuffer = new TraceBuffer();
     private final LogEvents log;
@@ -42,7 +43,7 @@ public final class Telemetry implements RefusalListener, AutoCloseable {
     }
 
     private NodeMetrics createMetrics() {
-        NodeMetrics made = new NodeMetrics(latestStatus);
+        NodeMetrics made = new NodeMetrics(latestStatus, names);
         made.registerCounter(
                 NodeMetrics.ExternalCounter.TRACE_SIGHTINGS,
                 traceBuffer,
@@ -70,6 +71,10 @@ public final class Telemetry implements RefusalListener, AutoCloseable {
         return log.recent();
     }
 
+    public DisplayNames names() {
+        return names;
+    }
+
     /// Where the host publishes its status.
     public LatestStatus latestStatus() {
         return latestStatus;
@@ -84,16 +89,18 @@ public final class Telemetry implements RefusalListener, AutoCloseable {
     /// `onRefusedFrame` receives the sender of each refused frame, with the reason.
     public HostObserver observer(
             Clock clock, Consumer<NodeEntry> known, BiConsumer<NodeId, String> onRefusedFrame) {
-        return new NodeObserver(clock, metrics(), log, traceBuffer, known, onRefusedFrame);
+        return new NodeObserver(clock, metrics(), log, names, traceBuffer, known, onRefusedFrame);
     }
 
     @Override
     public void refused(String port, SocketAddress from, RefusalReason why, String words) {
         var _ = metrics.thenAccept(made -> made.connectionRefused(port, why));
+        // Browsers open spare connections, and leave them unused.
+        if (port.equals("admin") && why == RefusalReason.SILENT) return;
         log.log(
                 LogEvent.of(
                                 LogEventKind.CONNECTION_REFUSED,
-                                "refused a connection from " + from + ": " + words)
+                                "refused a connection from " + print(from) + ": " + words)
                         .with("port", port)
                         .with("reason", why.word()));
     }
@@ -103,8 +110,13 @@ public final class Telemetry implements RefusalListener, AutoCloseable {
         log.log(
                 LogEvent.of(
                                 LogEventKind.PEER_REFUSES,
-                                peer + " refuses the frames of this node: " + why.message())
+                                print(peer) + " refuses the frames of this node: " + why.message())
                         .with("code", why.code().toString()));
+    }
+
+    /// Java writes `HOST/ADDRESS:PORT`, also without a host.
+    private static String print(SocketAddress address) {
+        return String.valueOf(address).replaceFirst("^/", "");
     }
 
     /// `--join` names a node of another cluster, and this node continues anyway. `stranger`: that

@@ -50,7 +50,7 @@ class NodeMetricsTest {
             new RequestTag(new RequestId(new ClientId(1), 1), 1, HybridTime.ZERO);
 
     private final LatestStatus latestStatus = new LatestStatus();
-    private final NodeMetrics metrics = new NodeMetrics(latestStatus);
+    private final NodeMetrics metrics = new NodeMetrics(latestStatus, new DisplayNames());
 
     private static Request request(Operation ask, Consistency level) {
         return new Request(

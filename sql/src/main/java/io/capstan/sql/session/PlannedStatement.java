@@ -153,7 +153,7 @@ final class PlannedStatement implements PreparedStatement {
         try {
             return session.runner().run(StatementRunner.Mode.PLANNING, work);
         } catch (KvException | MalformedDataException failure) {
-            throw StoreErrors.translate(failure);
+            throw StoreErrors.translate(failure, context.database());
         } finally {
             context.deadline().stop();
         }

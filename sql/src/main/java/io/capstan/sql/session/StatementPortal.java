@@ -38,7 +38,7 @@ final class StatementPortal implements Portal {
             row = startOrResume().next();
             return row;
         } catch (KvException | MalformedDataException failure) {
-            throw StoreErrors.translate(failure);
+            throw StoreErrors.translate(failure, context.database());
         } finally {
             if (row == null) {
                 context.deadline().stop();

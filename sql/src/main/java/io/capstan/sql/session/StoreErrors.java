@@ -4,6 +4,8 @@ import io.capstan.core.wire.MalformedDataException;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.store.KvException;
+import io.capstan.sql.table.transaction.Database;
+import io.capstan.sql.table.transaction.StoredTableNames;
 
 /// Turns failures of the store into SQL errors where they leave the engine.
 final class StoreErrors {
@@ -15,6 +17,16 @@ final class StoreErrors {
         } catch (KvException | MalformedDataException failure) {
             throw translate(failure);
         }
+    }
+
+    /// Names SQL's tables instead of their keyspaces.
+    static RuntimeException translate(RuntimeException failure, Database database) {
+        return translate(
+                failure instanceof KvException store
+                        ? new KvException(
+                                store.kind(),
+                                StoredTableNames.replaceIn(store.getMessage(), database))
+                        : failure);
     }
 
     static RuntimeException translate(RuntimeException failure) {

@@ -18,6 +18,7 @@ export default function Cluster({ cluster, table }) {
       ${table && html`
         <${Card} title="Shards" note="${plural(table.shards, 'shard')}, replicated by ${table.replication}" actions=${html`
           <${Choice} label="Table" value=${table.name} options=${cluster.tables.map(each => each.name)}
+            labels=${cluster.tables.map(each => each.label)}
             onChange=${name => (location.hash = link('cluster', name))} />`}>
           <${Shards} key=${table.name} table=${table} timeMillis=${cluster.timeMillis} />
         <//>`}
@@ -41,7 +42,7 @@ function Shards({ table, timeMillis }) {
     <${Grid} label="Shards" columns=${['Shard', 'Replicas', 'May lose', 'Group']} rows=${value.shards.map(row)} />
     ${pages.length > 1 && html`<${Choice} label="Page" value=${page + 1} options=${pages} onChange=${next => setPage(next - 1)} />`}
     ${open && html`
-      <${Dialog} title="Shard s${open.id} of ${table.name}" onClose=${() => setOpenId()}>
+      <${Dialog} title="Shard s${open.id} of ${table.label}" onClose=${() => setOpenId()}>
         <${Group} replicas=${open.replicas} fields=${table.replication === 'raft' ? RAFT_FIELDS : QUORUM_FIELDS} />
       <//>`}`;
 }

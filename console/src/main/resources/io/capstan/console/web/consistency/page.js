@@ -10,6 +10,7 @@ export default function Consistency({ cluster, table }) {
       <${Heading} title="Consistency">What each level promises for a table, and what it costs on this cluster.<//>
       <div class="end">
         <${Choice} label="Table" value=${table?.name} options=${cluster.tables.map(each => each.name)}
+          labels=${cluster.tables.map(each => each.label)}
           onChange=${name => (location.hash = link('consistency', name))} />
       </div>
     </div>
@@ -38,7 +39,7 @@ function Comparison({ cluster, table }) {
     Commands: ({ name }) => html`<${Button} aria-label="Show for ${name}" aria-pressed=${name === chosen} onClick=${() => choose(name)}>Show<//>`,
   };
   return html`
-    <${Card} title="Levels of ${table.name}" actions=${html`
+    <${Card} title="Levels of ${table.label}" actions=${html`
       <${Choice} label="Read through" value=${reader} options=${nodes} onChange=${setReader} />
       <${Button} class="primary" off=${busy} onClick=${() => start(() => post('compare', { table: table.name, reader }))}>
         ${busy ? 'Measuring…' : 'Measure'}

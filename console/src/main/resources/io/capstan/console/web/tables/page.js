@@ -8,7 +8,7 @@ import { SqlTables } from './relations.js';
 /** @param {import('../app.js').PageProps} props */
 export default function Tables({ cluster, table }) {
   const [search, setSearch] = useState('');
-  const found = cluster.tables.filter(each => each.name.toLowerCase().includes(search.trim().toLowerCase()));
+  const found = cluster.tables.filter(each => each.label.toLowerCase().includes(search.trim().toLowerCase()));
   return html`
     <${Heading} title="Tables">Browse and edit rows. Every request shows who answered it, and where its time went.<//>
     <div class="columns with-list">
@@ -17,7 +17,7 @@ export default function Tables({ cluster, table }) {
         <nav class="list" aria-label="Tables">
           ${found.map(each => html`
             <a key=${each.name} href=${link('tables', each.name)} aria-current=${each === table && 'page'}>
-              ${each.name}<small>${each.replication}, ${plural(each.shards, 'shard')}</small>
+              ${each.label}<small>${each.replication}, ${plural(each.shards, 'shard')}</small>
             </a>`)}
         </nav>
       </div>
@@ -33,7 +33,7 @@ function Table({ table }) {
   const levels = value.levels.filter(level => !level.refusal).map(level => level.name);
   return html`
     <div class="stack">
-      <${Card} title="Guarantees" note=${head} actions=${html`<a href=${link('consistency', table.name)}>Compare levels</a>`}>
+      <${Card} title="Guarantees" note=${head.replace(table.name, () => table.label)} actions=${html`<a href=${link('consistency', table.name)}>Compare levels</a>`}>
         <dl class="terms">
           ${lines.map(line => line.match(/(\S+)\s*(.*)/)).map(([, term, text]) => html`<dt>${term}</dt><dd>${text}</dd>`)}
         </dl>

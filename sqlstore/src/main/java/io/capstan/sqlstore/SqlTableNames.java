@@ -1,0 +1,72 @@
+package io.capstan.sqlstore;
+
+import io.capstan.client.ReadOptions;
+import io.capstan.client.net.CapstanClient;
+import io.capstan.client.net.CapstanException;
+import io.capstan.core.Bytes;
+import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.consistency.Consistency;
+import io.capstan.core.wire.MalformedDataException;
+import io.capstan.sql.schema.Catalog;
+import io.capstan.sql.schema.CatalogCodec;
+import io.capstan.sql.schema.CatalogEntry;
+import io.capstan.sql.table.transaction.KeyspaceNames;
+import io.capstan.sql.table.transaction.StorageKeys;
+import io.capstan.sql.table.transaction.StoredTableNames;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// Finds out which SQL tables the key-value tables `sql.NAME.*` hold, to show them to people.
+public final class SqlTableNames {
+    /// Names are wanted most when the cluster is in trouble, so any replica may answer.
+    private static final ReadOptions ANY_REPLICA =
+            ReadOptions.at(Consistency.EVENTUAL).withDeadline(Duration.ofSeconds(2));
+
+    private SqlTableNames() {}
+
+    /// By the name of the key-value table. It lacks those whose database this client cannot read at
+    /// present.
+    public static Map<String, String> read(CapstanClient client, Collection<TableEntry> tables) {
+        Map<String, String> names = new TreeMap<>();
+        List<String> databases =
+                tables.stream()
+                        .flatMap(table -> StoredTableNames.databaseOf(table.name()).stream())
+                        .distinct()
+                        .toList();
+        try {
+            for (String database : databases)
+                names.putAll(StoredTableNames.of(database, catalog(client, database)));
+        } catch (CapstanException | MalformedDataException _) {
+            // Further databases would probably fail too, each after its deadline.
+        }
+        return names;
+    }
+
+    /// The tables under the names that people know. Requests need the original names.
+    public static List<TableEntry> renamed(CapstanClient client, List<TableEntry> tables) {
+        Map<String, String> names = read(client, tables);
+        return tables.stream()
+                .map(table ->
+                        new TableEntry(
+                                table.id(),
+                                names.getOrDefault(table.name(), table.name()),
+                                table.policy()))
+                .toList();
+    }
+
+    private static Catalog catalog(CapstanClient client, String database) {
+        Bytes prefix = StorageKeys.CATALOG_ENTRIES;
+        List<CatalogEntry> entries = new ArrayList<>();
+        client.table(KeyspaceNames.ofDatabase(database), ANY_REPLICA)
+                .scan(
+                        prefix,
+                        prefix.prefixEnd(),
+                        ANY_REPLICA,
+                        row -> entries.add(CatalogCodec.decode(row.value())));
+        return new Catalog(0, entries);
+    }
+}
