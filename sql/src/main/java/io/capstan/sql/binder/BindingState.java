@@ -15,8 +15,10 @@ import io.capstan.sql.relation.Namespace;
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.relation.VirtualTable;
 import io.capstan.sql.type.SqlType;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -50,6 +52,8 @@ final class BindingState {
     private final List<Source.Stored> storedSources = new ArrayList<>();
     private final BitSet workingTableSlots = new BitSet();
     private final List<BoundStatement.Requirement> requirements = new ArrayList<>();
+    private final Deque<Enclosing> enclosing = new ArrayDeque<>();
+    private final Map<Integer, Integer> outerAggregateLevels = new LinkedHashMap<>();
     private final BitSet namedSlots = new BitSet();
     private final List<FieldRead> fieldReads = new ArrayList<>();
     private @Nullable ExplicitViewText viewText;
@@ -60,6 +64,9 @@ final class BindingState {
     private int tables;
     private int depth;
     private boolean locksRows;
+
+    /// A clause whose subquery is being bound. The slots from `subquerySlot` on are the subquery's.
+    private record Enclosing(ExpressionBinder binder, int subquerySlot) {}
 
     private record FieldRead(int relationOid, String column) {}
 
@@ -103,11 +110,44 @@ final class BindingState {
     List<SlotValue> outerReferences(Mark mark) {
         Map<Integer, SlotValue> outer = new LinkedHashMap<>();
         for (SlotValue reference : referencesSince(mark)) {
-            if (reference.slot() < mark.slots()) {
+            if (level(reference) < mark.slots()) {
                 outer.putIfAbsent(reference.slot(), reference);
             }
         }
         return List.copyOf(outer.values());
+    }
+
+    /// Tells to which of several nested queries a value belongs: an inner one has higher levels. It
+    /// is the slot, except for an aggregate of an outer query, which has that of its newest column.
+    int level(SlotValue value) {
+        return outerAggregateLevels.getOrDefault(value.slot(), value.slot());
+    }
+
+    <T> T bindSubquery(ExpressionBinder clause, Supplier<T> subquery) {
+        enclosing.push(new Enclosing(clause, slots.count()));
+        try {
+            return subquery.get();
+        } finally {
+            enclosing.pop();
+        }
+    }
+
+    /// The clause of the column's own query in which the subquery being bound stands.
+    Optional<ExpressionBinder> enclosingClause(SlotValue column) {
+        return enclosing.stream()
+                .filter(outer ->
+                        outer.binder().calls().isOwn(column)
+                                && level(column) < outer.subquerySlot())
+                .map(Enclosing::binder)
+                .findFirst();
+    }
+
+    /// Notes that the subquery reads an aggregate of `owner`, instead of the columns in its
+    /// arguments, which were bound since `mark`.
+    void useOuterAggregate(SlotValue result, SlotValue newestColumn, SelectCalls owner, Mark mark) {
+        references.subList(mark.references(), references.size()).removeIf(owner::isOwn);
+        outerAggregateLevels.put(result.slot(), level(newestColumn));
+        references.add(result);
     }
 
     BitSet dependencies(Mark mark) {

@@ -21,6 +21,7 @@ import io.capstan.sql.syntax.SortKey;
 import io.capstan.sql.type.CastContext;
 import io.capstan.sql.type.TypeNames;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -66,6 +67,7 @@ record FunctionBinder(ExpressionBinder binder) {
     }
 
     Expression bind(Expr.FunctionCall call) {
+        BindingState.Mark mark = binder.state().mark();
         List<Operand> operands = binder.operands(NamedArguments.inOrder(call));
         Expression filter = binder.in(Clause.FILTER).condition(call.filter());
         String schema = call.name().schema();
@@ -84,7 +86,7 @@ record FunctionBinder(ExpressionBinder binder) {
         checkSyntax(call, function.kind());
         List<Expression> arguments = binder.coercions().arguments(function, operands);
         FunctionKind use = call.over() == null ? function.kind() : FunctionKind.WINDOW;
-        if (!binder.clause().allows(use)) {
+        if (use != FunctionKind.AGGREGATE && !binder.clause().allows(use)) {
             throw binder.clause().refusal(use);
         }
         if (function.volatility() == Volatility.VOLATILE) {
@@ -93,7 +95,7 @@ record FunctionBinder(ExpressionBinder binder) {
         return switch (use) {
             case SCALAR -> new Call(function, arguments, Call.Notation.FUNCTION);
             case SET_RETURNING -> binder.calls().addSetCall(function, arguments, call.position());
-            case AGGREGATE -> aggregate(call, function, arguments, filter);
+            case AGGREGATE -> aggregate(call, function, arguments, filter, mark);
             case WINDOW -> windowCall(call, function, arguments, filter);
         };
     }
@@ -153,11 +155,14 @@ record FunctionBinder(ExpressionBinder binder) {
         return syntax + " specified, but " + call.name() + " is not an aggregate function";
     }
 
+    /// An aggregate belongs to the innermost query whose columns it reads. In `SELECT (SELECT
+    /// max(p.id) FROM vets) FROM pets p` it groups the pets, and is a constant for the subquery.
     private Expression aggregate(
             Expr.FunctionCall call,
             ResolvedCall function,
             List<Expression> arguments,
-            Expression filter) {
+            Expression filter,
+            BindingState.Mark mark) {
         var aggregate =
                 new AggregateCall(
                         function,
@@ -166,8 +171,33 @@ record FunctionBinder(ExpressionBinder binder) {
                         inputOrder(call, arguments),
                         filter,
                         binder.state().slots.allocate());
+        BindingState state = binder.state();
+        SlotValue newest =
+                Expressions.references(aggregate.inputs()).stream()
+                        .max(Comparator.comparingInt(state::level))
+                        .orElse(null);
+        if (newest == null || binder.calls().isOwn(newest)) {
+            return addAggregate(binder, aggregate, call.position());
+        }
+        ExpressionBinder owner =
+                state.enclosingClause(newest).orElseThrow(this::misplacedAggregate);
+        SlotValue result = addAggregate(owner, aggregate, call.position());
+        state.useOuterAggregate(result, newest, owner.calls(), mark);
+        return result;
+    }
+
+    private SqlException misplacedAggregate() {
+        return binder.clause().allows(FunctionKind.AGGREGATE)
+                ? new SqlException(
+                        SqlState.GROUPING_ERROR,
+                        "aggregate functions are not allowed at this place of their own query level")
+                : binder.clause().refusal(FunctionKind.AGGREGATE);
+    }
+
+    private static SlotValue addAggregate(
+            ExpressionBinder owner, AggregateCall aggregate, int position) {
         List<Expression> inputs = aggregate.inputs();
-        SelectCalls calls = binder.calls();
+        SelectCalls calls = owner.calls();
         calls.refuse(
                 FunctionKind.AGGREGATE,
                 inputs,
@@ -183,11 +213,10 @@ record FunctionBinder(ExpressionBinder binder) {
                 inputs,
                 SqlState.FEATURE_NOT_SUPPORTED,
                 "aggregate function calls cannot contain set-returning function calls");
-        List<SlotValue> columns = Expressions.references(inputs);
-        if (!columns.isEmpty() && columns.stream().noneMatch(calls::isOwn)) {
-            throw SqlException.unsupported("an aggregate of only the columns of an outer query");
+        if (!owner.clause().allows(FunctionKind.AGGREGATE)) {
+            throw owner.clause().refusal(FunctionKind.AGGREGATE);
         }
-        return calls.addAggregate(aggregate, call.position());
+        return calls.addAggregate(aggregate, position);
     }
 
     /// DISTINCT also sorts by the arguments, as in PostgreSQL, where applications rely on it.

@@ -53,7 +53,7 @@ final class SelectCalls {
 
     /// Whether the value belongs to this SELECT, and not to an enclosing one.
     boolean isOwn(SlotValue value) {
-        return value.slot() >= firstSlot;
+        return state.level(value) >= firstSlot;
     }
 
     List<Window.Definition> windowDefinitions() {

@@ -144,7 +144,9 @@ final class SubqueryBinder {
         }
         BindingState.Mark mark = state.mark();
         state.descend(1);
-        BoundQuery bound = new QueryBinder(state, binder.scope()).bind(query);
+        BoundQuery bound =
+                state.bindSubquery(
+                        binder, () -> new QueryBinder(state, binder.scope()).bind(query));
         state.ascend(1);
         WithBinder.refuseRecursion(state, mark, "within a subquery");
         return new Planned(

@@ -124,7 +124,7 @@ record Renames(SchemaEdit edit) {
         }
     }
 
-    private static void refuseIfAny(List<ViewDefinition> views, String kind) {
+    static void refuseIfAny(List<ViewDefinition> views, String kind) {
         if (views.isEmpty()) return;
         throw SqlException.unsupported(
                         "renaming a "

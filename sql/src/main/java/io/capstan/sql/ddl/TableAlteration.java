@@ -6,6 +6,7 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.schema.ViewDefinition;
 import io.capstan.sql.syntax.AlterAction;
 import io.capstan.sql.syntax.Ddl;
 import io.capstan.sql.syntax.Expr;
@@ -30,6 +31,10 @@ record TableAlteration(SchemaEdit edit, TableDefinition table) {
             return;
         }
         if (edit.relation(alter.name(), alter.ifExists()).isEmpty()) return;
+        if (edit.find(alter.name()).orElseThrow() instanceof ViewDefinition view) {
+            alter.actions().forEach(new ViewAlteration(edit, view.oid())::apply);
+            return;
+        }
         TableDefinition table = edit.requireTable(alter.name());
         edit.requireNoDeferredChecks(table, "ALTER TABLE");
         refuseChainedConversions(alter.actions());

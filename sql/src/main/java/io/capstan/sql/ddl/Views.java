@@ -43,9 +43,11 @@ record Views(SchemaEdit edit) {
                         create.queryText(),
                         dependencies);
         if (old == null) edit.claimName(schemaOid, name, false);
-        else if (old instanceof ViewDefinition replaced)
+        else if (old instanceof ViewDefinition replaced) {
             requireCompatible(replaced, view, binder.finish());
-        else throw SchemaEdit.wrongKind(create.name(), Ddl.ObjectKind.VIEW);
+            // The old columns keep their defaults.
+            for (TableColumn column : replaced.columns()) view = view.with(column);
+        } else throw SchemaEdit.wrongKind(create.name(), Ddl.ObjectKind.VIEW);
         edit.put(view);
     }
 

@@ -5,6 +5,9 @@ import io.capstan.sql.binder.RowScope;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.expression.Constant;
+import io.capstan.sql.expression.Expression;
+import io.capstan.sql.expression.Implication;
 import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.parser.Parser;
 import io.capstan.sql.schema.IndexDefinition;
@@ -30,15 +33,15 @@ final class Arbiters {
         Set<String> keys = new TreeSet<>();
         for (IndexElement element : clause.target())
             keys.add(scope.value(element.key().expr(), Clause.INDEX_EXPRESSION).sql());
-        Set<String> conditions =
+        Expression condition =
                 clause.targetWhere() == null
-                        ? new TreeSet<>()
-                        : conjuncts(clause.targetWhere(), scope);
+                        ? Constant.TRUE
+                        : predicate(clause.targetWhere(), scope);
         List<IndexDefinition> matching =
                 unique.stream()
                         .filter(index ->
                                 keysOf(index, table, scope).equals(keys)
-                                        && covers(index, conditions, scope))
+                                        && covers(index, condition, scope))
                         .toList();
         if (!matching.isEmpty()) return matching;
         throw new SqlException(
@@ -79,19 +82,15 @@ final class Arbiters {
         return keys;
     }
 
-    /// Whether every row that meets the conditions is in the index.
-    private static boolean covers(IndexDefinition index, Set<String> conditions, RowScope scope) {
-        StoredExpression predicate = index.predicate();
-        return predicate == null
-                || conditions.containsAll(
-                        conjuncts(Parser.parseExpression(predicate.sql()), scope));
+    /// Whether every row that meets the condition is in the index.
+    private static boolean covers(IndexDefinition index, Expression condition, RowScope scope) {
+        StoredExpression stored = index.predicate();
+        return stored == null
+                || Implication.holds(
+                        condition, predicate(Parser.parseExpression(stored.sql()), scope));
     }
 
-    private static Set<String> conjuncts(Expr condition, RowScope scope) {
-        Set<String> texts = new TreeSet<>();
-        if (condition instanceof Expr.And and)
-            and.operands().forEach(operand -> texts.addAll(conjuncts(operand, scope)));
-        else texts.add(scope.condition(condition, Clause.INDEX_PREDICATE).sql());
-        return texts;
+    private static Expression predicate(Expr condition, RowScope scope) {
+        return scope.condition(condition, Clause.INDEX_PREDICATE).expression();
     }
 }

@@ -1,6 +1,9 @@
 package io.capstan.sql.function;
 
 import io.capstan.core.Bytes;
+import io.capstan.sql.type.Cast;
+import io.capstan.sql.type.CastContext;
+import io.capstan.sql.type.Casts;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.ValueLimits;
 import io.capstan.sql.type.Values;
@@ -14,6 +17,10 @@ import org.jspecify.annotations.Nullable;
 /// arguments to `argumentTypes`. It is immutable, so sessions can share it.
 public record ResolvedCall(
         FunctionDefinition definition, List<SqlType> argumentTypes, SqlType resultType) {
+    /// These depend on the session only if the casts of their arguments to text do.
+    private static final List<String> CASTING_TO_TEXT =
+            List.of("||", "quote_literal", "quote_nullable");
+
     public String name() {
         return definition.name();
     }
@@ -23,7 +30,17 @@ public record ResolvedCall(
     }
 
     public Volatility volatility() {
-        return definition.volatility();
+        return definition.volatility() == Volatility.STABLE
+                        && CASTING_TO_TEXT.contains(name())
+                        && argumentTypes.stream().allMatch(ResolvedCall::hasImmutableText)
+                ? Volatility.IMMUTABLE
+                : definition.volatility();
+    }
+
+    private static boolean hasImmutableText(SqlType type) {
+        return Casts.find(type, SqlType.TEXT, CastContext.EXPLICIT)
+                .filter(Cast::isImmutable)
+                .isPresent();
     }
 
     public boolean isStrict() {

@@ -13,11 +13,13 @@ import java.util.function.Consumer;
 final class Escapes {
     private final SourceText source;
     private final int contentPosition;
+    private final String mark;
     private final ByteBuffer bytes;
     private int escapeStart;
     private char highSurrogate;
 
-    private Escapes(String content, int contentPosition) {
+    private Escapes(String content, int contentPosition, String mark) {
+        this.mark = mark;
         this.source = new SourceText(content);
         this.contentPosition = contentPosition;
         // No escape is shorter than what it stands for.
@@ -25,17 +27,18 @@ final class Escapes {
     }
 
     static String backslash(String content, int contentPosition) {
-        return new Escapes(content, contentPosition).replace(Escapes::backslashEscape);
+        return new Escapes(content, contentPosition, "\\").replace(Escapes::backslashEscape);
     }
 
-    static String unicode(String content, int contentPosition) {
-        return new Escapes(content, contentPosition).replace(Escapes::unicodeEscape);
+    /// `mark` is the character that starts an escape.
+    static String unicode(String content, int contentPosition, String mark) {
+        return new Escapes(content, contentPosition, mark).replace(Escapes::unicodeEscape);
     }
 
     private String replace(Consumer<Escapes> escape) {
         while (!source.atEnd()) {
             escapeStart = source.index();
-            if (source.accept("\\")) {
+            if (source.accept(mark)) {
                 escape.accept(this);
             } else {
                 addCodePoint(source.next());
@@ -70,8 +73,8 @@ final class Escapes {
     }
 
     private void unicodeEscape() {
-        if (source.accept("\\")) {
-            addByte('\\');
+        if (source.accept(mark)) {
+            addByte(mark.charAt(0));
         } else {
             addCodePoint(codePoint(source.accept("+") ? 6 : 4, SqlState.SYNTAX_ERROR));
         }

@@ -4,11 +4,15 @@ import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.parser.Token.Kind;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 
 /// Splits text into tokens, one at a time. Strings always follow `standard_conforming_strings`.
 final class Lexer {
     private static final String OPERATOR_CHARACTERS = "+-*/<>=~!@#%^&|`?";
     private static final String STANDARD_OPERATOR_CHARACTERS = "+-*/<>=";
+
+    private static final Pattern ESCAPE_CHARACTER =
+            Pattern.compile("[\\p{ASCII}&&[^\\p{XDigit}+'\"\\s]]");
 
     private final SourceText source;
     private final Consumer<Notice> notices;
@@ -92,14 +96,38 @@ final class Lexer {
 
     private Token unicodeLiteral() {
         int contentPosition = source.position(source.index()) + 1;
-        if (source.peek(0) == '\'') {
-            return token(
-                    Kind.STRING,
-                    Escapes.unicode(QuotedText.string(source, start), contentPosition));
+        boolean isString = source.peek(0) == '\'';
+        String content =
+                isString ? QuotedText.string(source, start) : QuotedText.name(source, start);
+        String value = Escapes.unicode(content, contentPosition, escapeCharacter());
+        return isString ? token(Kind.STRING, value) : token(Kind.QUOTED_NAME, truncate(value));
+    }
+
+    /// Reads an optional `UESCAPE '!'`, which becomes part of the current token.
+    private String escapeCharacter() {
+        int literalEnd = source.index();
+        skipBlanksAndComments();
+        int wordStart = source.index();
+        skipWord();
+        if (!Identifiers.fold(source.since(wordStart)).equals("uescape")) {
+            source.moveTo(literalEnd);
+            return "\\";
         }
-        return token(
-                Kind.QUOTED_NAME,
-                truncate(Escapes.unicode(QuotedText.name(source, start), contentPosition)));
+        skipBlanksAndComments();
+        int markStart = source.index();
+        String mark;
+        if (source.at("'")) {
+            mark = QuotedText.string(source, markStart);
+        } else if (source.at("e'") || source.at("E'")) {
+            source.skip(1);
+            mark = QuotedText.escapeString(source, markStart);
+        } else {
+            throw source.error("UESCAPE must be followed by a simple string literal", markStart);
+        }
+        if (!ESCAPE_CHARACTER.matcher(mark).matches()) {
+            throw source.error("invalid Unicode escape character", markStart);
+        }
+        return mark;
     }
 
     private Token number() {

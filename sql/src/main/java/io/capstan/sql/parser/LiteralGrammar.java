@@ -14,11 +14,7 @@ final class LiteralGrammar {
     private LiteralGrammar() {}
 
     static String string(Tokens in) {
-        String value = in.nextIf(in.at(Kind.STRING)).value();
-        if (in.at("uescape") && in.following().kind() == Kind.STRING) {
-            throw in.unsupported("UESCAPE");
-        }
-        return value;
+        return in.nextIf(in.at(Kind.STRING)).value();
     }
 
     static Expr stringLiteral(Tokens in) {

@@ -28,6 +28,15 @@ public record ViewDefinition(
         return new ViewDefinition(oid, newSchemaOid, newName, columns, sql, dependencies);
     }
 
+    /// The view with another version of one of its columns.
+    public ViewDefinition with(TableColumn changed) {
+        List<TableColumn> all =
+                columns.stream()
+                        .map(column -> column.number() == changed.number() ? changed : column)
+                        .toList();
+        return new ViewDefinition(oid, schemaOid, name, all, sql, dependencies);
+    }
+
     public int lastKnownColumn(int relationOid) {
         return dependencies.stream()
                 .filter(dependency -> dependency.oid() == relationOid)

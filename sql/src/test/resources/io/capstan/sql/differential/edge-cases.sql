@@ -186,3 +186,89 @@ SELECT count(*) OVER (ORDER BY v RANGE 'NaN' PRECEDING) FROM (VALUES (2::float8)
 SELECT count(*) OVER (ORDER BY v RANGE '-inf' PRECEDING) FROM (VALUES (2::float8)) t (v)
 SELECT v, count(*) OVER (ORDER BY v RANGE BETWEEN '1 day 1 hour' PRECEDING AND '1 day' FOLLOWING) FROM unnest('{01:00,02:00,10:00}'::time[]) v
 SELECT v, count(*) OVER (ORDER BY v RANGE BETWEEN '1 day -1 hour' PRECEDING AND '1 day' FOLLOWING) FROM unnest('{01:00,02:00,10:00}'::time[]) v
+
+-- Aggregates of an outer query
+CREATE TABLE toys (id int, kind text); INSERT INTO toys VALUES (1, 'car'), (2, 'car'), (3, 'top'); CREATE TABLE kids (id int PRIMARY KEY, age int); INSERT INTO kids VALUES (2, 7), (5, 9)
+SELECT kind FROM toys t GROUP BY kind HAVING EXISTS (SELECT FROM kids k WHERE k.id = max(t.id))
+SELECT (SELECT max(t.id)) FROM toys t
+SELECT (SELECT max(t.id) FROM kids LIMIT 1), (SELECT count(*) + count(t.id) FROM kids) FROM toys t WHERE false
+SELECT kind, (SELECT sum(k.age + min(t.id)) FROM kids k), (SELECT age FROM kids k WHERE id = max(t.id)), max(id) FROM toys t GROUP BY kind
+SELECT kind, (SELECT (SELECT array_agg(DISTINCT t.id ORDER BY t.id DESC) FILTER (WHERE t.id > 1))) FROM toys t GROUP BY kind
+SELECT kind FROM toys t GROUP BY kind ORDER BY (SELECT -sum(t.id) FROM kids k JOIN kids l ON k.id = l.id AND k.id < count(t.id) + 1) -- ordered
+SELECT kind, ARRAY(SELECT g FROM generate_series(1, count(t.id)) g), (SELECT n FROM (SELECT max(t.id) n) s), ARRAY(SELECT id FROM kids ORDER BY id LIMIT count(t.id)) FROM toys t GROUP BY kind
+SELECT kind, (WITH w AS MATERIALIZED (SELECT max(t.id) m) SELECT sum(m) FROM w), 2 IN (SELECT max(t.id) UNION SELECT 9), (VALUES (min(t.id))) FROM toys t GROUP BY kind
+SELECT k.id, (SELECT (SELECT sum(t.id + k.age)) FROM toys t) FROM kids k
+SELECT (SELECT (SELECT sum(t.id + max(k.age))) FROM toys t) FROM kids k
+SELECT (SELECT max((SELECT t.id))) FROM toys t
+SELECT (SELECT count(*) FILTER (WHERE t.id > 1)) FROM toys t
+SELECT (SELECT max(t.id) FROM kids GROUP BY max(t.id)), (SELECT max(t.id) FROM kids ORDER BY 1 LIMIT 1) FROM toys t
+SELECT (SELECT min(t.id)), (SELECT max(k.id) + max(t.id) FROM kids k) FROM kids t
+SELECT id, (SELECT max(t.id)) FROM toys t
+SELECT (SELECT max(t.id) + t.id) FROM toys t
+SELECT 1 FROM toys t WHERE (SELECT max(t.id)) > 1
+SELECT sum((SELECT max(t.id))) FROM toys t
+SELECT (SELECT max(min(t.id))) FROM toys t
+SELECT 1 FROM toys t, LATERAL (SELECT max(t.id)) s
+SELECT 1 FROM toys t JOIN kids k ON (SELECT max(t.id)) = 1
+SELECT 1 FROM toys t JOIN kids k ON max(t.id) = 1
+SELECT (SELECT max(t.id)) FROM toys t GROUP BY 1
+UPDATE toys t SET id = (SELECT max(t.id))
+SELECT (SELECT max(t.id)) FROM toys t FOR UPDATE
+
+-- Casts to text in generated columns and indexes
+CREATE TABLE labels (n int, x numeric, u uuid, b bool, a text GENERATED ALWAYS AS (n || ' kg') STORED, c text GENERATED ALWAYS AS ('#' || x || u || b) STORED, d text GENERATED ALWAYS AS (quote_literal(n) || quote_nullable(x)) STORED, t timestamp); CREATE INDEX ON labels ((n || 'x'))
+INSERT INTO labels (n, x, u, b) VALUES (1, 2.50, md5('')::uuid, true) RETURNING *
+ALTER TABLE labels ADD e text GENERATED ALWAYS AS (t || 'x') STORED
+ALTER TABLE labels ADD e text GENERATED ALWAYS AS (concat(n, 'x')) STORED
+
+-- Columns of views
+CREATE VIEW kid_list AS SELECT id, age FROM kids; ALTER TABLE kid_list ALTER age SET DEFAULT 3; ALTER TABLE kid_list RENAME id TO number; TABLE kid_list
+CREATE OR REPLACE VIEW kid_list AS SELECT id AS number, age, 1 one FROM kids; SELECT column_name::text, column_default::text FROM information_schema.columns WHERE table_name = 'kid_list'
+ALTER TABLE kid_list ALTER age DROP DEFAULT; SELECT column_default::text FROM information_schema.columns WHERE table_name = 'kid_list'
+ALTER TABLE kid_list ALTER age SET DEFAULT true
+ALTER TABLE kid_list ALTER missing SET DEFAULT 1
+ALTER TABLE kid_list RENAME age TO one
+ALTER TABLE kid_list ADD x int
+
+-- ON CONFLICT with a condition that implies the index's
+CREATE TABLE codes (a int, b int, c int, d int, e int, f int, rank int, big int8, s varchar(9), live bool, day date)
+CREATE UNIQUE INDEX ON codes (a) WHERE rank > 0; CREATE UNIQUE INDEX ON codes (b) WHERE s IS NOT NULL; CREATE UNIQUE INDEX ON codes (c) WHERE s IN ('x', 'y', 'z'); CREATE UNIQUE INDEX ON codes (d) WHERE NOT live; CREATE UNIQUE INDEX ON codes (e) WHERE big <> -3 OR live; CREATE UNIQUE INDEX ON codes (f) WHERE day >= '2020-01-01' AND s IS NULL
+INSERT INTO codes DEFAULT VALUES ON CONFLICT (a) WHERE rank > 5 DO NOTHING
+INSERT INTO codes DEFAULT VALUES ON CONFLICT (a) WHERE rank >= 0 DO NOTHING
+INSERT INTO codes DEFAULT VALUES ON CONFLICT (a) WHERE 0 < rank AND live DO NOTHING
+INSERT INTO codes DEFAULT VALUES ON CONFLICT (a) WHERE rank IN (1, 2) DO NOTHING
+INSERT INTO codes DEFAULT VALUES ON CONFLICT (a) WHERE rank IN (0, 2) DO NOTHING
+INSERT INTO codes DEFAULT VALUES ON CONFLICT (a) WHERE rank BETWEEN 1 AND 9 DO NOTHING
+INSERT INTO codes DEFAULT VALUES ON CONFLICT (a) WHERE NOT rank <= 0 DO NOTHING
+INSERT INTO codes DEFAULT VALUES ON CONFLICT (a) WHERE rank = 1 OR rank > 7 DO NOTHING
+INSERT INTO codes DEFAULT VALUES ON CONFLICT (a) WHERE rank = 1 OR live DO NOTHING
+INSERT INTO codes DEFAULT VALUES ON CONFLICT (a) WHERE rank > 5000000000 DO NOTHING
+INSERT INTO codes DEFAULT VALUES ON CONFLICT (a) WHERE rank <> 0 DO NOTHING
+INSERT INTO codes DEFAULT VALUES ON CONFLICT (b) WHERE s = 'x' DO NOTHING
+INSERT INTO codes DEFAULT VALUES ON CONFLICT (b) WHERE lower(s) LIKE 'x%' DO NOTHING
+INSERT INTO codes DEFAULT VALUES ON CONFLICT (b) WHERE NOT s IS NULL DO NOTHING
+INSERT INTO codes DEFAULT VALUES ON CONFLICT (b) WHERE coalesce(s, '') = 'x' DO NOTHING
+INSERT INTO codes DEFAULT VALUES ON CONFLICT (c) WHERE s = 'x' DO NOTHING
+INSERT INTO codes DEFAULT VALUES ON CONFLICT (c) WHERE s IN ('z', 'y') DO NOTHING
+INSERT INTO codes DEFAULT VALUES ON CONFLICT (c) WHERE s = ANY ('{x,q}') DO NOTHING
+INSERT INTO codes DEFAULT VALUES ON CONFLICT (c) WHERE s > 'x' DO NOTHING
+INSERT INTO codes DEFAULT VALUES ON CONFLICT (d) WHERE live = false DO NOTHING
+INSERT INTO codes DEFAULT VALUES ON CONFLICT (d) WHERE live <> true DO NOTHING
+INSERT INTO codes DEFAULT VALUES ON CONFLICT (d) WHERE live DO NOTHING
+INSERT INTO codes DEFAULT VALUES ON CONFLICT (e) WHERE big > -3 DO NOTHING
+INSERT INTO codes DEFAULT VALUES ON CONFLICT (e) WHERE big NOT IN (-3, 4) DO NOTHING
+INSERT INTO codes DEFAULT VALUES ON CONFLICT (e) WHERE live = true DO NOTHING
+INSERT INTO codes DEFAULT VALUES ON CONFLICT (e) WHERE big >= -3 DO NOTHING
+INSERT INTO codes DEFAULT VALUES ON CONFLICT (f) WHERE s IS NULL AND day > '2021-01-01' DO NOTHING
+INSERT INTO codes DEFAULT VALUES ON CONFLICT (f) WHERE day = '2021-01-01' DO NOTHING
+
+-- Widths of format, and other escape characters
+SELECT format('%1$*2$s|', 'ab', 5), format('%*2$s|%s', 'ab', -5, 'c', 'd'), format('%2$*s|%s', 3, 'a', 'b'), format('%-*1$s|', 4, 'a'), format('%1$*2$L', 'a', NULL)
+SELECT format('%*0$s', 1)
+SELECT format('%*2s', 1, 2)
+SELECT format('%*9$s', 1, 2)
+SELECT U&'a\b' UESCAPE '#', U&'#0041##' /* c */ uescape '#', U&'!+01F600' UESCAPE E'!' AS U&"d!0061t" UESCAPE '!', U&'\0041' uescapes
+SELECT U&'a' UESCAPE '+'
+SELECT U&'a' UESCAPE 'xy'
+SELECT U&'a' UESCAPE 1
+SELECT 'a' UESCAPE '!'

@@ -115,7 +115,10 @@ final class DateTimeFields {
                             : firstDayOfWeek(Field.WEEK);
             if (dayOfYear == 0 || (month > 1 && day > 1))
                 return DateTimes.date(base.getYear(), month, day);
-            if (get(Field.YEAR) == 0 && get(Field.CENTURY) == 0 && get(Field.JULIAN_DAY) == 0)
+            if (get(Field.YEAR) == 0
+                    && get(Field.CENTURY) == 0
+                    && get(Field.JULIAN_DAY) == 0
+                    && get(Field.BEFORE_CHRIST) == 0)
                 throw invalid("cannot calculate day of year without year information");
             if (isoWeeks) return checked(firstMonday(base.getYear()).plusDays(dayOfYear - 1L));
             LocalDate counted = base.withDayOfYear(dayOfYear);

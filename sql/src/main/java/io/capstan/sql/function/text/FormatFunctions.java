@@ -24,7 +24,7 @@ import java.util.regex.Pattern;
 public final class FormatFunctions {
     private static final Pattern SPECIFIER =
             Pattern.compile(
-                    "%(?:(?<position>\\d{1,9})\\$)?(?<left>-*+)(?<width>\\d{1,9}|\\*)?(?<type>.?)");
+                    "%(?:(?<position>\\d{1,9})\\$)?(?<left>-*+)(?<width>\\d{1,9}|\\*(?:(?<widthPosition>\\d{1,9})\\$)?)?(?<type>.?)");
 
     private FormatFunctions() {}
 
@@ -77,7 +77,9 @@ public final class FormatFunctions {
     private static int appendArgument(StringBuilder out, Matcher specifier, Arguments a, int next) {
         int index = next;
         String digits = Objects.requireNonNullElse(specifier.group("width"), "0");
-        if (digits.equals("*")) digits = argument(a, index++).orElse("0");
+        if (specifier.group("widthPosition") != null)
+            index = Integer.parseInt(specifier.group("widthPosition"));
+        if (digits.startsWith("*")) digits = argument(a, index++).orElse("0");
         long width = (Long) TextFormat.parse(SqlType.INT4, digits, a.context());
         if (specifier.group("position") != null)
             index = Integer.parseInt(specifier.group("position"));

@@ -1,0 +1,72 @@
+package io.capstan.sql.ddl;
+
+import io.capstan.sql.binder.Clause;
+import io.capstan.sql.binder.RowExpression;
+import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.relation.Column;
+import io.capstan.sql.schema.ColumnDefault;
+import io.capstan.sql.schema.StoredExpression;
+import io.capstan.sql.schema.TableColumn;
+import io.capstan.sql.schema.ViewDefinition;
+import io.capstan.sql.syntax.AlterAction;
+import io.capstan.sql.syntax.Expr;
+import io.capstan.sql.syntax.SourceExpr;
+import io.capstan.sql.table.write.WritableTable;
+import java.util.List;
+
+/// ALTER TABLE of a view, which can rename a column or change its default. Only the system tables
+/// show such a default, because nothing writes to a view.
+record ViewAlteration(SchemaEdit edit, int viewOid) {
+    void apply(AlterAction action) {
+        var view = (ViewDefinition) edit.catalog().entry(viewOid).orElseThrow();
+        switch (action) {
+            case AlterAction.SetDefault set -> setDefault(view, set);
+            case AlterAction.RenameColumn rename -> rename(view, rename);
+            default ->
+                    throw SqlErrors.of(
+                            SqlState.WRONG_OBJECT_TYPE, "\"%s\" is not a table", view.name());
+        }
+    }
+
+    private void setDefault(ViewDefinition view, AlterAction.SetDefault set) {
+        TableColumn column = column(view, set.column());
+        SourceExpr value = set.value();
+        ColumnDefault stored = ColumnDefault.NONE;
+        if (value != null && !(value.expr() instanceof Expr.NullLiteral)) {
+            RowExpression bound =
+                    WritableTable.expressionBinder(edit.context().names())
+                            .emptyScope()
+                            .assignment(
+                                    value.expr(),
+                                    new Column(column.name(), column.type(), column.number()),
+                                    Clause.COLUMN_DEFAULT);
+            stored = new ColumnDefault.Value(new StoredExpression(bound.sql(), List.of()), 0);
+        }
+        edit.put(view.with(column.withDefault(stored)));
+    }
+
+    private void rename(ViewDefinition view, AlterAction.RenameColumn rename) {
+        TableColumn column = column(view, rename.column());
+        if (view.columns().stream().anyMatch(other -> other.name().equals(rename.newName())))
+            throw SqlErrors.of(
+                    SqlState.DUPLICATE_COLUMN,
+                    "column \"%s\" of relation \"%s\" already exists",
+                    rename.newName(),
+                    view.name());
+        Renames.refuseIfAny(new Views(edit).reading(viewOid), "column");
+        edit.put(view.with(column.withName(rename.newName())));
+    }
+
+    private static TableColumn column(ViewDefinition view, String name) {
+        return view.columns().stream()
+                .filter(column -> column.name().equals(name))
+                .findFirst()
+                .orElseThrow(() ->
+                        SqlErrors.of(
+                                SqlState.UNDEFINED_COLUMN,
+                                "column \"%s\" of relation \"%s\" does not exist",
+                                name,
+                                view.name()));
+    }
+}
