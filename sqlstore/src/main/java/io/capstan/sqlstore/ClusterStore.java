@@ -43,6 +43,7 @@ public final class ClusterStore implements KvDatabase {
     private final Keyspaces keyspaces;
     private final Runnable onWrite;
     private final RowUpdates updates;
+    private final RecentOutages outages;
 
     /// Creates a store that calls `onWrite` when a transaction that has written commits.
     public ClusterStore(CapstanClient client, Keyspaces keyspaces, Runnable onWrite) {
@@ -50,15 +51,20 @@ public final class ClusterStore implements KvDatabase {
         this.keyspaces = keyspaces;
         this.onWrite = onWrite;
         updates = new RowUpdates(this, client.runtime());
+        outages = new RecentOutages(client.runtime());
     }
 
     @Override
     public KvTransaction begin(
             Isolation isolation, boolean readOnly, @Nullable Consistency level, WaitLimit limit) {
-
         Transaction transaction =
                 keyspaces.call(() -> client.begin(options(isolation, readOnly, level)));
-        return new ClusterTransaction(transaction, isolation, keyspaces, limit, onWrite);
+        Function<WaitLimit, KvTransaction> ordinary =
+                wait -> new ClusterTransaction(transaction, isolation, keyspaces, wait, onWrite);
+        return level instanceof Consistency.Eventual
+                ? new EventualTransaction(
+                        keyspaces, outages, client.runtime(), isolation, limit, ordinary)
+                : ordinary.apply(limit);
     }
 
     /// An ordinary snapshot includes all that this node has seen, which covers the session levels.
@@ -106,7 +112,6 @@ public final class ClusterStore implements KvDatabase {
 
     @Override
     public @Nullable Bytes get(String keyspace, Bytes key, @Nullable Consistency level) {
-
         return keyspaces
                 .call(() -> table(keyspace).get(key, at(level)))
                 .map(Row::value)

@@ -13,7 +13,10 @@ final class StoreFailures {
     static KvException translate(CapstanException failure) {
         return new KvException(
                 failure.code().map(StoreFailures::kind).orElse(Kind.UNKNOWN_COMMIT),
-                String.valueOf(failure.getMessage()));
+                String.valueOf(failure.getMessage())
+                        .replace(
+                                "read with consistency=eventual",
+                                "read after SET capstan.consistency = 'eventual'"));
     }
 
     private static Kind kind(ErrorCode code) {

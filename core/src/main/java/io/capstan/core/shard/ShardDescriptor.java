@@ -5,8 +5,10 @@ import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
+import io.capstan.core.quorum.VoteResult;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /// Describes a shard: its key range, its members, and the epoch that numbers every change of
 /// either.
@@ -71,6 +73,12 @@ public record ShardDescriptor(
     @Deprecated
     public boolean isHeldOn(NodeId node) {
         return holdsRowsOn(node);
+    }
+
+    /// Whether the voters on these nodes can elect a leader.
+    public boolean hasMajority(Predicate<NodeId> nodes) {
+        return configuration.quorum().voteResult(replica -> nodeOf(replica).filter(nodes).isPresent())
+                == VoteResult.WON;
     }
 
     /// The next descriptor, with other members.

@@ -22,6 +22,7 @@ import io.capstan.node.replica.RequestTracer;
 import io.capstan.node.replica.SnapshotTransfers;
 import io.capstan.node.replica.StoreWriter;
 import io.capstan.storage.log.ReplicaLog;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Passes on the events of the local replicas to the components that need them: the router, the
@@ -84,8 +85,22 @@ public final class ReplicaEvents implements ReplicaSlot.ApplyListener, SnapshotT
 
     /// One of the node's own actors has published an event.
     public void nodeEvent(ActorEvent event) {
-        if (event instanceof ActorEvent.LivenessChanged(NodeId node, Liveness liveness, String why))
-            replicas.peerLivenessChanged(node, liveness);
+        if (!(event instanceof ActorEvent.LivenessChanged(NodeId node, Liveness liveness, var _)))
+            return;
+        replicas.peerLivenessChanged(node, liveness);
+        if (liveness != Liveness.ALIVE) flushIfMajorityIsLost();
+    }
+
+    /// After a restart only a leader can tell a replica which entries of its log are committed.
+    /// Without one it serves what the store has kept, so the store must keep all that is applied.
+    private void flushIfMajorityIsLost() {
+        Predicate<NodeId> alive = node -> actors.liveness.liveness(node) == Liveness.ALIVE;
+        boolean lost =
+                replicas.all().stream()
+                        .map(slot -> slot.store)
+                        .filter(store -> !store.mergesConcurrentWrites() && !store.isUninitialized())
+                        .anyMatch(store -> !store.descriptor().hasMajority(alive));
+        if (lost && storeWriter.unflushedBytes() > 0) storeWriter.requestFlush();
     }
 
     public void publishCatalog(boolean isNeeded) {

@@ -3,7 +3,6 @@ package io.capstan.node.router;
 import io.capstan.core.actor.Liveness;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.id.NodeId;
-import io.capstan.core.quorum.VoteResult;
 import io.capstan.core.request.Query;
 import io.capstan.core.shard.Member;
 import io.capstan.core.shard.ShardDescriptor;
@@ -61,13 +60,7 @@ final class ReplicaSelector {
 
     /// Whether enough members are alive to elect a leader, as far as this node knows.
     boolean canElectLeader(ShardDescriptor shard) {
-        return shard.configuration()
-                        .quorum()
-                        .voteResult(replica ->
-                                shard.nodeOf(replica)
-                                        .filter(node -> context.liveness(node) != Liveness.DEAD)
-                                        .isPresent())
-                == VoteResult.WON;
+        return shard.hasMajority(node -> context.liveness(node) != Liveness.DEAD);
     }
 
     /// Whether a member that could answer has not been asked yet.

@@ -2,6 +2,8 @@ package io.capstan.replication.raft;
 
 import io.capstan.core.actor.Liveness;
 import io.capstan.core.id.NodeId;
+import java.util.SortedSet;
+import java.util.TreeSet;
 
 /// Makes idle shards free of cost: once all members have all entries and there has been no request
 /// for a while, leader and followers stop their timers. The liveness layer then watches the
@@ -10,12 +12,14 @@ import io.capstan.core.id.NodeId;
 /// The leader announces this in its heartbeats, and stops once every member has answered that it
 /// has stopped. A request, a message, or news of the leader's node wakes a replica. A follower then
 /// waits a full election timeout. A leader starts with a heartbeat round, because its lease was not
-/// renewed meanwhile.
+/// renewed meanwhile. It also wakes when the nodes of a majority fall silent, and then steps down
+/// like any leader without answers.
 ///
 /// After CockroachDB's quiescent replicas and TiKV's hibernating regions.
 final class Quiescence {
     private final RaftReplica replica;
     private final RaftState state;
+    private final SortedSet<NodeId> silentNodes = new TreeSet<>();
 
     Quiescence(RaftReplica replica, RaftState state) {
         this.replica = replica;
@@ -83,6 +87,12 @@ final class Quiescence {
 
     /// The liveness of a node has changed.
     void livenessChanged(NodeId node, Liveness liveness) {
+        if (liveness == Liveness.ALIVE) silentNodes.remove(node);
+        else silentNodes.add(node);
+        if (state.role instanceof Leader && state.quiescent && !hearsMajority()) {
+            state.mark(RaftMark.WOKEN_BY_LIVENESS);
+            wake();
+        }
         if (liveness == Liveness.ALIVE || !node.equals(state.leaderNode())) return;
         if (state.role instanceof Leader) return;
         if (state.quiescent) {
@@ -90,6 +100,10 @@ final class Quiescence {
             wake();
         }
         if (liveness == Liveness.DEAD) replica.election.leaderSuspected();
+    }
+
+    private boolean hearsMajority() {
+        return state.configurations.descriptor().hasMajority(node -> !silentNodes.contains(node));
     }
 
     private void wake() {
