@@ -1,7 +1,7 @@
 # Sourced by the live tests: three real processes on ports that are free, killed for real.
 # Gives: work (a folder that goes at the end), servers (addresses), capstan (the command), and
 #   begin_cluster [OPTION...]    starts n1, n2, n3 with these options and waits until they serve
-#                                (founders=1: n1 alone)
+#                                (founders=1: n1 alone; adjacent_ports=1: admin and SQL on the next two ports)
 #   start_node N | kill_node N | pause_node N | resume_node N
 #   add_node N                   starts one more that joins
 #   use_certificates             makes all later nodes and commands secure; commands run as root
@@ -75,10 +75,20 @@ listens() {
 # range that the system hands out by itself. CAPSTAN_FIRST_PORT and CAPSTAN_PORTS name another range.
 free_port() {
     local port=
-    while [ -z "$port" ] || listens "$port" || listens $((port - 320)) || listens $((port + 32)); do
+    while [ -z "$port" ] || [[ " ${native[*]-} " = *" $port "* ]] ||
+        listens "$port" || listens "$(admin_port "$port")" || listens "$(sql_port "$port")"; do
         port=$((${CAPSTAN_FIRST_PORT:-10400} + RANDOM % ${CAPSTAN_PORTS:-20000}))
+        [ -z "${adjacent_ports:-}" ] || port=$((port - (port - ${CAPSTAN_FIRST_PORT:-10400}) % 3))
     done
     echo "$port"
+}
+
+admin_port() {
+    if [ -n "${adjacent_ports:-}" ]; then echo $(($1 + 1)); else echo $(($1 - 320)); fi
+}
+
+sql_port() {
+    if [ -n "${adjacent_ports:-}" ]; then echo $(($1 + 2)); else echo $(($1 + 32)); fi
 }
 
 begin_cluster() {
@@ -112,6 +122,7 @@ launch_node() {
 launch_node_at() { # N ADDRESS JOIN
     : >"$work/n$1.out"
     "$capstan" start --name "n$1" --data "$work/n$1" --listen "$2" \
+        ${adjacent_ports:+--admin "127.0.0.1:$(admin_port "${2##*:}")" --sql "127.0.0.1:$(sql_port "${2##*:}")"} \
         --join "$3" ${options[@]+"${options[@]}"} \
         >"$work/n$1.out" 2>>"$work/n$1.log" &
     background+=" $!"
@@ -144,7 +155,7 @@ await_readiness() {
 # The HTTP status that node N gives for this page.
 http() {
     curl -s -o /dev/null -m 5 -w '%{http_code}' ${CAPSTAN_CERTS:+--cacert "$CAPSTAN_CERTS/ca.crt"} \
-        "http${CAPSTAN_CERTS:+s}://127.0.0.1:$((native[$1] - 320))/$2" || true
+        "http${CAPSTAN_CERTS:+s}://127.0.0.1:$(admin_port "${native[$1]}")/$2" || true
 }
 
 start_node() {

@@ -3,12 +3,16 @@ package io.capstan.sqlstore;
 import io.capstan.client.ReadOptions;
 import io.capstan.client.Requests;
 import io.capstan.client.net.CapstanClient;
+import io.capstan.client.net.SystemGroupGrowth;
 import io.capstan.client.net.Table;
 import io.capstan.client.net.Transaction;
 import io.capstan.client.transaction.TransactionOptions;
 import io.capstan.core.Bytes;
 import io.capstan.core.consistency.Consistency;
+import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.policy.GuaranteeCard;
+import io.capstan.core.policy.Guarantees;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.Mutation;
@@ -87,7 +91,15 @@ public final class ClusterStore implements KvDatabase {
 
     @Override
     public String createKeyspace(String name, Map<String, String> options) {
-        return keyspaces.call(() -> keyspaces.create(name, options));
+        return keyspaces.call(() -> keyspaces.create(name, options) + systemGroupLine(name));
+    }
+
+    private String systemGroupLine(String keyspace) {
+        TablePolicy policy = keyspaces.table(keyspace).policy();
+        return Guarantees.of(policy) instanceof ParseResult.Value<Guarantees>(Guarantees all)
+                ? GuaranteeCard.systemGroupLine(
+                        all, SystemGroupGrowth.await(client, policy.replicas()))
+                : "";
     }
 
     @Override

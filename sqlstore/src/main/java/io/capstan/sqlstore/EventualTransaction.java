@@ -21,14 +21,14 @@ import org.jspecify.annotations.Nullable;
 /// snapshot, and else one that reads whatever a replica has ([ReplicaReads]).
 ///
 /// A snapshot needs a leader's promise that no earlier write will follow, and a replica without a
-/// majority never gets one. So a read that has waited for a second asks any replica. If that one has
-/// been without a leader for long, the transaction falls back to it.
+/// majority never gets one. So a read that has waited for a second asks any replica. If that one
+/// has been without a leader for long, the transaction falls back to it.
 ///
 /// Invariants
 /// 1. A transaction falls back only if it has neither written nor locked, and above READ COMMITTED
 ///    only with its first read.
-/// 2. After that it can neither write nor lock, nor commit with conditions: `DELETE` must not report
-///    that it found no rows.
+/// 2. After that it can neither write nor lock, nor commit with conditions: `DELETE` must not
+///    report that it found no rows.
 final class EventualTransaction implements KvTransaction {
 
     /// How long a read waits for its snapshot before it asks a replica, and for that answer.

@@ -15,6 +15,7 @@ import io.capstan.server.local.LocalPorts;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -58,8 +59,9 @@ public final class ServerOptions {
     private static final String START_HINT =
             "; start a cluster with ./capstan demo, or name a node with --server";
 
-    /// The timeout for each part of the catalog; half of it is for the linearizable attempt.
-    private static final Duration CATALOG_TIMEOUT = Duration.ofSeconds(3);
+    /// The timeout for each part of a catalog that is known to have no leader; half of it is for
+    /// the linearizable attempt.
+    private static final Duration LEADERLESS_TIMEOUT = Duration.ofSeconds(3);
 
     @Spec(Spec.Target.MIXEE)
     private CommandSpec mixee = CommandSpec.create();
@@ -86,6 +88,7 @@ public final class ServerOptions {
     private OptionalLong startNanos = OptionalLong.empty();
 
     private List<String> silentContacts = List.of();
+    private boolean catalogHasNoLeader;
 
     /// Whether `--server` was given.
     public boolean isSpecified() {
@@ -137,6 +140,11 @@ public final class ServerOptions {
     /// unless it has no others.
     public void skipContacts(List<String> addresses) {
         silentContacts = List.copyOf(addresses);
+    }
+
+    /// No node has just reported a leader of the system group, so the command hardly waits for one.
+    public void expectCatalogWithoutLeader() {
+        catalogHasNoLeader = true;
     }
 
     private List<Address> remainingContacts() {
@@ -213,9 +221,9 @@ public final class ServerOptions {
     public int withCatalog(
             Terminal terminal, ToIntBiFunction<CapstanClient, ClusterCatalog> action) {
         Duration time =
-                requestTimeout().compareTo(CATALOG_TIMEOUT) < 0
-                        ? requestTimeout()
-                        : CATALOG_TIMEOUT;
+                catalogHasNoLeader
+                        ? Collections.min(List.of(remainingTime(), LEADERLESS_TIMEOUT))
+                        : remainingTime();
         ReadOptions readOptions =
                 ReadOptions.at(Consistency.LINEARIZABLE)
                         .orElse(Consistency.EVENTUAL)
@@ -241,11 +249,13 @@ public final class ServerOptions {
         return mixee.commandLine().getParseResult().hasMatchedOption("--deadline");
     }
 
-    /// Whether no address accepts connections.
+    /// Whether every address refuses connections.
     public static boolean noneListening(List<Address> addresses) {
         for (Address address : addresses) {
             try (Socket probe = new Socket()) {
                 probe.connect(new InetSocketAddress(address.host(), address.port()), PROBE_MILLIS);
+                return false;
+            } catch (SocketTimeoutException farOrBusy) {
                 return false;
             } catch (IOException refused) {
                 // Try the next address.

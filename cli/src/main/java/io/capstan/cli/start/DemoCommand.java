@@ -14,6 +14,7 @@ import io.capstan.client.net.Table;
 import io.capstan.console.Console;
 import io.capstan.console.lab.SampleTables;
 import io.capstan.core.catalog.NodeEntry;
+import io.capstan.core.catalog.SystemGroupSize;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.server.Addresses;
 import io.capstan.server.ProgramClasses;
@@ -224,7 +225,8 @@ public final class DemoCommand implements Callable<Integer> {
         try (CapstanClient client = builder.build()) {
             security.ifPresent(demo -> demo.createUser(client));
             for (Table table : new SampleTables(client, replicas).createAndAwait()) {
-                terminal.out().println(TableCommand.card(table.entry()));
+                terminal.out()
+                        .println(TableCommand.card(table.entry(), SystemGroupSize.forNodes(nodes)));
                 terminal.out().println();
             }
         }

@@ -51,17 +51,16 @@ public final class AdminClient {
         this(DEFAULT_TIMEOUT, credentials);
     }
 
-    /// `timeout`: for each request; it is cut to the default if that is shorter.
+    /// `timeout`: for each request.
     AdminClient(Duration timeout, Optional<Credentials> credentials) {
         this.credentials = credentials;
+        this.timeout = Duration.ofMillis(Math.max(1, timeout.toMillis()));
         http =
                 credentials
                         .map(user -> user.tls().httpClient())
                         .orElseGet(HttpClient::newBuilder)
-                        .connectTimeout(DEFAULT_TIMEOUT)
+                        .connectTimeout(this.timeout)
                         .build();
-        this.timeout =
-                Duration.ofMillis(Math.clamp(timeout.toMillis(), 1, DEFAULT_TIMEOUT.toMillis()));
     }
 
     /// A node's response: a page, or an error with the node's own message.
@@ -102,10 +101,11 @@ public final class AdminClient {
         return addressOf(node.adminAddress(), Address.parse(node.address()));
     }
 
-    /// The nodes in the catalog of this cluster; empty if no contact answers.
+    /// The nodes in the catalog of this cluster, as any replica has it; empty if no contact
+    /// answers.
     public List<NodeEntry> nodes(List<Address> contacts) {
         try (CapstanClient client = client(contacts)) {
-            return client.catalog(ANY).nodes();
+            return client.catalog(ReadOptions.at(Consistency.EVENTUAL)).nodes();
         } catch (CapstanException nobody) {
             if (nobody.code()
                     .filter(List.of(ErrorCode.TLS_FAILED, ErrorCode.LOGIN_FAILED)::contains)

@@ -11,6 +11,9 @@ record ClusterProblems(List<String> problems) {
         List<String> problems = new ArrayList<>();
         for (ClusterReport.Node node : report.nodes()) {
             if (!node.isAlive()) problems.add(silent(node));
+            if (report.isCutOff(node))
+                problems.add(
+                        node.name() + " is cut off: it hears no other node; check its network");
             node.report()
                     .filter(ClusterHealth::isDiskFull)
                     .map(ClusterProblems::disk)

@@ -4,6 +4,7 @@ import io.capstan.cli.common.JsonText;
 import io.capstan.cli.common.TextTable;
 import io.capstan.client.net.Address;
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.id.ShardId;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.server.admin.ClusterHealth;
 import io.capstan.server.admin.NodeReport;
@@ -59,7 +60,19 @@ public record ClusterReport(String cluster, List<Node> nodes) {
 
     /// What the nodes' reports say about the replicas of each shard.
     ClusterHealth health() {
-        return ClusterHealth.of(nodes.stream().flatMap(node -> node.report().stream()).toList());
+        return ClusterHealth.of(reports());
+    }
+
+    private List<NodeReport> reports() {
+        return nodes.stream().flatMap(node -> node.report().stream()).toList();
+    }
+
+    boolean isCutOff(Node node) {
+        return node.isAlive() && node.report().orElseThrow().isCutOffFrom(reports());
+    }
+
+    private String state(Node node) {
+        return isCutOff(node) ? "cut off" : node.state();
     }
 
     /// Whether every node answers, every replica works and no shard lacks a leader.
@@ -82,12 +95,16 @@ public record ClusterReport(String cluster, List<Node> nodes) {
                 .orElse("none");
     }
 
+    boolean lacksSystemLeader() {
+        return leaderName(ShardId.SYSTEM.value()).equals("none");
+    }
+
     /// The state of the node with this name; empty if the cluster does not know it yet.
     public Optional<NodeState> nodeState(String name) {
         return nodes.stream()
                 .filter(node -> node.name().equals(name))
                 .findFirst()
-                .map(node -> new NodeState(node.state(), node.replicas(), node.leads()));
+                .map(node -> new NodeState(state(node), node.replicas(), node.leads()));
     }
 
     /// Which version the cluster is at, and what it could be raised to.
@@ -123,7 +140,7 @@ public record ClusterReport(String cluster, List<Node> nodes) {
                     node.address(),
                     Integer.toString(node.replicas()),
                     Long.toString(node.leads()),
-                    node.state());
+                    state(node));
         lines.addAll(nodeRows.lines());
         lines.add("");
         SuspicionReport suspicions = new SuspicionReport(this);
@@ -181,7 +198,7 @@ public record ClusterReport(String cluster, List<Node> nodes) {
                             JsonText.quoted(node.address()),
                             node.replicas(),
                             node.leads(),
-                            JsonText.quoted(node.state())));
+                            JsonText.quoted(state(node))));
         for (ShardReport shard : shards())
             lines.add(
                     String.format(

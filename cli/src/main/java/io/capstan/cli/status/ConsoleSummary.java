@@ -16,7 +16,7 @@ public final class ConsoleSummary {
         boolean anyAnswers = sample.nodes().stream().anyMatch(node -> node.report().isPresent());
         return new Summary(
                 ClusterProblems.of(report).problems(),
-                tolerance.map(FaultTolerance::line).orElse("the fault tolerance is unknown"),
+                FaultTolerance.describe(report, sample.tables(), sample.shards()),
                 tolerance.map(known -> known.weakest().spareNodes()),
                 anyAnswers ? report.version().line() : "");
     }

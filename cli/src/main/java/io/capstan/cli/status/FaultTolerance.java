@@ -1,5 +1,6 @@
 package io.capstan.cli.status;
 
+import io.capstan.core.catalog.SystemGroupSize;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.shard.ShardDescriptor;
@@ -7,6 +8,7 @@ import io.capstan.server.admin.ClusterHealth;
 import io.capstan.server.admin.ShardHealth;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
@@ -34,8 +36,22 @@ public record FaultTolerance(ClusterHealth health, ShardHealth weakest) {
     static String describe(
             ClusterReport report, List<TableEntry> tables, List<ShardDescriptor> shards) {
         return of(report, tables, shards)
-                .map(FaultTolerance::line)
+                .map(known -> known.line() + known.growth(report.nodes().size()))
                 .orElse("the fault tolerance is unknown");
+    }
+
+    /// What will change, if the weakest shard is a system group that has not grown yet.
+    private String growth(int nodes) {
+        int size = SystemGroupSize.forNodes(nodes);
+        int voters = weakest.shard().configuration().voters().size();
+        if (!weakest.isSystemGroup() || voters >= size) return "";
+        return String.format(
+                Locale.ROOT,
+                "; the system group grows from %d to %d voters once the new nodes have been alive"
+                        + " for ten minutes, or a table has %d replicas",
+                voters,
+                size,
+                size);
     }
 
     /// Whether any single node may fail.
@@ -45,15 +61,15 @@ public record FaultTolerance(ClusterHealth health, ShardHealth weakest) {
 
     public String line() {
         int spare = weakest.spareNodes();
-        if (spare < 0) return "s" + shard() + " refuses requests: " + left();
+        if (spare < 0) return name() + " refuses requests: " + left();
         if (spare == 0) return "no further node may fail: " + left();
         return "any "
                 + (spare == 1 ? "node" : spare + " nodes")
                 + " may fail next without any shard refusing requests";
     }
 
-    private long shard() {
-        return weakest.shard().shard().value();
+    private String name() {
+        return weakest.isSystemGroup() ? "the system group" : weakest.shard().shard().toString();
     }
 
     private String left() {
@@ -62,8 +78,8 @@ public record FaultTolerance(ClusterHealth health, ShardHealth weakest) {
                         .map(each -> "; " + health.nameOf(each.getKey()) + ": " + each.getValue())
                         .collect(Collectors.joining());
         return String.format(
-                "s%d has %d of %d replicas working, and needs %d%s",
-                shard(),
+                "%s has %d of %d replicas working, and needs %d%s",
+                name(),
                 weakest.working(),
                 weakest.shard().configuration().voters().size(),
                 weakest.needed(),

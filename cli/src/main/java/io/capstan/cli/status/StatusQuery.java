@@ -7,6 +7,8 @@ import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.id.NodeId;
 import io.capstan.server.admin.NodeReport;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -15,8 +17,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import tools.jackson.core.JacksonException;
 
-/// Queries the status of every node: first of any contact that answers, then of all nodes that it
-/// knows.
+/// Queries the status of every node: at the admin addresses that the catalog has, and then of
+/// further nodes that the first one to answer knows. Contacts come first.
 public final class StatusQuery {
     private static final String PAGE = "/status";
 
@@ -48,27 +50,33 @@ public final class StatusQuery {
                         .filter(node -> node.report().isEmpty())
                         .map(ClusterReport.Node::address)
                         .toList());
+        if (report.filter(ClusterReport::lacksSystemLeader).isPresent())
+            server.expectCatalogWithoutLeader();
         return report;
     }
 
-    /// Empty if no contact answers.
+    /// Empty if no node answers.
     public Optional<ClusterReport> of(List<Address> contacts) {
-        return firstAnswer(
-                        contacts.stream()
-                                .map(contact -> new NodeEntry(NodeId.NONE, "", contact.toString()))
-                                .toList())
-                .or(() -> firstAnswer(pages.nodes(contacts)))
-                .map(this::queryPeers);
-    }
-
-    /// The answer of the first node in the list that has one, so that the report does not depend on
-    /// timing.
-    private Optional<ClusterReport.Node> firstAnswer(List<NodeEntry> nodes) {
-        return allAtOnce(
-                        nodes,
-                        node -> query(node.name(), node.address(), AdminClient.addressOf(node), ""))
+        List<String> named = contacts.stream().map(Address::toString).toList();
+        List<NodeEntry> nodes = new ArrayList<>(pages.nodes(contacts));
+        // Without a catalog, only the default distance between the ports is left.
+        if (nodes.isEmpty())
+            named.forEach(contact -> nodes.add(new NodeEntry(NodeId.NONE, "", contact)));
+        nodes.sort(Comparator.comparing(node -> !named.contains(node.address())));
+        List<ClusterReport.Node> asked =
+                allAtOnce(
+                                nodes,
+                                node ->
+                                        query(
+                                                node.name(),
+                                                node.address(),
+                                                AdminClient.addressOf(node),
+                                                ""))
+                        .toList();
+        return asked.stream()
                 .filter(node -> node.report().isPresent())
-                .findFirst();
+                .findFirst()
+                .map(first -> withPeers(first, asked));
     }
 
     private static <T> Stream<ClusterReport.Node> allAtOnce(
@@ -82,19 +90,30 @@ public final class StatusQuery {
         return started.stream().map(CompletableFuture::join);
     }
 
-    private ClusterReport queryPeers(ClusterReport.Node first) {
+    private ClusterReport withPeers(ClusterReport.Node first, List<ClusterReport.Node> asked) {
         NodeReport said = first.report().orElseThrow();
         TreeMap<String, ClusterReport.Node> nodes = new TreeMap<>();
         nodes.put(
                 said.name(),
                 new ClusterReport.Node(
                         said.name(), first.address(), first.admin(), first.report(), "", ""));
-        allAtOnce(said.peers(), this::queryPeer).forEach(peer -> nodes.put(peer.name(), peer));
+        allAtOnce(said.peers(), peer -> queryPeer(peer, asked))
+                .forEach(peer -> nodes.put(peer.name(), peer));
         return new ClusterReport(said.cluster(), nodes.values().stream().toList());
     }
 
-    private ClusterReport.Node queryPeer(NodeReport.PeerReport peer) {
+    private ClusterReport.Node queryPeer(
+            NodeReport.PeerReport peer, List<ClusterReport.Node> asked) {
         Address admin = AdminClient.addressOf(peer.admin(), Address.parse(peer.address()));
+        for (ClusterReport.Node node : asked)
+            if (node.admin().equals(admin))
+                return new ClusterReport.Node(
+                        peer.name(),
+                        peer.address(),
+                        admin,
+                        node.report(),
+                        node.error(),
+                        peer.liveness());
         return query(peer.name(), peer.address(), admin, peer.liveness());
     }
 

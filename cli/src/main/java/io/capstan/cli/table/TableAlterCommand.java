@@ -3,8 +3,10 @@ package io.capstan.cli.table;
 import io.capstan.cli.common.ExitCode;
 import io.capstan.cli.common.ServerOptions;
 import io.capstan.cli.common.Terminal;
+import io.capstan.client.ReadOptions;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
+import io.capstan.core.catalog.SystemGroupSize;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.id.TableId;
@@ -77,11 +79,17 @@ final class TableAlterCommand implements Callable<Integer> {
         PolicyCheck check = AlterRules.apply(old.policy(), flags.given());
         if (!(check instanceof PolicyCheck.Accepted(TablePolicy policy, List<String> notices)))
             throw server.usage(check.toString());
+        int oldVoters = client.catalog(ReadOptions.DEFAULT).systemVoters();
         TableEntry altered =
                 dryRun
                         ? preview(client, old, policy)
                         : client.alterTable(name, flags.given(), this::showProgress).entry();
-        terminal.out().println(json ? asJson(old, altered) : asText(old, altered));
+        int voters =
+                dryRun
+                        ? Math.max(oldVoters, SystemGroupSize.forNodes(policy.replicas()))
+                        : client.catalog(ReadOptions.DEFAULT).systemVoters();
+        terminal.out()
+                .println(json ? asJson(old, altered) : asText(old, oldVoters, altered, voters));
         notices.forEach(notice -> terminal.err().println("note: " + notice));
         return ExitCode.OK;
     }
@@ -105,13 +113,13 @@ final class TableAlterCommand implements Callable<Integer> {
         terminal.err().println(progress);
     }
 
-    private String asText(TableEntry old, TableEntry altered) {
+    private String asText(TableEntry old, int oldVoters, TableEntry altered, int voters) {
         if (old.equals(altered))
-            return TableCommand.card(old) + "\n" + name + " has this policy already";
+            return TableCommand.card(old, oldVoters) + "\n" + name + " has this policy already";
         return String.join(
                 "\n",
-                "old " + TableCommand.card(old),
-                "new " + TableCommand.card(altered),
+                "old " + TableCommand.card(old, oldVoters),
+                "new " + TableCommand.card(altered, voters),
                 (dryRun ? "would alter " : "altered ")
                         + name
                         + ": "

@@ -9,6 +9,7 @@ import io.capstan.cli.common.Terminal;
 import io.capstan.client.ReadOptions;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
+import io.capstan.client.net.SystemGroupGrowth;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.ParseResult;
@@ -96,7 +97,8 @@ public final class TableCommand implements Runnable {
                                 .println(
                                         "note: no node is free to accept writes for others; nodes"
                                                 + " that join later will");
-                    return describe(table, json);
+                    int voters = SystemGroupGrowth.await(client, table.policy().replicas());
+                    return json ? json(table) : card(table, voters);
                 });
     }
 
@@ -151,7 +153,7 @@ public final class TableCommand implements Runnable {
                 terminal,
                 (_, map) -> {
                     TableEntry table = map.table(name);
-                    terminal.out().println(describe(table, json));
+                    terminal.out().println(json ? json(table) : card(table, map.systemVoters()));
                     map.policyChange(table.id())
                             .filter(PolicyChange::isRunning)
                             .ifPresent(change -> noteChange(change, map.progress(change)));
@@ -199,15 +201,11 @@ public final class TableCommand implements Runnable {
                 });
     }
 
-    private static String describe(TableEntry table, boolean json) {
-        return json ? json(table) : card(table);
-    }
-
-    /// The table's guarantees, as text.
-    public static String card(TableEntry table) {
+    /// The table's guarantees, as text, with a system group of so many voters.
+    public static String card(TableEntry table, int systemVoters) {
         return switch (Guarantees.of(table.policy())) {
             case ParseResult.Value<Guarantees>(Guarantees all) ->
-                    GuaranteeCard.format(table.name(), all);
+                    GuaranteeCard.format(table.name(), all, systemVoters);
             case ParseResult.Invalid<Guarantees>(String message) -> table.name() + ": " + message;
         };
     }

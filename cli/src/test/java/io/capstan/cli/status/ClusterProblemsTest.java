@@ -3,8 +3,10 @@ package io.capstan.cli.status;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.client.net.Address;
+import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.id.ClusterId;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.ShardId;
@@ -15,6 +17,8 @@ import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.Member;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.node.catalog.BootstrapRows;
+import io.capstan.node.identity.InitialCluster;
 import io.capstan.server.admin.NodeReport;
 import io.capstan.server.admin.NodeReport.LostReport;
 import io.capstan.server.admin.NodeReport.PeerReport;
@@ -101,6 +105,39 @@ class ClusterProblemsTest {
                 report,
                 List.of(new TableEntry(new TableId(2), "carts", policy)),
                 List.of(shard(3)));
+    }
+
+    @Test
+    void aSystemGroupThatHasNotGrownYetLimitsWhatTheClusterSurvives() {
+        var voter = new ReplicaReport(1, 1, 1, "L", 1, 7, "n1", "");
+        ClusterReport report =
+                new ClusterReport(
+                        "k1",
+                        List.of(
+                                node("n1", List.of(voter, replica("L", "")), List.of()),
+                                node("n2", List.of(replica("F", "")), List.of()),
+                                node("n3", List.of(replica("F", "")), List.of())));
+        var founder = new NodeEntry(new NodeId(1), "n1", "127.0.0.1:1");
+        ShardDescriptor group =
+                BootstrapRows.systemShard(new InitialCluster(new ClusterId(1), List.of(founder)));
+        assertThat(FaultTolerance.describe(report, List.of(), List.of(shard(3), group)))
+                .startsWith("no further node may fail: the system group has 1 of 1 replicas")
+                .contains("grows from 1 to 3 voters");
+    }
+
+    @Test
+    void aNodeThatHearsNoneOfTheRunningNodesIsCutOff() {
+        List<PeerReport> unheard =
+                Stream.of("n1", "n2")
+                        .map(name ->
+                                new PeerReport(name, name, "", "", "dead", 0, "", List.of(), ""))
+                        .toList();
+        var says = new NodeReport("n3", "n3", "k1", "", "normal", List.of(), List.of(), unheard);
+        var node = new ClusterReport.Node("n3", "127.0.0.1:1", ADMIN, Optional.of(says), "", "");
+        assertThat(with(node).nodeState("n3").orElseThrow().state()).isEqualTo("cut off");
+        assertThat(problems(with(node))).singleElement().asString().startsWith("n3 is cut off");
+        ClusterReport alone = new ClusterReport("k1", List.of(silent("n1"), silent("n2"), node));
+        assertThat(alone.nodeState("n3").orElseThrow().state()).isEqualTo("alive");
     }
 
     @Test

@@ -9,8 +9,10 @@ import io.capstan.core.catalog.JobEntryCodec;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.NodeEntryCodec;
 import io.capstan.core.catalog.PolicyChangeCodec;
+import io.capstan.core.catalog.SystemGroupSize;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.catalog.TableEntryCodec;
+import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.policy.PolicyChange;
 import io.capstan.core.request.Query;
@@ -100,6 +102,14 @@ public final class ClusterCatalog {
     /// All shards, by id.
     public List<ShardDescriptor> shards() {
         return all(CatalogKeys.SHARDS, row -> ShardDescriptorCodec.INSTANCE.decode(row.value()));
+    }
+
+    /// The number of voters of the system group.
+    public int systemVoters() {
+        return SystemGroupSize.of(
+                all(
+                        CatalogKeys.shard(ShardId.SYSTEM),
+                        row -> ShardDescriptorCodec.INSTANCE.decode(row.value())));
     }
 
     /// All nodes, by id.

@@ -29,11 +29,13 @@ public final class ClusterFeed implements EventFeed.Source {
             List<TableRow> tables,
             List<Double> latencyBoundsMillis) {}
 
-    /// `unheard`: the nodes that it suspects, or considers dead.
+    /// `unheard`: the nodes that it suspects, or considers dead. `cutOff`: these are all, although
+    /// some of them run.
     record Node(
             String name,
             String address,
             boolean alive,
+            boolean cutOff,
             int replicas,
             long leads,
             List<String> unheard,
@@ -58,11 +60,13 @@ public final class ClusterFeed implements EventFeed.Source {
                         .collect(
                                 Collectors.groupingBy(
                                         ShardDescriptor::table, Collectors.counting()));
+        List<NodeReport> reports =
+                sample.nodes().stream().flatMap(node -> node.report().stream()).toList();
         return new Event(
                 sample.self(),
                 sample.timeMillis(),
                 shortened(summarizer.apply(sample)),
-                sample.nodes().stream().map(ClusterFeed::node).toList(),
+                sample.nodes().stream().map(node -> node(node, reports)).toList(),
                 sample.tables().stream()
                         .map(table -> row(table, shards.getOrDefault(table.id(), 0L)))
                         .toList(),
@@ -86,7 +90,7 @@ public final class ClusterFeed implements EventFeed.Source {
                 table.policy().consistency().toString());
     }
 
-    private static Node node(ClusterSample.Node node) {
+    private static Node node(ClusterSample.Node node, List<NodeReport> all) {
         List<NodeReport.ReplicaReport> replicas =
                 node.report().map(NodeReport::replicas).orElse(List.of());
         List<NodeReport.PeerReport> peers = node.report().map(NodeReport::peers).orElse(List.of());
@@ -94,6 +98,7 @@ public final class ClusterFeed implements EventFeed.Source {
                 node.name(),
                 node.entry().address(),
                 node.report().filter(report -> report.stopped().isEmpty()).isPresent(),
+                node.report().filter(report -> report.isCutOffFrom(all)).isPresent(),
                 replicas.size(),
                 replicas.stream().filter(NodeReport.ReplicaReport::leads).count(),
                 peers.stream()

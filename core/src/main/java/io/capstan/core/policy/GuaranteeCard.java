@@ -30,13 +30,36 @@ public final class GuaranteeCard {
                 .orElseGet(() -> new GuaranteeCard(table, guarantees).text());
     }
 
+    /// The card of a table in a cluster whose system group has so many voters. It has a further
+    /// line if that group survives fewer failures than the table.
+    public static String format(String table, Guarantees guarantees, int systemVoters) {
+        return format(table, guarantees) + systemGroupLine(guarantees, systemVoters);
+    }
+
+    /// The further line, after a newline; empty if there is none.
+    public static String systemGroupLine(Guarantees guarantees, int voters) {
+        int tolerated = (voters - 1) / 2;
+        if (tolerated >= guarantees.writeFaultTolerance()) return "";
+        String survives =
+                voters == 1
+                        ? "has one voter and survives no failure of it"
+                        : "survives only " + tolerated + " of its " + voters + " voters down";
+        return "\n"
+                + line(
+                        "cluster",
+                        "the system group "
+                                + survives
+                                + "; without it there are no new tables, backups, or changes of"
+                                + " users and nodes");
+    }
+
     private String text() {
         return lines(
                 headLine(),
                 readsLine(),
                 survivesLine(),
                 partitionLine(),
-                elseLine(),
+                normalLine(),
                 transactionsLine());
     }
 
@@ -91,7 +114,7 @@ public final class GuaranteeCard {
         return weakReadsAllowed() ? majority + ", and still answers reads at eventual" : majority;
     }
 
-    private String elseLine() {
+    private String normalLine() {
         String writes =
                 String.format(
                         Locale.ROOT,
@@ -105,7 +128,7 @@ public final class GuaranteeCard {
                     case LATENCY, AVAILABILITY ->
                             "the nearest replica that can prove the level answers a read";
                 };
-        return writes + "; " + reads + " (" + guarantees.pacelc() + ")";
+        return writes + "; " + reads;
     }
 
     private String transactionsLine() {
@@ -132,7 +155,7 @@ public final class GuaranteeCard {
                 line("reads", reads),
                 line("survives", survives),
                 line("partition", partition),
-                line("else", otherwise),
+                line("normally", otherwise),
                 line("transaction", transactions));
     }
 

@@ -32,7 +32,7 @@ final class LinearizableGuaranteeText {
                 readsLine(),
                 survivesLine(),
                 partitionLine(),
-                elseLine(),
+                normalLine(),
                 GuaranteeCard.NO_TRANSACTIONS);
     }
 
@@ -84,18 +84,17 @@ final class LinearizableGuaranteeText {
         return weakReadsAllowed() ? side + ", and still answers reads at eventual" : side;
     }
 
-    private String elseLine() {
+    private String normalLine() {
         String writes =
                 conditional
                         ? "a write takes two rounds to %d of %d replicas"
                         : "a write asks for the newest version, then waits for %d of %d replicas";
         return String.format(
                 Locale.ROOT,
-                writes + "; a linearizable read waits until %d hold its result (%s)",
+                writes + "; a linearizable read waits until %d hold its result",
                 write,
                 replicas,
-                read,
-                guarantees.pacelc());
+                read);
     }
 
     private boolean weakReadsAllowed() {

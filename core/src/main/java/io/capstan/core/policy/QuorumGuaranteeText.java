@@ -33,7 +33,7 @@ final class QuorumGuaranteeText {
                 readsLine(),
                 survivesLine(),
                 partitionLine(),
-                elseLine(),
+                normalLine(),
                 GuaranteeCard.NO_TRANSACTIONS);
     }
 
@@ -119,14 +119,13 @@ final class QuorumGuaranteeText {
         return spares == 1 ? "another node" : spares + " other nodes";
     }
 
-    private String elseLine() {
+    private String normalLine() {
         return String.format(
                 Locale.ROOT,
-                "a write waits for %d of %d replicas, a read for %d%s (%s)",
+                "a write waits for %d of %d replicas, a read for %d%s",
                 write,
                 replicas,
                 read,
-                guarantees.readsMeetWrites() ? "" : ": low latency, stale reads possible",
-                guarantees.pacelc());
+                guarantees.readsMeetWrites() ? "" : ": low latency, stale reads possible");
     }
 }

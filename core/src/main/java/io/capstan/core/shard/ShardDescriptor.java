@@ -77,7 +77,9 @@ public record ShardDescriptor(
 
     /// Whether the voters on these nodes can elect a leader.
     public boolean hasMajority(Predicate<NodeId> nodes) {
-        return configuration.quorum().voteResult(replica -> nodeOf(replica).filter(nodes).isPresent())
+        return configuration
+                        .quorum()
+                        .voteResult(replica -> nodeOf(replica).filter(nodes).isPresent())
                 == VoteResult.WON;
     }
 

@@ -25,9 +25,17 @@ class GuaranteesTest {
                           reads       linearizable; a request may ask for any level
                           survives    1 of 3 replicas down, for reads and writes; 2 down, for reads at eventual
                           partition   the side with 2 of 3 replicas continues; the other refuses writes and linearizable reads, and still answers reads at eventual
-                          else        a write is acknowledged once 2 of 3 replicas hold it durably; a read asks the leader, or waits until the leader confirms it (PC/EC)
+                          normally    a write is acknowledged once 2 of 3 replicas hold it durably; a read asks the leader, or waits until the leader confirms it
                           transaction strictly serializable by default; read-only ones may lag by the clock error\
                         """);
+    }
+
+    @Test
+    void theCardSaysIfTheSystemGroupSurvivesLessThanTheTable() {
+        Guarantees five = guarantees(policy(5, Consistency.LINEARIZABLE, Optional.empty()));
+        assertThat(GuaranteeCard.format("t", five, 1)).contains("system group has one voter");
+        assertThat(GuaranteeCard.format("t", five, 3)).contains("only 1 of its 3 voters down");
+        assertThat(GuaranteeCard.format("t", five, 5)).isEqualTo(GuaranteeCard.format("t", five));
     }
 
     @Test
@@ -39,7 +47,7 @@ class GuaranteesTest {
                           reads       causal; a request may ask for another level, never below read_your_writes
                           survives    2 of 5 replicas down, for reads and writes
                           partition   the side with 3 of 5 replicas continues; the other refuses writes and linearizable reads
-                          else        a write is acknowledged once 3 of 5 replicas hold it durably; the nearest replica that can prove the level answers a read (PC/EL)
+                          normally    a write is acknowledged once 3 of 5 replicas hold it durably; the nearest replica that can prove the level answers a read
                           transaction strictly serializable by default; read-only ones may lag by the clock error\
                         """);
     }

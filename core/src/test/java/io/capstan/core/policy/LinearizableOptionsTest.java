@@ -48,7 +48,7 @@ class LinearizableOptionsTest {
                           reads       linearizable; a request may ask for any level; linearizable applies to each row separately
                           survives    1 of 3 replicas down, for writes and linearizable reads; 2 down, for reads at eventual
                           partition   the side with 2 of 3 replicas continues; the other refuses writes and linearizable reads, and still answers reads at eventual
-                          else        a write asks for the newest version, then waits for 2 of 3 replicas; a linearizable read waits until 2 hold its result (PC/EC)
+                          normally    a write asks for the newest version, then waits for 2 of 3 replicas; a linearizable read waits until 2 hold its result
                           transaction refused: the table has no single order of writes\
                         """);
     }
@@ -58,8 +58,8 @@ class LinearizableOptionsTest {
         assertThat(card("conditional=on"))
                 .contains("each row a register with conditional writes")
                 .contains("reads       linearizable")
-                .contains("(PC/EC)");
-        assertThat(card("conditional=on consistency=eventual")).contains("(PA/EL)");
+                .contains("a linearizable read waits");
+        assertThat(card("conditional=on consistency=eventual")).contains("reads       eventual");
     }
 
     @Test

@@ -98,7 +98,8 @@ public final class ReplicaEvents implements ReplicaSlot.ApplyListener, SnapshotT
         boolean lost =
                 replicas.all().stream()
                         .map(slot -> slot.store)
-                        .filter(store -> !store.mergesConcurrentWrites() && !store.isUninitialized())
+                        .filter(store ->
+                                !store.mergesConcurrentWrites() && !store.isUninitialized())
                         .anyMatch(store -> !store.descriptor().hasMajority(alive));
         if (lost && storeWriter.unflushedBytes() > 0) storeWriter.requestFlush();
     }
@@ -175,7 +176,8 @@ public final class ReplicaEvents implements ReplicaSlot.ApplyListener, SnapshotT
     }
 
     /// The replica of this actor; null for the node's own actors, and for replicas that are closed.
-    @Nullable public ReplicaSlot<?> replicaOf(ActorSlot<?> slot) {
+    @Nullable
+    public ReplicaSlot<?> replicaOf(ActorSlot<?> slot) {
         ReplicaSlot<?> replica = replicas.of(slot.address.shard());
         return replica != null && replica.actor == slot ? replica : null;
     }

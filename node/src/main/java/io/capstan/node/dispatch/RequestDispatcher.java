@@ -19,6 +19,7 @@ import io.capstan.node.actor.ActorSlot;
 import io.capstan.node.actor.HostObserver;
 import io.capstan.node.actor.Timers;
 import io.capstan.node.catalog.Catalog;
+import io.capstan.node.catalog.CatalogCopyReads;
 import io.capstan.node.catalog.CatalogFetcher;
 import io.capstan.node.message.MessageSender;
 import io.capstan.node.replica.ReplicaSlot;
@@ -49,6 +50,7 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
     private final MessageSender messages;
     private final Timers timers;
     private final Catalog catalog;
+    private final CatalogCopyReads catalogCopy;
     private final HostObserver observer;
     private final RequestTracer tracer;
     private final Router router;
@@ -77,6 +79,9 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
         this.messages = messages;
         this.timers = timers;
         this.catalog = catalog;
+        catalogCopy =
+                new CatalogCopyReads(
+                        catalog, node -> actors.liveness.liveness(node) == Liveness.ALIVE);
         this.observer = observer;
         this.tracer = tracer;
         this.now = now;
@@ -132,10 +137,16 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
                             .or(() -> RequestValidator.expiryRefusal(request, now.hybrid()));
             if (refused.isPresent()) refuse(request, refused.get());
             else if (TransactionCoordinator.coordinates(request)) toCoordinator(request);
-            else router.requested(now, tracer.requestRouted(request), remainingMillis);
+            else route(request, remainingMillis);
         } else {
             toReplica(request);
         }
+    }
+
+    private void route(Request request, long remainingMillis) {
+        Optional<Outcome> fromCopy = catalogCopy.answer(request);
+        if (fromCopy.isPresent()) answer(request, fromCopy.get());
+        else router.requested(now, tracer.requestRouted(request), remainingMillis);
     }
 
     private Optional<Outcome.Refused> admissionRefusal(Request request) {
@@ -159,8 +170,12 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
     }
 
     private void refuse(Request request, Outcome.Refused why) {
-        observer.requestAnswered(request, why, now.monotonicNanos());
-        replicaAnswered(request.origin(), request.id(), why);
+        answer(request, why);
+    }
+
+    private void answer(Request request, Outcome outcome) {
+        observer.requestAnswered(request, outcome, now.monotonicNanos());
+        replicaAnswered(request.origin(), request.id(), outcome);
     }
 
     /// From now on new client requests are refused. Requests in progress continue.

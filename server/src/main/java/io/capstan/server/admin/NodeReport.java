@@ -1,6 +1,7 @@
 package io.capstan.server.admin;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -104,6 +105,15 @@ public record NodeReport(
                             number(top, "wanted_version"),
                             number(top, "newest_version"));
         }
+    }
+
+    /// Whether other nodes run, as their reports show, and this one hears none of its peers.
+    public boolean isCutOffFrom(Collection<NodeReport> all) {
+        return peers.stream().noneMatch(peer -> peer.liveness().equals("alive"))
+                && all.stream()
+                        .filter(other -> other.stopped.isEmpty())
+                        .anyMatch(
+                                other -> peers.stream().anyMatch(peer -> peer.id.equals(other.id)));
     }
 
     /// Ignores unknown fields. Throws [JacksonException] if the text is not JSON.

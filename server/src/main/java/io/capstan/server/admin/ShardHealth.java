@@ -4,6 +4,7 @@ import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
+import io.capstan.core.id.ShardId;
 import io.capstan.core.policy.Guarantees;
 import io.capstan.core.quorum.VoteResult;
 import io.capstan.core.shard.Configuration;
@@ -28,6 +29,10 @@ public record ShardHealth(
     public ShardHealth {
         keepingUp = Collections.unmodifiableSortedSet(new TreeSet<>(keepingUp));
         problems = Collections.unmodifiableSortedMap(new TreeMap<>(problems));
+    }
+
+    public boolean isSystemGroup() {
+        return shard.shard().equals(ShardId.SYSTEM);
     }
 
     public boolean serves() {

@@ -38,6 +38,7 @@ final class StopSafety {
                         .collect(Collectors.joining(", "));
         return "shard "
                 + shard.shard().shard()
+                + (shard.isSystemGroup() ? ", the system group," : "")
                 + " would lose its majority: "
                 + (missing.isEmpty() ? "it has too few replicas" : missing);
     }
