@@ -130,14 +130,13 @@ public final class StorageCleaner {
         return deleteIfHeld(claim, database.keyspace(), List.of());
     }
 
-    /// Returns whether the claim holds, and lets the transaction commit only if it still does then.
+    /// Returns whether the claim holds, and lets the transaction commit only in the same epoch.
     private boolean requireHeld(Claim claim, KvTransaction transaction) {
         KvPage.Entry record = claim.record();
         if (!transaction
                 .getAll(database.keyspace(), List.of(EPOCH, record.key()))
                 .equals(List.of(claim.epoch(), record.value()))) return false;
         transaction.expect(database.keyspace(), EPOCH, claim.epoch());
-        transaction.expect(database.keyspace(), record.key(), record.value());
         return true;
     }
 }
