@@ -44,7 +44,7 @@ final class StorageUpdate {
 
     void run() {
         ForeignKeyIndexes.update(edit);
-        context.transaction().excludeWritersOfUsedTables();
+        context.transaction().lockChangedTables();
         List<TableDefinition> surviving =
                 before.tables().stream()
                         .filter(old -> edit.catalog().entry(old.oid()).isPresent())

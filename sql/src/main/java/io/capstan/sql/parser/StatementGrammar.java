@@ -39,6 +39,7 @@ final class StatementGrammar {
                 in.next();
                 yield NoEffectGrammar.unlisten(in);
             }
+            case "lock" -> LockGrammar.lock(in);
             case "close" -> CursorGrammar.close(in);
             case "call",
                     "checkpoint",
@@ -47,7 +48,6 @@ final class StatementGrammar {
                     "import",
                     "listen",
                     "load",
-                    "lock",
                     "notify",
                     "reassign",
                     "refresh",

@@ -138,8 +138,16 @@ final class PlannedStatement implements PreparedStatement {
 
     private StatementRunner.Mode mode(boolean last) {
         TransactionState state = context.state();
-        if (!last || state.isInBlock() || state.started() != null)
-            return StatementRunner.Mode.ONE_OF_SEVERAL;
+        boolean oneOfSeveral =
+                !last
+                        || state.isInBlock()
+                        || state.started() != null
+                        || !state.tableLocks().isEmpty();
+        if (statement instanceof Command.Lock) {
+            if (!oneOfSeveral) throw TransactionCommands.needsBlock("LOCK TABLE");
+            return StatementRunner.Mode.PLANNING;
+        }
+        if (oneOfSeveral) return StatementRunner.Mode.ONE_OF_SEVERAL;
         if (statement instanceof Ddl && !(statement instanceof Ddl.CreateTableAs))
             return StatementRunner.Mode.SINGLE_SCHEMA_CHANGE;
         if (statement instanceof Command.Check) return StatementRunner.Mode.SINGLE_READ;

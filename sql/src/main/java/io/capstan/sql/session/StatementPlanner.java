@@ -31,6 +31,7 @@ record StatementPlanner(Session session, @Nullable List<SqlType> parameterTypes)
             case Command.Execute _, Command.Explain _, Command.DeclareCursor _ -> true;
             case Command.CopyFrom _, Command.CopyTo _, Command.Vacuum _, Command.Analyze _ -> true;
             case Command.ChangeRoles _, Command.StoreSetting _, Command.Check _ -> true;
+            case Command.Lock _ -> true;
             case TransactionControl _, Command _ -> false;
         };
     }
@@ -73,6 +74,7 @@ record StatementPlanner(Session session, @Nullable List<SqlType> parameterTypes)
             case Command.Vacuum vacuum ->
                     action("VACUUM", () -> new VacuumCommands(context).vacuum(vacuum));
             case Command.Check check -> new CheckCommand(context, check);
+            case Command.Lock lock -> action("LOCK TABLE", new LockCommand(context, lock)::run);
             case Command.Analyze analyze ->
                     action("ANALYZE", () -> new VacuumCommands(context).analyze(analyze));
             case Command.DeclareCursor declare -> declare(declare, rowPlan(declare.query()));

@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 /// | --- | --- |
 /// | outdated catalog, fenced table, vanished row | the statement |
 /// | conflict in the first statement outside a block | the transaction |
-/// | deadlock in the first statement of a block | the transaction |
+/// | deadlock or locked table in the first statement of a block | the transaction |
 /// | any other | nothing |
 final class StatementRunner {
     /// After this many attempts, the client gets the conflict.
@@ -31,7 +31,8 @@ final class StatementRunner {
 
     /// What the statement means for a transaction that it starts.
     enum Mode {
-        /// Only names are resolved. A transaction that is started for this ends at once.
+        /// Only names are resolved, or locked. A transaction that is started for this ends at once,
+        /// so it fixes no snapshot.
         PLANNING,
         ONE_OF_SEVERAL,
         SINGLE_READ,
@@ -59,9 +60,11 @@ final class StatementRunner {
     <T> T run(Mode mode, Supplier<T> statement) {
         state.cursors().detachRunning(context.memoryLimitBytes());
         boolean first = state.started() == null;
+        state.tableLocks().beginStatement(first);
         try {
             return repeat(mode, first, statement);
         } finally {
+            state.tableLocks().endStatement();
             if (first && mode == Mode.PLANNING) state.abandonStore();
         }
     }
@@ -109,9 +112,12 @@ final class StatementRunner {
                 if (failure.kind() == KvException.Kind.EXPECTATION_FAILED)
                     recover(transaction, before, first);
                 else if (first
-                        && (!state.isInBlock() || failure.kind() == KvException.Kind.DEADLOCK))
-                    state.abandonStore();
+                        && (!state.isInBlock()
+                                || failure.kind() == KvException.Kind.DEADLOCK
+                                || state.tableLocks().hasPostponedRequest())) state.abandonStore();
                 else throw failure;
+                if (state.started() == null && !state.tableLocks().prepareRepetition())
+                    throw failure;
             }
             if (attempt >= ATTEMPTS_WITHOUT_PAUSE)
                 context.deadline()

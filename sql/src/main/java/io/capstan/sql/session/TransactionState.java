@@ -9,6 +9,7 @@ import io.capstan.sql.store.Isolation;
 import io.capstan.sql.table.transaction.AdvisoryLocks;
 import io.capstan.sql.table.transaction.Database;
 import io.capstan.sql.table.transaction.SqlTransaction;
+import io.capstan.sql.table.transaction.TableLocks;
 import io.capstan.sql.table.write.DeferredChecks;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,6 +34,7 @@ final class TransactionState {
     private final Settings settings;
     private final StatementDeadline deadline;
     private final AdvisoryLocks advisoryLocks;
+    private final TableLocks tableLocks;
     private final List<NamedSavepoint> savepoints = new ArrayList<>();
     private final Cursors cursors = new Cursors();
     private TransactionStatus status = TransactionStatus.IDLE;
@@ -46,6 +48,7 @@ final class TransactionState {
             StatementDeadline deadline,
             AdvisoryLocks advisoryLocks) {
         this.advisoryLocks = advisoryLocks;
+        this.tableLocks = new TableLocks(database, advisoryLocks.token());
         this.database = database;
         this.settings = settings;
         this.deadline = deadline;
@@ -69,6 +72,10 @@ final class TransactionState {
 
     AdvisoryLocks advisoryLocks() {
         return advisoryLocks;
+    }
+
+    TableLocks tableLocks() {
+        return tableLocks;
     }
 
     Cursors cursors() {
@@ -105,7 +112,8 @@ final class TransactionState {
     SqlTransaction start(StatementRunner.Mode mode) {
         if (started != null) return started;
         if (mode == StatementRunner.Mode.PLANNING) {
-            started = new SqlTransaction(database, Isolation.READ_COMMITTED, true, null);
+            started =
+                    new SqlTransaction(database, tableLocks, Isolation.READ_COMMITTED, true, null);
             return started;
         }
         settings.fixTransactionModes();
@@ -118,6 +126,7 @@ final class TransactionState {
         started =
                 new SqlTransaction(
                         database,
+                        tableLocks,
                         isolation,
                         settings.isReadOnly() || mode == StatementRunner.Mode.SINGLE_READ,
                         settings.parsed().level());
@@ -133,6 +142,7 @@ final class TransactionState {
 
     /// After a failure the transaction is still to be rolled back, or its statement repeated.
     void commit() {
+        tableLocks.verify();
         if (started != null) {
             advisoryLocks.verifyFor(started);
             started.commit();
@@ -156,11 +166,13 @@ final class TransactionState {
         cursors.abandonRunning();
         if (!savepoints.isEmpty()) return;
         abandonStore();
+        tableLocks.releaseAll();
         advisoryLocks.unlockAll(AdvisoryLocks.Scope.TRANSACTION);
     }
 
     void close() {
         abandonStore();
+        tableLocks.releaseAll();
         for (var scope : AdvisoryLocks.Scope.values()) advisoryLocks.unlockAll(scope);
     }
 
@@ -187,7 +199,7 @@ final class TransactionState {
         savepoints.subList(indexOf(name) + 1, savepoints.size()).clear();
         NamedSavepoint savepoint = savepoints.getLast();
         cursors.abandonRunning();
-        Objects.requireNonNull(started).rollbackTo(savepoint.data());
+        Objects.requireNonNull(started).rollbackToNamed(savepoint.data());
         deferredChecks.rollbackTo(savepoint.checks());
         settings.restore(savepoint.settings());
         status = TransactionStatus.IN_BLOCK;
@@ -207,6 +219,7 @@ final class TransactionState {
         deferredChecks = new DeferredChecks();
         savepoints.clear();
         cursors.endTransaction(committed);
+        tableLocks.releaseAll();
         advisoryLocks.unlockAll(AdvisoryLocks.Scope.TRANSACTION);
         settings.endTransaction(committed);
     }

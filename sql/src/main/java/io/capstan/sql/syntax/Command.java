@@ -57,6 +57,9 @@ public sealed interface Command extends Statement {
     record CopyTableTo(QualifiedName table, List<String> columns, List<Option> options)
             implements Command {}
 
+    /// LOCK TABLE; `waits` is false with NOWAIT.
+    record Lock(List<QualifiedName> tables, TableLockMode mode, boolean waits) implements Command {}
+
     /// VACUUM.
     record Vacuum(List<QualifiedName> tables, List<Option> options) implements Command {}
 

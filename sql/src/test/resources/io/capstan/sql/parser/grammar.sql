@@ -61,6 +61,9 @@ alter table t rename column a to b; alter table t rename constraint a to b; alte
 alter sequence s restart with 3 owned by none
 drop table if exists a, s.b cascade; drop index i restrict; drop schema s, t; drop database if exists d
 truncate table a, only b restart identity cascade
+lock a
+lock table only a, s.b * in share row exclusive mode nowait
+lock a in access share mode
 comment on table t is 'x'; comment on column t.a is null
 begin work isolation level repeatable read, read only not deferrable; start transaction read write
 commit transaction and chain; end; abort and no chain; savepoint a; release savepoint a; rollback work to a

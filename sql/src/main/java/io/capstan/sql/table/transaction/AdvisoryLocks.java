@@ -57,10 +57,14 @@ public final class AdvisoryLocks {
         this.token = Bytes.ofLong(token);
     }
 
+    public long token() {
+        return token.longAt(0);
+    }
+
     /// Returns false if another session has the lock and `waits` is false.
     public boolean lock(Bytes name, Scope scope, boolean waits, SqlTransaction transaction) {
         if (!held.containsKey(name)
-                && !acquire(name, waits, transaction.writesOrLocks() || !held.isEmpty()))
+                && !acquire(name, waits, transaction.blocksOthers() || !held.isEmpty()))
             return false;
         HeldLock lock = Objects.requireNonNull(held.get(name));
         if (scope == Scope.SESSION) lock.sessionCount++;

@@ -118,6 +118,11 @@ public final class Database {
         return waitLimit;
     }
 
+    /// The catalog in the transaction's snapshot.
+    Catalog readCatalog(KvTransaction transaction) {
+        return readCatalog(transaction, transaction.get(keyspace, StorageKeys.CATALOG_VERSION));
+    }
+
     /// The catalog whose version row has this value in the transaction's snapshot.
     Catalog readCatalog(KvTransaction transaction, @Nullable Bytes versionRow) {
         if (versionRow == null) return Catalog.INITIAL;

@@ -3,11 +3,13 @@ package io.capstan.sql.table.transaction;
 import io.capstan.core.Bytes;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.schema.Catalog;
+import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.Isolation;
 import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvTransaction;
+import io.capstan.sql.syntax.TableLockMode;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,25 +17,31 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// What a transaction holds once it changes the schema: the catalog's lock, fences, and storage
-/// that nobody else can see yet. A rollback to a savepoint keeps all of these.
+/// What a transaction holds once it changes the schema: the catalog's lock, table locks, and
+/// storage that nobody else can see yet. A rollback to a savepoint keeps all of these.
 ///
 /// The catalog's rows are written only at the commit; until then the changes are in memory.
 public final class SchemaChange {
-    private static final long CLEANUP_LOCK_TIMEOUT_MILLIS = 100;
 
     private final Database database;
     private final KvTransaction transaction;
     private final Catalog base;
     private final boolean seesLaterCommits;
-    private final Map<TableVersionRow, Integer> fences = new LinkedHashMap<>();
+    private final TableLocks locks;
+    private final Set<Integer> fencedOids = new TreeSet<>();
     private final Map<Integer, String> newStorage = new LinkedHashMap<>();
     private final Set<Integer> recordedAsGarbage = new TreeSet<>();
 
     /// Storage that is newer than every savepoint, and has no writes in the transaction's buffer.
     private final Set<Integer> loadable = new TreeSet<>();
 
-    SchemaChange(Database database, KvTransaction transaction, Catalog base, Isolation isolation) {
+    SchemaChange(
+            Database database,
+            KvTransaction transaction,
+            Catalog base,
+            Isolation isolation,
+            TableLocks locks) {
+        this.locks = locks;
         this.database = database;
         this.transaction = transaction;
         this.base = base;
@@ -67,13 +75,24 @@ public final class SchemaChange {
                                     + "\"")
                     .withDetail("Its writers cannot be paused, because it has no transactions.");
         }
-        TableVersionRow row = TableVersionRow.of(table);
-        if (base.entry(table.oid()).isEmpty() || fences.containsKey(row)) return;
-        int fenceId = database.newId();
-        database.runSeparately(separate -> row.setFence(separate, fenceId));
-        fences.put(row, fenceId);
-        if (!row.hasFence(transaction, fenceId)) throw conflict();
+        int oid = table.oid();
+        if (base.entry(oid).isEmpty() || fencedOids.contains(oid)) return;
+        locks.lock(base.table(oid), TableLockMode.EXCLUSIVE, TableLocks.Wait.LONG);
+        locks.fences().set(TableVersionRow.of(base.table(oid)), TableLockMode.EXCLUSIVE);
+        locks.fences().requireOwn(oid, transaction);
+        fencedOids.add(oid);
         transaction.beginStatement();
+    }
+
+    /// Locks the tables and views that `edited` changes. That stops only those who hold or ask for
+    /// a table lock.
+    void lockChanged(Catalog edited) {
+        SchemaLocks.modesFor(base, edited)
+                .forEach((oid, mode) ->
+                        locks.lock(
+                                (RelationDefinition) base.entry(oid).orElseThrow(),
+                                mode,
+                                TableLocks.Wait.LONG));
     }
 
     /// [#excludeWriters] if `edited` has changed or dropped the table. Quorum tables are left out,
@@ -98,10 +117,6 @@ public final class SchemaChange {
 
     /// Buffers the writes that publish `edited`, and returns the catalog that they store.
     Catalog publish(Catalog edited) {
-        fences.forEach((row, fenceId) -> {
-            if (!row.hasFence(transaction, fenceId)) throw conflict();
-            row.write(transaction);
-        });
         Map<Integer, String> unused = new LinkedHashMap<>(newStorage);
         unused.putAll(storageOf(base));
         for (int id : storageOf(edited).keySet()) {
@@ -113,16 +128,6 @@ public final class SchemaChange {
             if (!recordedAsGarbage.contains(id)) putGarbage(transaction, id, keyspace);
         });
         return CatalogDifference.write(database, transaction, base, edited);
-    }
-
-    /// Called after a rollback. If this fails too, the table's next writer removes the fence.
-    void removeFences() {
-        fences.forEach((row, fenceId) ->
-                database.trySeparately(
-                        CLEANUP_LOCK_TIMEOUT_MILLIS,
-                        separate -> {
-                            if (row.hasFence(separate, fenceId)) row.write(separate);
-                        }));
     }
 
     /// The keyspace of every storage id in use.
@@ -137,7 +142,7 @@ public final class SchemaChange {
     static KvException conflict() {
         return new KvException(
                 KvException.Kind.SERIALIZATION,
-                "could not serialize access due to a concurrent schema change");
+                "could not serialize access due to a concurrent schema change or table lock");
     }
 
     private void putGarbage(KvTransaction writer, int storageId, String keyspace) {

@@ -5,6 +5,7 @@ import io.capstan.sql.schema.Catalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.Isolation;
 import io.capstan.sql.store.KvTransaction;
+import io.capstan.sql.syntax.TableLockMode;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;
@@ -21,6 +22,21 @@ import org.jspecify.annotations.Nullable;
 /// write of a block also verifies the tables that the session wrote last, and writes of those
 /// tables soon afterwards verify nothing. That is safe because the commit verifies every written
 /// table; an earlier check only saves the transaction from failing there.
+///
+/// Example: a session repeats `BEGIN; UPDATE a; UPDATE b; COMMIT` under READ COMMITTED.
+///
+/// | statement | first time | later |
+/// | --- | --- | --- |
+/// | UPDATE a | reads the versions of the catalog and of a | reads those, and guesses b |
+/// | UPDATE b | reads the versions of the catalog and of b | reads none within 250 ms |
+/// | COMMIT | requires that a and b still have them | the same |
+///
+/// If `TRUNCATE b` commits between the updates, then the first time UPDATE b finds the new catalog
+/// and starts again with it. Later it writes to the old storage, and the commit fails with 40001.
+/// If b is fenced before UPDATE a, only the guess fails, and UPDATE a starts again without guesses.
+///
+/// A table that the session has [locked][TableLocks] is left out, since it may have a fence that
+/// the session can pass. [Fences] verifies it at the commit.
 final class SchemaChecks {
     /// For this long, a write relies on an earlier check of its transaction.
     private static final long TRUST_MICROS = 250_000;
@@ -28,6 +44,7 @@ final class SchemaChecks {
     private final Database database;
     private final KvTransaction store;
     private final Isolation isolation;
+    private final TableLocks locks;
     private final List<TableVersionRow> written = new ArrayList<>();
     private final Set<TableVersionRow> readSerializably = new LinkedHashSet<>();
     private final Set<TableVersionRow> verified = new LinkedHashSet<>();
@@ -36,7 +53,8 @@ final class SchemaChecks {
     private boolean verifiedInStatement;
     private boolean everVerified;
 
-    SchemaChecks(Database database, KvTransaction store, Isolation isolation) {
+    SchemaChecks(Database database, KvTransaction store, Isolation isolation, TableLocks locks) {
+        this.locks = locks;
         this.database = database;
         this.store = store;
         this.isolation = isolation;
@@ -46,9 +64,14 @@ final class SchemaChecks {
         verifiedInStatement = false;
     }
 
-    /// The tables whose definitions the transaction's writes rely on.
+    /// The tables whose definitions the transaction's writes and row locks rely on.
     List<TableVersionRow> written() {
         return Collections.unmodifiableList(written);
+    }
+
+    /// Those of them that no read has verified yet.
+    List<TableVersionRow> unverified() {
+        return written.stream().filter(row -> !verified.contains(row)).toList();
     }
 
     void addWritten(TableVersionRow row) {
@@ -67,9 +90,8 @@ final class SchemaChecks {
         while (written.size() > count) verified.remove(written.removeLast());
     }
 
-    /// The commit verifies a locked catalog as a whole, which covers every table.
     void catalogLocked() {
-        written.clear();
+        verified.addAll(written);
         verifiedInStatement = true;
         everVerified = true;
     }
@@ -117,12 +139,16 @@ final class SchemaChecks {
     }
 
     private void expectTables(Catalog catalog, boolean inBlock) {
-        for (TableVersionRow row : written) if (!verified.contains(row)) row.expect(store);
+        for (TableVersionRow row : written)
+            if (!verified.contains(row) && !isLocked(row)) row.expect(store);
         if (!inBlock || trustedUntilMicros != 0) return;
         trustedUntilMicros = database.unixMicros() + TRUST_MICROS;
         guessed =
                 database.recentlyWritten().stream()
-                        .filter(row -> row.isCurrentIn(catalog) && !written.contains(row))
+                        .filter(row ->
+                                row.isCurrentIn(catalog)
+                                        && !written.contains(row)
+                                        && !isLocked(row))
                         .toList();
         guessed.forEach(row -> row.expect(store));
     }
@@ -135,12 +161,21 @@ final class SchemaChecks {
         return true;
     }
 
-    /// Adds the conditions of the commit, and returns their tables.
+    private boolean isLocked(TableVersionRow row) {
+        return locks.mode(row.tableOid()) != null;
+    }
+
+    /// Adds the conditions of the commit, and returns the tables whose fences can make it fail.
     List<TableVersionRow> expectAtCommit() {
         if (written.isEmpty()) return List.of();
         written.forEach(database::noteWritten);
-        List<TableVersionRow> all =
-                Stream.concat(written.stream(), readSerializably.stream()).distinct().toList();
+        List<TableVersionRow> all = new ArrayList<>();
+        for (TableVersionRow row :
+                Stream.concat(written.stream(), readSerializably.stream()).distinct().toList()) {
+            TableLockMode held = locks.mode(row.tableOid());
+            if (held == null) all.add(row);
+            else locks.fences().requireVersion(row, held, store);
+        }
         all.forEach(row -> row.expect(store));
         return all;
     }

@@ -4,11 +4,13 @@ import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.sql.schema.Catalog;
+import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.Isolation;
 import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvTransaction;
+import io.capstan.sql.syntax.TableLockMode;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -16,8 +18,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /// A transaction of the store with the catalog that it sees.
@@ -25,20 +27,18 @@ import org.jspecify.annotations.Nullable;
 /// It starts with the cached catalog. If that is out of date, or a table is fenced, a read fails
 /// with `EXPECTATION_FAILED`; the session then calls [#recover] and runs the statement again.
 public final class SqlTransaction {
-    /// How long a transaction that holds row locks waits for a schema change before it fails with
-    /// 40001. The change may be waiting for those locks, and the store cannot see that cycle.
-    private static final long MAX_WAIT_WITH_LOCKS_MILLIS = 2000;
-
     /// A state to which the transaction can return.
     public static final class Savepoint {
         private final int writes;
         private final int dependencies;
+        private final boolean hadTableLocks;
         private final @Nullable Catalog edited;
 
         private Savepoint(SqlTransaction transaction) {
             writes = transaction.store.savepoint();
             dependencies = transaction.checks.written().size();
             edited = transaction.edited;
+            hadTableLocks = !transaction.tableLocks.isEmpty();
         }
     }
 
@@ -47,6 +47,8 @@ public final class SqlTransaction {
     private final Isolation isolation;
     private final @Nullable Consistency level;
     private final SchemaChecks checks;
+    private final TableLocks tableLocks;
+    private final Set<Integer> writtenTableOids = new LinkedHashSet<>();
     private final Map<Keyspace, QuorumRows> quorumRows = new LinkedHashMap<>();
     private final Set<Integer> usedTableOids = new LinkedHashSet<>();
     private Catalog committed;
@@ -57,13 +59,18 @@ public final class SqlTransaction {
     private boolean inBlock;
 
     public SqlTransaction(
-            Database database, Isolation isolation, boolean readOnly, @Nullable Consistency level) {
+            Database database,
+            TableLocks tableLocks,
+            Isolation isolation,
+            boolean readOnly,
+            @Nullable Consistency level) {
         this.database = database;
         this.isolation = isolation;
         this.level = level;
         this.committed = database.cachedCatalog();
         this.store = database.store().begin(isolation, readOnly, level, database.waitLimit());
-        this.checks = new SchemaChecks(database, store, isolation);
+        this.checks = new SchemaChecks(database, store, isolation, tableLocks);
+        this.tableLocks = tableLocks;
     }
 
     public Database database() {
@@ -97,10 +104,12 @@ public final class SqlTransaction {
         if (schemaChange != null) schemaChange.excludeWritersIfChanged(table.oid(), catalog());
     }
 
-    /// For a schema statement: keeps out the writers of changed tables whose rows were used
-    /// earlier. In a block that includes dropped and truncated tables, where a write would vanish.
-    public void excludeWritersOfUsedTables() {
+    /// For a schema statement: locks what it has changed, and keeps out the writers where the rows
+    /// were used earlier. In a block that includes dropped and truncated tables, where a write
+    /// would vanish.
+    public void lockChangedTables() {
         SchemaChange change = Objects.requireNonNull(schemaChange);
+        change.lockChanged(catalog());
         for (TableDefinition table : committed.tables()) {
             if (usedTableOids.contains(table.oid()) || (inBlock && discardsRowsOf(table)))
                 change.excludeWritersIfChanged(table.oid(), catalog());
@@ -136,10 +145,63 @@ public final class SqlTransaction {
         return rows(table);
     }
 
-    /// Lets the commit fail if the table's definition has changed by then.
+    /// For a write: lets the commit fail if the table has changed or is fenced by then.
     public void dependOn(TableDefinition table) {
-        if (schemaChange == null && TableVersionRow.existsFor(table))
-            checks.addWritten(TableVersionRow.of(table));
+        writtenTableOids.add(table.oid());
+        dependOnLocks(table);
+    }
+
+    /// The same for row locks, which conflict with fewer table locks.
+    ///
+    /// A schema change takes the table lock at once, because it cannot repeat a statement that has
+    /// met a fence in the middle of a load.
+    public void dependOnLocks(TableDefinition table) {
+        if (!TableVersionRow.existsFor(table)
+                || !(committed.entry(table.oid()).orElse(null) instanceof TableDefinition stored))
+            return;
+        checks.addWritten(TableVersionRow.of(stored));
+        if (schemaChange != null || tableLocks.mode(table.oid()) != null) lockForDependency(stored);
+    }
+
+    private void lockForDependency(TableDefinition table) {
+        lockTable(table, neededMode(table.oid()));
+        removeStaleFence(TableVersionRow.of(table));
+    }
+
+    private TableLockMode neededMode(int tableOid) {
+        return writtenTableOids.contains(tableOid)
+                ? TableLockMode.ROW_EXCLUSIVE
+                : TableLockMode.ROW_SHARE;
+    }
+
+    private void lockTable(TableDefinition table, TableLockMode mode) {
+        TableLocks.Wait wait = holdsLocks ? TableLocks.Wait.SHORT : TableLocks.Wait.UNLIMITED;
+        tableLocks.lock(table, mode, schemaChange != null ? TableLocks.Wait.LONG : wait);
+    }
+
+    private void removeStaleFence(TableVersionRow row) {
+        tableLocks
+                .fences()
+                .removeStale(row, Objects.requireNonNull(tableLocks.mode(row.tableOid())));
+    }
+
+    /// LOCK TABLE. The catalog is verified again after the waits; if it has changed, the statement
+    /// is repeated, and finds what the names mean now.
+    public void lockExplicitly(
+            List<RelationDefinition> relations, TableLockMode mode, boolean waits) {
+        TableLocks.Wait wait =
+                holdsLocks || schemaChange != null
+                        ? TableLocks.Wait.LONG
+                        : TableLocks.Wait.UNLIMITED;
+        for (RelationDefinition relation : relations)
+            tableLocks.lock(relation, mode, waits ? wait : TableLocks.Wait.NEVER);
+        store.beginStatement();
+        checks.beginStatement();
+        verifyCatalog();
+        for (RelationDefinition relation : relations) {
+            if (committed.entry(relation.oid()).orElse(null) instanceof RelationDefinition stored)
+                tableLocks.enforce(stored, mode);
+        }
     }
 
     /// Runs a read that also verifies the catalog and new dependencies.
@@ -170,6 +232,10 @@ public final class SqlTransaction {
 
     boolean writesOrLocks() {
         return holdsLocks || schemaChange != null || !checks.written().isEmpty();
+    }
+
+    boolean blocksOthers() {
+        return writesOrLocks() || !tableLocks.isEmpty();
     }
 
     KvTransaction store() {
@@ -203,12 +269,12 @@ public final class SqlTransaction {
 
     /// Returns to the state before a statement whose expectation failed, and removes the cause.
     public void recover(Savepoint beforeStatement) {
-        List<TableVersionRow> suspects = List.copyOf(checks.written());
+        List<TableVersionRow> suspects = checks.unverified();
         boolean guessed = checks.forgetGuesses();
         rollbackTo(beforeStatement);
         store.beginStatement();
         if (adopt(store.get(database.keyspace(), StorageKeys.CATALOG_VERSION))) return;
-        if (!guessed) awaitSchemaChange(suspects);
+        if (!guessed) awaitFences(suspects, this::neededMode);
     }
 
     /// Switches to the catalog of this version. Returns whether it is another one.
@@ -222,26 +288,26 @@ public final class SqlTransaction {
         return true;
     }
 
-    private void awaitSchemaChange(List<TableVersionRow> suspects) {
-        Consumer<KvTransaction> removeFences =
-                separate -> {
-                    separate.lock(
-                            database.keyspace(),
-                            StorageKeys.CATALOG_VERSION,
-                            KvTransaction.LockMode.SHARED);
-                    separate.beginStatement();
-                    Catalog newest =
-                            database.readCatalog(
-                                    separate,
-                                    separate.get(database.keyspace(), StorageKeys.CATALOG_VERSION));
-                    suspects.stream()
-                            .filter(row -> row.isCurrentIn(newest))
-                            .sorted(Comparator.comparingInt(TableVersionRow::tableOid))
-                            .forEach(row -> row.removeAnyFence(separate));
-                };
-        if (!holdsLocks) database.runSeparately(removeFences);
-        else if (!database.trySeparately(MAX_WAIT_WITH_LOCKS_MILLIS, removeFences))
-            throw SchemaChange.conflict();
+    /// Locks those of the tables that are fenced, which waits for the fences' holders.
+    private void awaitFences(List<TableVersionRow> suspects, IntFunction<TableLockMode> mode) {
+        List<TableVersionRow> fenced =
+                database.computeSeparately(separate ->
+                        stillCurrent(suspects, separate).stream()
+                                .filter(row ->
+                                        TableVersionRow.fenceMode(row.read(separate)) != null)
+                                .sorted(Comparator.comparingInt(TableVersionRow::tableOid))
+                                .toList());
+        for (TableVersionRow row : fenced)
+            lockTable(committed.table(row.tableOid()), mode.apply(row.tableOid()));
+        database.computeSeparately(separate -> stillCurrent(fenced, separate))
+                .forEach(this::removeStaleFence);
+    }
+
+    /// The version row of a table that has changed may be gone, with its keyspace.
+    private List<TableVersionRow> stillCurrent(List<TableVersionRow> rows, KvTransaction separate) {
+        if (rows.isEmpty()) return rows;
+        Catalog newest = database.readCatalog(separate);
+        return rows.stream().filter(row -> row.isCurrentIn(newest)).toList();
     }
 
     /// Waits for other schema changes to end, and switches to the newest catalog.
@@ -255,7 +321,9 @@ public final class SqlTransaction {
         adopt(version);
         if (schemaChange == null) {
             database.beginSchemaChange(committed);
-            schemaChange = new SchemaChange(database, store, committed, isolation);
+            schemaChange = new SchemaChange(database, store, committed, isolation, tableLocks);
+            for (TableVersionRow row : checks.written())
+                lockForDependency(committed.table(row.tableOid()));
         }
         checks.catalogLocked();
         return schemaChange;
@@ -278,31 +346,58 @@ public final class SqlTransaction {
         checks.keepFirstWritten(savepoint.dependencies);
     }
 
+    /// ROLLBACK TO SAVEPOINT. The store can release table locks only all together, so they stay if
+    /// some are older than the savepoint or still needed.
+    public void rollbackToNamed(Savepoint savepoint) {
+        rollbackTo(savepoint);
+        if (!savepoint.hadTableLocks && schemaChange == null && lockedDependencies().isEmpty())
+            tableLocks.releaseAll();
+    }
+
+    private List<TableVersionRow> lockedDependencies() {
+        return checks.written().stream()
+                .filter(row -> tableLocks.mode(row.tableOid()) != null)
+                .toList();
+    }
+
     /// After a failure, the caller rolls back.
     public void commit() {
+        for (TableVersionRow row : lockedDependencies())
+            lockForDependency(committed.table(row.tableOid()));
         if (schemaChange == null) {
             commitRows();
             return;
         }
-        Catalog published = lockCatalog().publish(catalog());
+        SchemaChange change = lockCatalog();
+        change.lockChanged(catalog());
+        for (TableVersionRow row : checks.written())
+            tableLocks
+                    .fences()
+                    .requireVersion(
+                            row, Objects.requireNonNull(tableLocks.mode(row.tableOid())), store);
+        tableLocks.fences().endWithCommit(store);
+        Catalog published = change.publish(catalog());
         store.commit();
         database.endSchemaChange(published);
     }
 
     private void commitRows() {
+        if (writesOrLocks()) tableLocks.fences().endWithCommit(store);
         List<TableVersionRow> dependencies = checks.expectAtCommit();
         try {
             store.commit();
         } catch (KvException failure) {
             if (failure.kind() != KvException.Kind.EXPECTATION_FAILED) throw failure;
             holdsLocks = false;
-            awaitSchemaChange(dependencies); // so that a retry can succeed
+            // Lets a retry succeed. A block's retry does not keep the lock, so the fence must be
+            // gone.
+            awaitFences(
+                    dependencies, inBlock ? _ -> TableLockMode.ROW_EXCLUSIVE : this::neededMode);
             throw SchemaChange.conflict();
         }
     }
 
     public void rollback() {
         store.rollback();
-        if (schemaChange != null) schemaChange.removeFences();
     }
 }

@@ -46,6 +46,11 @@ public final class StorageKeys {
         return internal('l').concat(name);
     }
 
+    /// One of the keys that make up a table lock. Is only locked, never written.
+    static Bytes tableLock(int oid, int number) {
+        return internal('k').concat(new WireWriter().i32(oid).u8(number).take());
+    }
+
     static Bytes advisoryOwner(Bytes name) {
         return internal('o').concat(name);
     }

@@ -5,12 +5,22 @@ import io.capstan.core.wire.WireWriter;
 import io.capstan.sql.schema.Catalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.KvTransaction;
-import java.util.Objects;
+import io.capstan.sql.syntax.TableLockMode;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The row that writers of a table expect when they commit. It holds the table's version. A fence
-/// is any other value.
+/// The row that writers of a table expect when they commit. It holds the table's version. A
+/// [fence][Fences] is a longer value that starts with the version.
 record TableVersionRow(int tableOid, String keyspace, long version) {
+    private static final int MODE_OFFSET = Long.BYTES + Integer.BYTES + Long.BYTES;
+
+    /// A fence stores a position in this list.
+    private static final List<TableLockMode> FENCE_MODES =
+            List.of(
+                    TableLockMode.SHARE,
+                    TableLockMode.SHARE_ROW_EXCLUSIVE,
+                    TableLockMode.EXCLUSIVE);
+
     static TableVersionRow of(TableDefinition table) {
         return new TableVersionRow(table.oid(), table.storage().keyspace().name(), table.version());
     }
@@ -31,42 +41,46 @@ record TableVersionRow(int tableOid, String keyspace, long version) {
 
     /// Writes the version, which also removes a fence.
     void write(KvTransaction transaction) {
-        transaction.put(keyspace, key(), Bytes.ofLong(version));
+        write(transaction, Bytes.ofLong(version));
     }
 
     void delete(KvTransaction transaction) {
         transaction.delete(keyspace, key());
     }
 
-    /// Sets the fence, unless the table has another version by now.
-    void setFence(KvTransaction transaction, int fenceId) {
-        if (Database.version(lock(transaction)) == version)
-            transaction.put(keyspace, key(), fence(fenceId));
+    void write(KvTransaction transaction, Bytes value) {
+        transaction.put(keyspace, key(), value);
     }
 
-    /// Locks the row, and tells whether it holds this fence.
-    boolean hasFence(KvTransaction transaction, int fenceId) {
-        return Objects.equals(lock(transaction), fence(fenceId));
+    @Nullable Bytes read(KvTransaction transaction) {
+        return transaction.get(keyspace, key());
     }
 
-    /// Removes the fence of a schema change that ended without removing it.
-    void removeAnyFence(KvTransaction transaction) {
-        // A lock writes its row again, which would fail every open writer of the table.
-        if (!isFence(transaction.get(keyspace, key()))) return;
-        Bytes value = lock(transaction);
-        if (isFence(value)) transaction.put(keyspace, key(), Bytes.ofLong(Database.version(value)));
+    @Nullable Bytes lock(KvTransaction transaction, KvTransaction.LockMode mode) {
+        return transaction.lock(keyspace, key(), mode);
     }
 
-    private static boolean isFence(@Nullable Bytes value) {
-        return value != null && value.length() > Long.BYTES;
+    /// Whether the value is this version, or a fence on it.
+    boolean hasVersion(@Nullable Bytes value) {
+        return Database.version(value) == version;
     }
 
-    private @Nullable Bytes lock(KvTransaction transaction) {
-        return transaction.lock(keyspace, key(), KvTransaction.LockMode.EXCLUSIVE);
+    /// `token` and `serial` tell the fence from all others.
+    Bytes fence(TableLockMode mode, long token, int serial) {
+        return new WireWriter()
+                .i64(version)
+                .i32(serial)
+                .i64(token)
+                .i32(FENCE_MODES.indexOf(mode))
+                .take();
     }
 
-    private Bytes fence(int fenceId) {
-        return new WireWriter().i64(version).i32(fenceId).take();
+    /// Null if the value is no fence. Nodes without table locks write shorter ones, without a mode.
+    static @Nullable TableLockMode fenceMode(@Nullable Bytes value) {
+        if (value == null || value.length() <= Long.BYTES) return null;
+        return value.length() > MODE_OFFSET
+                ? FENCE_MODES.get(value.intAt(MODE_OFFSET))
+                : TableLockMode.EXCLUSIVE;
     }
 
     private Bytes key() {

@@ -42,7 +42,7 @@ record TransactionalRows(SqlTransaction transaction, TableDefinition table) impl
     /// A rewrite moves the rows to keys that the locks do not cover.
     @Override
     public void prepareToLock() {
-        transaction.dependOn(table);
+        transaction.dependOnLocks(table);
     }
 
     private List<@Nullable Bytes> acquire(List<Bytes> keys, RowLock lock) {

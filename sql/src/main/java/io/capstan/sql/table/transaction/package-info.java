@@ -3,12 +3,12 @@
 /// Invariants
 /// 1. A statement reads with the catalog of its snapshot: its first read expects the catalog's
 ///    version. A lock for a write may leave that to 2.
-/// 2. A transaction commits only if no table that it wrote has changed: its commit expects each
-///    table's version row. Changes of other tables do not affect it.
+/// 2. A transaction commits only if no table whose rows it wrote or locked has changed: its commit
+///    expects each table's version row. Changes of other tables do not affect it.
 /// 3. Schema changes run one at a time: each holds the lock on the catalog's version.
-/// 4. Before a schema change reads a table to build an index or to check a constraint, it commits a
-///    fence into the table's version row. By 2 no writer commits from then on. The change itself
-///    commits only if its fence is still there.
+/// 4. Before a schema change uses the rows of a table that it changes, it locks the table and
+///    commits a fence into its version row; so does a LOCK TABLE that excludes writers. By 2 no
+///    writer commits from then on. The holder commits only if its fence is still there.
 /// 5. Rows that are written outside their transaction have a storage id that no committed catalog
 ///    names, and that is recorded as garbage until one does.
 ///

@@ -73,8 +73,8 @@ final class ForeignKeyChecks {
     }
 
     private void add(TableLink link, KeyCheck.Cause cause, @Nullable Object[] key) {
-        context.transaction().dependOn(link.parent());
-        context.transaction().dependOn(link.child());
+        context.transaction().dependOnLocks(link.parent());
+        context.transaction().dependOnLocks(link.child());
         checks.putIfAbsent(
                 new CheckId(link.key().oid(), cause, link.parentEntry(key)),
                 new KeyCheck(link, cause, key));

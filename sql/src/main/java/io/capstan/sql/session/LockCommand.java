@@ -1,0 +1,65 @@
+package io.capstan.sql.session;
+
+import io.capstan.core.access.Privilege;
+import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.schema.RelationDefinition;
+import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.schema.ViewDefinition;
+import io.capstan.sql.syntax.Command;
+import io.capstan.sql.syntax.QualifiedName;
+import io.capstan.sql.syntax.TableLockMode;
+import io.capstan.sql.table.CatalogNamespace;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/// LOCK TABLE: finds the relations, with those behind views, and checks that they may be locked.
+record LockCommand(SessionContext context, Command.Lock lock) {
+    void run() {
+        context.transaction().verifyCatalog();
+        Map<Integer, RelationDefinition> relations = new LinkedHashMap<>();
+        for (QualifiedName name : lock.tables()) add(find(name), relations);
+        context.transaction()
+                .lockExplicitly(List.copyOf(relations.values()), lock.mode(), lock.waits());
+    }
+
+    private RelationDefinition find(QualifiedName name) {
+        RelationDefinition found = context.names().find(name).orElse(null);
+        if (found != null && canLock(found)) return found;
+        if (found == null && context.names().findIndex(name).isEmpty())
+            throw CatalogNamespace.undefinedRelation(name);
+        throw SqlErrors.of(SqlState.WRONG_OBJECT_TYPE, "cannot lock relation \"%s\"", name.name())
+                .withDetail(
+                        "This operation is not supported for "
+                                + (found == null ? "indexes." : "sequences."));
+    }
+
+    private static boolean canLock(RelationDefinition relation) {
+        return relation instanceof TableDefinition || relation instanceof ViewDefinition;
+    }
+
+    private void add(RelationDefinition relation, Map<Integer, RelationDefinition> relations) {
+        if (relations.putIfAbsent(relation.oid(), relation) != null) return;
+        context.require(
+                lock.mode() == TableLockMode.ACCESS_SHARE ? Privilege.READ : Privilege.WRITE,
+                context.names().relation(relation));
+        if (relation instanceof TableDefinition table && lock.mode().excludesWriters())
+            requireExcludableWriters(table);
+        if (!(relation instanceof ViewDefinition view)) return;
+        for (RelationDefinition other : context.names().catalogWithKeyValueTables().relations()) {
+            if (view.reads(other.oid()) && canLock(other)) add(other, relations);
+        }
+    }
+
+    private static void requireExcludableWriters(TableDefinition table) {
+        boolean keyValue = table.storage().isKeyValueTable();
+        if (!keyValue && table.storage().keyspace().transactional()) return;
+        throw SqlException.unsupported(
+                        SqlErrors.format(
+                                "locking out the writers of %s table \"%s\"",
+                                keyValue ? "key-value" : "quorum", table.name()))
+                .withDetail("Its writers do not check for table locks.");
+    }
+}
