@@ -8,7 +8,6 @@ import io.capstan.core.Bytes;
 import io.capstan.core.consistency.QuorumPolicy;
 import io.capstan.core.request.Expiry;
 import io.capstan.core.request.Mutation;
-import io.capstan.core.request.Outcome;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.version.ConflictRule;
@@ -34,16 +33,19 @@ public final class TableWriter {
     private static final int MAX_IN_FLIGHT = 16;
 
     private final Table table;
+    private final Optional<SqlDatabase> database;
     private final CurrentRows currentRows;
     private final boolean keepsSiblings;
     private final int batchRows;
     private final NavigableSet<Bytes> shardStarts = new TreeSet<>();
     private final List<Mutation> batch = new ArrayList<>();
-    private final Deque<CompletionStage<Outcome.Done>> inFlight = new ArrayDeque<>();
+    private final Deque<CompletionStage<?>> inFlight = new ArrayDeque<>();
     private @Nullable Bytes batchShard;
     private int batchBytes;
 
-    public TableWriter(CapstanClient client, Table table) {
+    /// `database` is the one to which the table belongs.
+    public TableWriter(CapstanClient client, Table table, Optional<SqlDatabase> database) {
+        this.database = database.filter(_ -> table.policy().quorum().isEmpty());
         this.table = table;
         currentRows = new CurrentRows(table);
         Optional<QuorumPolicy> quorum = table.policy().quorum();
@@ -84,7 +86,11 @@ public final class TableWriter {
     private void send() {
         if (batch.isEmpty()) return;
         if (inFlight.size() >= MAX_IN_FLIGHT) BlockingRequests.await(inFlight.removeFirst());
-        inFlight.add(table.command(Requests.operation(List.of(), List.copyOf(batch))));
+        List<Mutation> rows = List.copyOf(batch);
+        inFlight.add(
+                database.isPresent()
+                        ? database.get().write(table, rows)
+                        : table.command(Requests.operation(List.of(), rows)));
         batch.clear();
         batchBytes = 0;
     }

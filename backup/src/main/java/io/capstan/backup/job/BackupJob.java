@@ -1,6 +1,7 @@
 package io.capstan.backup.job;
 
 import io.capstan.backup.BackupException;
+import io.capstan.backup.cluster.PartialCatalog;
 import io.capstan.backup.cluster.SavedUsers;
 import io.capstan.backup.cluster.Snapshot;
 import io.capstan.backup.cluster.SqlCatalog;
@@ -13,14 +14,18 @@ import io.capstan.backup.row.RowCursor;
 import io.capstan.backup.store.BackupLocation;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
+import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.shard.Partitioning;
+import io.capstan.sql.table.transaction.StoredCatalog;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 
 /// Creates one backup. A pass compares a snapshot with what is saved so far, and saves the
@@ -67,7 +72,7 @@ public final class BackupJob {
                 snapshot = new Snapshot(client, selection, at);
             }
             saved.keySet().retainAll(snapshot.tables().stream().map(TableEntry::name).toList());
-            if (at.isPresent()) requireSqlStorage();
+            leaveOutUnusable(selection, at);
             if (selection.equals(TableSelection.ALL)) saveUsers(writer);
             return writer.commit(snapshot.time(), List.copyOf(saved.values()));
         }
@@ -144,9 +149,50 @@ public final class BackupJob {
         return base.withChanges(writer.endLayer(), rows.get());
     }
 
-    private void requireSqlStorage() {
-        for (SavedTable table : saved.values())
-            if (SqlCatalog.isIn(table.name()))
-                new SqlCatalog(table.read(target), name -> name).requireStorageIn(saved.keySet());
+    /// What a backup of the past lacks, because it was dropped together with its old versions.
+    public static List<String> warnings(Manifest backup, BackupLocation target) {
+        Set<String> names = new TreeSet<>(backup.tables().stream().map(SavedTable::name).toList());
+        return backup.tables().stream()
+                .filter(table -> SqlCatalog.isIn(table.name()))
+                .map(table -> SqlCatalog.read(table.read(target), table.name()).catalog())
+                .flatMap(catalog -> new PartialCatalog(catalog, names).warnings().stream())
+                .toList();
+    }
+
+    /// A restore would take such a table for an empty one.
+    private void leaveOutUnusable(TableSelection selection, Optional<Instant> at) {
+        for (SavedTable table : List.copyOf(saved.values())) {
+            Optional<String> why =
+                    at.flatMap(time -> absence(table, time)).or(() -> runningRestore(table));
+            if (why.isEmpty() || !saved.containsKey(table.name())) continue;
+            if (selection.names().contains(table.name()))
+                throw new BackupException("%s", why.get());
+            boolean isPartOfDatabase = !TableSelection.nameFor(table.name()).equals(table.name());
+            if (!isPartOfDatabase) progress.notice("left out: " + why.get());
+            saved.keySet().removeIf(name -> TableSelection.nameFor(name).equals(table.name()));
+            saved.remove(table.name());
+        }
+    }
+
+    /// The table's row in the catalog was written at its creation, or by a later change.
+    private Optional<String> absence(SavedTable table, Instant at) {
+        boolean isQuorum = "quorum".equals(table.options().get("replication"));
+        if (table.rows() > 0 || isQuorum) return Optional.empty();
+        return client.systemTable()
+                .get(CatalogKeys.table(table.name()))
+                .map(row -> Instant.ofEpochMilli(row.version().millis()))
+                .filter(written -> written.toEpochMilli() > at.toEpochMilli())
+                .map(written ->
+                        "%s had no rows at %s, and was created or altered at %s; name a later time"
+                                .formatted(table.name(), at, written));
+    }
+
+    private Optional<String> runningRestore(SavedTable table) {
+        if (!SqlCatalog.isIn(table.name())
+                || SqlCatalog.read(table.read(target), table.name()).stage()
+                        != StoredCatalog.Stage.OVERWRITING) return Optional.empty();
+        return Optional.of(
+                table.name()
+                        + " was in the middle of a restore; finish that, or name another time");
     }
 }

@@ -5,20 +5,25 @@ import io.capstan.backup.cluster.CurrentRows;
 import io.capstan.backup.cluster.SqlCatalog;
 import io.capstan.backup.cluster.TableSelection;
 import io.capstan.backup.cluster.TableWriter;
+import io.capstan.backup.cluster.UndoPoint;
 import io.capstan.backup.format.SavedTable;
+import io.capstan.backup.row.RowCursor;
 import io.capstan.backup.row.SavedRow;
 import io.capstan.backup.store.BackupLocation;
 import io.capstan.client.net.CapstanClient;
-import io.capstan.client.net.Table;
+import io.capstan.client.net.CapstanException;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.policy.PolicyOptions;
+import io.capstan.sql.table.transaction.StoredCatalog;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /// Makes tables of a cluster equal to saved ones. It writes only differences and keeps no state, so
 /// running it again continues an interrupted restore.
@@ -26,6 +31,8 @@ import java.util.function.BiConsumer;
 /// Invariants
 /// 1. [#prepare] makes all checks and changes nothing.
 /// 2. Without `replace`, an existing table may hold only rows that the backup holds too.
+/// 3. A SQL database refuses all statements from before its first row changes until its catalog is
+///    published, also if the restore is interrupted.
 public final class RestoreJob {
     /// The options that decide how rows are ordered and written.
     private static final List<String> FIXED_OPTIONS =
@@ -37,11 +44,14 @@ public final class RestoreJob {
     private final Progress progress;
 
     // All by their names in the cluster.
+    private final Map<String, TableEntry> existing;
     private final Map<String, SavedTable> tables = new TreeMap<>();
-    private final Map<String, TablePolicy> missingTables = new TreeMap<>();
-    private final Map<String, SqlCatalog> catalogs = new TreeMap<>();
+    private final Map<String, TablePolicy> policies = new TreeMap<>();
+    private final Map<String, DatabaseRestore> databases = new TreeMap<>();
 
-    private long changedRows;
+    private final RestoreChanges changes = new RestoreChanges();
+    private long writtenRows;
+    private boolean isIncomplete;
 
     private RestoreJob(
             CapstanClient client,
@@ -52,6 +62,7 @@ public final class RestoreJob {
         this.target = target;
         this.options = options;
         this.progress = progress;
+        existing = existingTables();
     }
 
     public static RestoreJob prepare(
@@ -62,32 +73,47 @@ public final class RestoreJob {
             Progress progress) {
         options.checkNames(tables);
         RestoreJob job = new RestoreJob(client, target, options, progress);
-        List<String> existing = job.existingTables();
         int nodes = client.nodes().size();
         if (nodes == 0) throw new BackupException("the cluster is still being created; try again");
-        for (SavedTable table : tables) job.add(table, existing, nodes);
+        for (SavedTable table : tables) job.tables.put(options.newName(table.name()), table);
+        job.tables.forEach(job::addDatabase);
+        job.removeTablesThatStay();
+        job.tables.forEach((name, saved) -> job.check(name, saved, nodes));
         return job;
     }
 
-    private List<String> existingTables() {
-        return client.tables().stream().map(TableEntry::name).toList();
+    private Map<String, TableEntry> existingTables() {
+        Map<String, TableEntry> byName = new TreeMap<>();
+        client.tables().forEach(table -> byName.put(table.name(), table));
+        return byName;
     }
 
-    private void add(SavedTable saved, List<String> existing, int nodes) {
-        String name = options.newName(saved.name());
-        tables.put(name, saved);
-        if (SqlCatalog.isIn(name))
-            catalogs.put(name, new SqlCatalog(saved.read(target), options::newName));
-        if (!existing.contains(name)) {
-            missingTables.put(name, options.newPolicy(saved, nodes));
-            return;
-        }
-        Table table = client.table(name);
+    private void addDatabase(String name, SavedTable saved) {
+        if (!SqlCatalog.isIn(name)) return;
+        StoredCatalog catalog = SqlCatalog.read(saved.read(target), name);
+        databases.put(
+                name,
+                new DatabaseRestore(client, catalog, tables.keySet(), existing.containsKey(name)));
+    }
+
+    private Optional<DatabaseRestore> databaseOf(String table) {
+        return Optional.ofNullable(databases.get(TableSelection.nameFor(table)));
+    }
+
+    private void removeTablesThatStay() {
+        tables.keySet()
+                .removeIf(name -> !databaseOf(name).map(db -> db.restores(name)).orElse(true));
+    }
+
+    private void check(String name, SavedTable saved, int nodes) {
+        TableEntry table = existing.get(name);
+        policies.put(name, table == null ? options.newPolicy(saved, nodes) : table.policy());
+        if (table == null) return;
         requireSameKind(table, saved);
-        if (!options.replace()) requireNoOtherData(table, saved);
+        if (!options.replace()) requireNoOtherData(name, saved);
     }
 
-    private static void requireSameKind(Table table, SavedTable saved) {
+    private static void requireSameKind(TableEntry table, SavedTable saved) {
         Map<String, String> actual = PolicyOptions.toOptions(table.policy());
         for (String option : FIXED_OPTIONS)
             if (!Objects.equals(actual.get(option), saved.options().get(option)))
@@ -97,18 +123,17 @@ public final class RestoreJob {
                         table.name(), option);
     }
 
-    private void requireNoOtherData(Table table, SavedTable saved) {
-        SqlCatalog catalog = catalogs.get(table.name());
-        if (catalog != null && !catalog.includesDefinitionsOf(client, table))
-            throw hasOtherData(table);
+    private void requireNoOtherData(String name, SavedTable saved) {
+        DatabaseRestore database = databases.get(name);
+        if (database != null && database.hasOtherDefinitions()) throw hasOtherData(name);
         compare(
                 "checking",
-                table,
+                name,
                 saved,
                 (current, wanted) -> {
                     if (!current.isDeleted()
                             && !valueBytes(wanted).containsAll(valueBytes(current)))
-                        throw hasOtherData(table);
+                        throw hasOtherData(name);
                 });
     }
 
@@ -117,57 +142,174 @@ public final class RestoreJob {
         return row.values().stream().map(SavedRow.Value::bytes).toList();
     }
 
-    private static BackupException hasOtherData(Table table) {
-        String name = TableSelection.nameFor(table.name());
+    private static BackupException hasOtherData(String table) {
+        String name = TableSelection.nameFor(table);
         return new BackupException(
                 "%s holds data that the backup lacks; nothing was changed. Discard that data with"
                         + " --replace, or use --rename %s=NEW",
                 name, name);
     }
 
+    /// For a backup of the past: its quorum tables are only a copy of the present, and writing that
+    /// back would undo the writes since.
+    public void keepQuorumTables() {
+        databases.values().forEach(DatabaseRestore::keepQuorumTables);
+        removeTablesThatStay();
+    }
+
+    /// What the backup cannot bring back.
+    public List<String> warnings() {
+        return databases.values().stream().flatMap(each -> each.warnings().stream()).toList();
+    }
+
+    /// What [#run] would change now. It reads all rows, and writes none.
+    public RestoreChanges preview() {
+        var expected = new RestoreChanges();
+        tables.forEach((name, saved) -> compare("comparing", name, saved, counter(name, expected)));
+        countAbandoned(expected);
+        return expected;
+    }
+
+    /// What [#run] has changed.
+    public RestoreChanges changes() {
+        return changes;
+    }
+
+    /// Whether [#run] has begun to change something, and has not ended.
+    public boolean isIncomplete() {
+        return isIncomplete;
+    }
+
     /// Returns how many rows it wrote or deleted.
     public long run() {
-        missingTables.forEach(client::createTable);
-        if (options.replace()) catalogs.keySet().forEach(this::clearDatabase);
-        tables.forEach((name, saved) -> writeRows(client.table(name), saved));
-        catalogs.forEach((name, catalog) -> catalog.publish(client, client.table(name)));
-        return changedRows;
+        return run(_ -> {});
     }
 
-    private void clearDatabase(String database) {
-        SqlCatalog.remove(client, client.table(database));
-        for (String name : existingTables())
-            if (TableSelection.nameFor(name).equals(database) && !tables.containsKey(name))
-                client.dropTable(name);
+    /// Tells `beforeChanges` how to get back what it is about to replace, if that is possible.
+    public long run(Consumer<UndoPoint> beforeChanges) {
+        try {
+            for (String name : databases.keySet()) if (!existing.containsKey(name)) create(name);
+            databases.forEach(this::close);
+            undoPoint().ifPresent(beforeChanges);
+            countAbandoned(changes);
+        } catch (CapstanException | BackupException e) {
+            isIncomplete = true;
+            databases.values().forEach(DatabaseRestore::reopen);
+            isIncomplete = e instanceof CapstanException failure && failure.isUnknown();
+            throw e;
+        }
+        isIncomplete = true;
+        databases.values().forEach(database -> database.live().beginOverwriting());
+        createTables();
+        tables.forEach(this::writeRows);
+        databases.values().forEach(DatabaseRestore::publish);
+        isIncomplete = false;
+        return writtenRows;
     }
 
-    private void writeRows(Table table, SavedTable saved) {
-        TableWriter writer = new TableWriter(client, table);
+    /// Sessions may have written since the database was checked, or even just created.
+    private void close(String name, DatabaseRestore database) {
+        progress.begin("waiting for schema changes in " + name, "rows");
+        boolean wasOpen = database.wasOpen();
+        database.close();
+        if (options.replace() || !wasOpen) return;
+        if (database.hasOtherDefinitions()) throw hasOtherData(name);
+        if (!database.hasTables()) return;
+        existing.putAll(existingTables());
+        tables.forEach((table, saved) -> {
+            if (TableSelection.nameFor(table).equals(name) && existing.containsKey(table))
+                requireNoOtherData(table, saved);
+        });
+    }
+
+    private Optional<UndoPoint> undoPoint() {
+        if (!options.replace()) return Optional.empty();
+        return UndoPoint.take(client, tables.keySet().stream().filter(this::canBeUndone).toList());
+    }
+
+    private boolean canBeUndone(String name) {
+        TableEntry table = existing.get(name);
+        return table != null
+                && table.policy().quorum().isEmpty()
+                && TableSelection.nameFor(name).equals(name)
+                && databaseOf(name).map(DatabaseRestore::isConsistent).orElse(true);
+    }
+
+    private void createTables() {
+        Map<String, TableEntry> now = existingTables();
+        for (String name : tables.keySet()) {
+            TableEntry table = now.get(name);
+            if (table == null
+                    || databaseOf(name).map(db -> db.dropIfClaimable(table)).orElse(false))
+                create(name);
+        }
+        existing.putAll(existingTables());
+    }
+
+    private void create(String name) {
+        client.createTable(name, Objects.requireNonNull(policies.get(name)));
+    }
+
+    private void writeRows(String name, SavedTable saved) {
+        var database = databaseOf(name).map(DatabaseRestore::live);
+        TableWriter writer = new TableWriter(client, client.table(name), database);
         compare(
                 "restoring",
-                table,
+                name,
                 saved,
-                (current, wanted) -> {
-                    if (current.equals(wanted)) return;
-                    progress.throttle();
-                    writer.replace(current, wanted);
-                    changedRows++;
-                });
+                counter(name, changes)
+                        .andThen((current, wanted) -> {
+                            if (current.equals(wanted)) return;
+                            progress.throttle();
+                            writer.replace(current, wanted);
+                            writtenRows++;
+                        }));
         writer.flush();
     }
 
+    private void countAbandoned(RestoreChanges into) {
+        for (DatabaseRestore database : databases.values()) {
+            into.droppedTables.addAll(database.droppedTables());
+            into.returningTables.addAll(database.returningTables());
+            for (String name : database.abandonedTables()) {
+                if (!existing.containsKey(name)) continue;
+                compare(
+                        "comparing",
+                        name,
+                        SavedTable.empty(name, policyOf(name)),
+                        counter(name, into));
+            }
+        }
+    }
+
+    private BiConsumer<SavedRow, SavedRow> counter(String table, RestoreChanges into) {
+        DatabaseRestore database = databaseOf(table).orElse(null);
+        if (database != null) return database.counter(policyOf(table).partitioning(), into);
+        return (current, wanted) ->
+                into.count(!current.isDeleted(), !wanted.isDeleted(), current.equals(wanted));
+    }
+
+    private TablePolicy policyOf(String name) {
+        TableEntry table = existing.get(name);
+        return table != null ? table.policy() : Objects.requireNonNull(policies.get(name));
+    }
+
+    /// Leaves out the SQL engine's own rows.
     private void compare(
-            String step, Table table, SavedTable saved, BiConsumer<SavedRow, SavedRow> action) {
-        progress.begin(step + " " + table.name(), saved.rows(), "rows");
-        boolean hasCatalog = catalogs.containsKey(table.name());
-        new CurrentRows(table)
-                .read()
-                .compareWith(
-                        saved.read(target),
-                        (current, wanted) -> {
-                            if (!wanted.isDeleted()) progress.advance();
-                            if (!hasCatalog || !SqlCatalog.isCatalogRow(wanted))
-                                action.accept(current, wanted);
-                        });
+            String step, String name, SavedTable saved, BiConsumer<SavedRow, SavedRow> action) {
+        progress.begin(step + " " + name, saved.rows(), "rows");
+        boolean isSql = databaseOf(name).isPresent();
+        RowCursor current =
+                existing.containsKey(name)
+                        ? new CurrentRows(client.table(name)).read()
+                        : RowCursor.empty();
+        current.compareWith(
+                saved.read(target),
+                (before, wanted) -> {
+                    if (!wanted.isDeleted()) progress.advance();
+                    Bytes key = saved.partitioning().key(wanted.routingKey());
+                    if (!isSql || !key.startsWith(StoredCatalog.PREFIX))
+                        action.accept(before, wanted);
+                });
     }
 }

@@ -72,6 +72,9 @@ final class CreateCommand implements Callable<Integer> {
                         progress ->
                                 new BackupJob(client, target, progress)
                                         .run(new TableSelection(tables), base, at));
+        if (at.isPresent())
+            BackupJob.warnings(backup, target)
+                    .forEach(text -> terminal.err().println("warning: " + text));
         terminal.out()
                 .println(
                         json

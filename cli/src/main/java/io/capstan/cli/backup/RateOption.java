@@ -4,6 +4,7 @@ import io.capstan.backup.job.Progress;
 import io.capstan.cli.common.Terminal;
 import io.capstan.cli.kv.ProgressLine;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -28,10 +29,17 @@ final class RateOption {
     }
 
     <T> T withProgress(Terminal terminal, Function<Progress, T> job) {
-        Progress progress =
-                new Progress(rowsPerSecond, text -> terminal.err().println("note: " + text));
+        Progress progress = progress(terminal);
+        return showing(progress, terminal, () -> job.apply(progress));
+    }
+
+    Progress progress(Terminal terminal) {
+        return new Progress(rowsPerSecond, text -> terminal.err().println("note: " + text));
+    }
+
+    static <T> T showing(Progress progress, Terminal terminal, Supplier<T> step) {
         try (var _ = new ProgressLine(progress::text, terminal.err())) {
-            return job.apply(progress);
+            return step.get();
         }
     }
 }

@@ -6,6 +6,7 @@ import io.capstan.backup.cluster.TableSelection;
 import io.capstan.backup.format.Backups;
 import io.capstan.backup.format.Manifest;
 import io.capstan.backup.format.SavedTable;
+import io.capstan.backup.job.Progress;
 import io.capstan.backup.job.RestoreJob;
 import io.capstan.backup.job.RestoreOptions;
 import io.capstan.backup.job.VerificationResult;
@@ -37,6 +38,7 @@ final class RestoreCommand implements Callable<Integer> {
     @Mixin private ServerOptions server = new ServerOptions();
     @Mixin private LocationOptions location = new LocationOptions();
     @Mixin private RateOption rate = new RateOption();
+    @Mixin private RestoreConsent consent = new RestoreConsent();
 
     @Parameters(index = "1", arity = "0..1", paramLabel = "ID", description = BackupCommand.ID_HELP)
     private String id = Backups.LATEST;
@@ -148,17 +150,19 @@ final class RestoreCommand implements Callable<Integer> {
                     "nothing was restored; use another backup, choose other tables with --table, or"
                             + " restore the rest with --skip-damaged");
         var options = new RestoreOptions(newNames, replicas, shards, replace);
-        long changed =
-                rate.withProgress(
+        Progress progress = rate.progress(terminal);
+        RestoreJob job =
+                RateOption.showing(
+                        progress,
                         terminal,
-                        progress ->
-                                run(
-                                        RestoreJob.prepare(
-                                                client,
-                                                target,
-                                                files.intact(),
-                                                options,
-                                                progress)));
+                        () ->
+                                RestoreJob.prepare(
+                                        client, target, files.intact(), options, progress));
+        job.warnings().forEach(text -> terminal.err().println("warning: " + text));
+        // Counting reads all rows once more, which a script would only wait for.
+        if (replace && consent.asks())
+            consent.require(RateOption.showing(progress, terminal, job::preview), terminal);
+        long changed = RateOption.showing(progress, terminal, () -> run(job));
         if (!files.damage().isEmpty())
             throw new BackupException(
                     "wrote %s; those of the damaged files are missing or older, so check the tables"
@@ -173,10 +177,11 @@ final class RestoreCommand implements Callable<Integer> {
         return ExitCode.OK;
     }
 
-    private static long run(RestoreJob job) {
+    private long run(RestoreJob job) {
         try {
-            return job.run();
+            return job.run(undo -> RestoreConsent.printUndo(undo, terminal));
         } catch (CapstanException | BackupException e) {
+            if (!job.isIncomplete()) throw e;
             throw new BackupException(
                     "%s%nThe restore is incomplete; the same command continues it.",
                     e.getMessage());

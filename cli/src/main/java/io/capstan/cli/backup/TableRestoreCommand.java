@@ -4,6 +4,7 @@ import io.capstan.backup.BackupException;
 import io.capstan.backup.cluster.TableSelection;
 import io.capstan.backup.format.Manifest;
 import io.capstan.backup.job.BackupJob;
+import io.capstan.backup.job.Progress;
 import io.capstan.backup.job.RestoreJob;
 import io.capstan.backup.job.RestoreOptions;
 import io.capstan.backup.store.BackupLocation;
@@ -13,12 +14,15 @@ import io.capstan.cli.common.ServerOptions;
 import io.capstan.cli.common.TemporaryFolders;
 import io.capstan.cli.common.Terminal;
 import io.capstan.client.net.CapstanClient;
-import io.capstan.client.net.CapstanException;
+import io.capstan.client.net.Transaction;
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.consistency.Durations;
 import io.capstan.server.port.IoErrorText;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -41,6 +45,7 @@ public final class TableRestoreCommand implements Callable<Integer> {
 
     @Mixin private ServerOptions server = new ServerOptions();
     @Mixin private RateOption rate = new RateOption();
+    @Mixin private RestoreConsent consent = new RestoreConsent();
 
     @Parameters(paramLabel = "NAME", description = "The table; sql.NAME is a SQL database.")
     private String name = "";
@@ -84,29 +89,43 @@ public final class TableRestoreCommand implements Callable<Integer> {
     }
 
     private int restore(CapstanClient client) throws IOException {
-        requireRestorable(client.tables());
+        requireRestorable(client);
         Path folder = TemporaryFolders.create("restore");
         BackupLocation target = new DirectoryLocation(folder);
-        Manifest past = copyPast(client, target, folder);
+        Progress progress = rate.progress(terminal);
+        RestoreJob job = null;
+        try {
+            Manifest past = copyPast(client, target);
+            job = RestoreJob.prepare(client, target, past.tables(), options(), progress);
+            if (newName.isEmpty()) job.keepQuorumTables();
+            job.warnings().forEach(text -> terminal.err().println("warning: " + text));
+            if (newName.isEmpty())
+                consent.require(RateOption.showing(progress, terminal, job::preview), terminal);
+            run(job, folder, progress);
+            terminal.out()
+                    .printf(
+                            "restored %s, %s changed%n",
+                            BackupText.summary(past),
+                            BackupText.count(job.changes().rows(), "row"));
+            return ExitCode.OK;
+        } finally {
+            if (job == null || !job.isIncomplete())
+                TemporaryFolders.remove(folder, COMMAND, terminal);
+        }
+    }
+
+    private void run(RestoreJob job, Path folder, Progress progress) throws IOException {
         TemporaryFolders.keep(folder);
         terminal.err()
                 .printf(
                         "note: if interrupted, continue with: capstan backup restore %s %s%n",
                         folder,
                         newName.map(other -> "--rename " + name + "=" + other).orElse("--replace"));
-        long changed =
-                rate.withProgress(
+        var _ =
+                RateOption.showing(
+                        progress,
                         terminal,
-                        progress ->
-                                RestoreJob.prepare(
-                                                client, target, past.tables(), options(), progress)
-                                        .run());
-        TemporaryFolders.remove(folder, COMMAND, terminal);
-        terminal.out()
-                .printf(
-                        "restored %s, %s changed%n",
-                        BackupText.summary(past), BackupText.count(changed, "row"));
-        return ExitCode.OK;
+                        () -> job.run(undo -> RestoreConsent.printUndo(undo, terminal)));
     }
 
     private RestoreOptions options() {
@@ -117,40 +136,46 @@ public final class TableRestoreCommand implements Callable<Integer> {
                 newName.isEmpty());
     }
 
-    private void requireRestorable(List<TableEntry> tables) {
+    private void requireRestorable(CapstanClient client) {
         newName.ifPresent(other -> RestoreOptions.checkName(name, other));
-        for (TableEntry table : tables) {
+        for (TableEntry table : client.tables()) {
             if (newName.equals(Optional.of(table.name())))
                 throw new BackupException("table %s exists; give --as a new name", table.name());
-            if (table.name().equals(name) && table.policy().quorum().isPresent())
+            if (!table.name().equals(name)) continue;
+            if (table.policy().quorum().isPresent())
                 throw new BackupException(
                         "table %s has replication=quorum and keeps no old versions; restore a"
                                 + " backup",
                         name);
+            requireWithinVersionAge(client, table.policy().versionAge());
+        }
+    }
+
+    /// Older versions may still be there, but only by chance.
+    private void requireWithinVersionAge(CapstanClient client, Duration versionAge) {
+        try (Transaction empty = client.begin()) {
+            Instant oldest = Instant.ofEpochMilli(empty.id().startMillis()).minus(versionAge);
+            if (at.isBefore(oldest))
+                throw new BackupException(
+                        "%s is beyond the version_age=%s of %s, so nothing was changed; name a time"
+                                + " after %s, or restore a backup",
+                        at.truncatedTo(ChronoUnit.MILLIS),
+                        Durations.format(versionAge),
+                        name,
+                        oldest);
         }
     }
 
     /// Not throttled, because the versions are about to expire.
-    private Manifest copyPast(CapstanClient client, BackupLocation target, Path folder) {
-        try {
-            Manifest past =
-                    new RateOption()
-                            .withProgress(
-                                    terminal,
-                                    progress ->
-                                            new BackupJob(client, target, progress)
-                                                    .run(
-                                                            new TableSelection(List.of(name)),
-                                                            Optional.empty(),
-                                                            Optional.of(at)));
-            if (past.rows() > 0) return past;
-            // A time before the table's creation is more likely a mistake than a wish to empty it.
-            throw new BackupException(
-                    "table %s had no rows at %s, so nothing was changed; name a later time",
-                    name, at);
-        } catch (BackupException | CapstanException e) {
-            TemporaryFolders.remove(folder, COMMAND, terminal);
-            throw e;
-        }
+    private Manifest copyPast(CapstanClient client, BackupLocation target) {
+        return new RateOption()
+                .withProgress(
+                        terminal,
+                        progress ->
+                                new BackupJob(client, target, progress)
+                                        .run(
+                                                new TableSelection(List.of(name)),
+                                                Optional.empty(),
+                                                Optional.of(at.truncatedTo(ChronoUnit.MILLIS))));
     }
 }

@@ -45,7 +45,8 @@ final class BackupCluster implements AutoCloseable {
     String run(int exitCode, String command, String... more) {
         List<String> arguments = new ArrayList<>(List.of(command.split(" ", -1)));
         arguments.addAll(List.of(more));
-        if (!command.matches("backup (list|verify).*")) arguments.add("--server=" + address());
+        if (!command.matches("(backup (list|verify)|sql ).*"))
+            arguments.add("--server=" + address());
         StringWriter text = new StringWriter();
         PrintWriter out = new PrintWriter(text);
         int code = Capstan.run(new Terminal(out, out, false), arguments.toArray(String[]::new));
@@ -80,14 +81,21 @@ final class BackupCluster implements AutoCloseable {
 
     /// Returns the first value of the result, if there is one.
     String sql(String database, String sql) throws SQLException {
-        String url =
-                "jdbc:postgresql://"
-                        + nodes.sqlAddresses().getFirst()
-                        + "/"
-                        + database
-                        + "?user=capstan";
-        try (Connection connection = DriverManager.getConnection(url);
-                Statement statement = connection.createStatement()) {
+        try (Connection connection = connect(0, database)) {
+            return sql(connection, sql);
+        }
+    }
+
+    Connection connect(int node, String database) throws SQLException {
+        return DriverManager.getConnection("jdbc:" + url(node, database) + "?user=capstan");
+    }
+
+    String url(int node, String database) {
+        return "postgresql://" + nodes.sqlAddresses().get(node) + "/" + database;
+    }
+
+    static String sql(Connection connection, String sql) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
             return statement.execute(sql) && statement.getResultSet().next()
                     ? statement.getResultSet().getString(1)
                     : "";

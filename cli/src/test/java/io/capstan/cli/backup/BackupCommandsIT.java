@@ -1,12 +1,16 @@
 package io.capstan.cli.backup;
 
 import static io.capstan.cli.backup.BackupCluster.key;
+import static io.capstan.cli.backup.BackupCluster.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.capstan.backup.cluster.Snapshot;
 import io.capstan.backup.cluster.TableSelection;
 import io.capstan.backup.format.Backups;
+import io.capstan.backup.job.Progress;
+import io.capstan.backup.job.RestoreJob;
+import io.capstan.backup.job.RestoreOptions;
 import io.capstan.backup.store.DirectoryLocation;
 import io.capstan.client.net.Table;
 import io.capstan.client.transaction.TransactionOptions;
@@ -15,6 +19,7 @@ import io.capstan.core.request.Row;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
@@ -247,6 +252,80 @@ class BackupCommandsIT {
                 .hasMessageContaining("does not exist");
         assertThat(cluster.run(1, "table restore sql.capstan --at 2999-01-01T00:00:00Z"))
                 .contains("future");
+    }
+
+    @Test
+    void sessionsFromBeforeARestoreNeitherDamageNorLoseAnything() throws SQLException {
+        cluster.sql("capstan", "create database live");
+        cluster.sql("live", "create table t (id serial primary key, a int unique)");
+        cluster.sql("live", "alter sequence t_id_seq cache 10");
+        backup(0, "create --table sql.live");
+        try (Connection writer = cluster.connect(1, "live")) {
+            sql(writer, "insert into t (a) values (1)");
+            sql(writer, "begin");
+            sql(writer, "insert into t (a) values (2)");
+            RestoreJob overtaken = prepareRestore();
+            assertThatThrownBy(() ->
+                            overtaken.run(_ -> {
+                                assertThatThrownBy(() -> sql(writer, "commit"))
+                                        .isInstanceOf(SQLException.class);
+                                assertThatThrownBy(() -> sql(writer, "create table u ()"))
+                                        .hasMessageContaining("is being restored");
+                                backup(0, "restore --replace");
+                                cluster.run(
+                                        0,
+                                        "sql " + cluster.url(2, "live"),
+                                        "-c",
+                                        "insert into t (a) values (3)");
+                            }))
+                    .hasMessageContaining("another restore");
+            assertThat(sql(writer, "insert into t (a) values (4) returning id")).isEqualTo("11");
+            assertThat(sql(writer, "select sum(a) from t")).isEqualTo("7");
+        }
+        assertThat(cluster.run(0, "sql check " + cluster.url(0, "live"))).contains("no problems");
+    }
+
+    private RestoreJob prepareRestore() {
+        var target = new DirectoryLocation(folder);
+        return RestoreJob.prepare(
+                cluster.client,
+                target,
+                new Backups(target).find(Backups.LATEST).requireManifest().tables(),
+                new RestoreOptions(Map.of(), Optional.empty(), Optional.empty(), true),
+                new Progress(0, _ -> {}));
+    }
+
+    @Test
+    void anUndoNamesWhatIsMissingAndCanItselfBeUndone() throws SQLException {
+        cluster.sql("capstan", "create database undo");
+        assertThat(cluster.run(1, "table restore sql.undo --at 5m")).contains("was created");
+        assertThat(cluster.run(1, "table restore sql.undo --at 30m")).contains("version_age=10m");
+        cluster.sql(
+                "undo",
+                """
+                create table own (id serial primary key) with (shards = 1);
+                create table t (id int primary key, own int references own); create view v as table own;
+                insert into own values (1); insert into t values (1, 1), (2, 1)
+                """);
+        String before = cluster.timeAfterWrites("sql.undo");
+        cluster.sql("undo", "drop table own cascade; delete from t where id = 1");
+        cluster.sql("undo", "create table later with (shards = 1) as select 7");
+        cluster.sql("undo", "vacuum");
+        String output = cluster.run(0, "table restore sql.undo --at " + before);
+        assertThat(output)
+                .contains(
+                        "table public.own is missing",
+                        "t_own_fkey is missing",
+                        "public.v is missing")
+                .contains(
+                        "2 rows: 1 added, 0 overwritten, 1 deleted",
+                        "drops the SQL tables public.later");
+        cluster.sql("undo", "vacuum");
+        assertThat(cluster.sql("undo", "select count(*) from t")).isEqualTo("2");
+        assertThat(cluster.sql("undo", "check database")).isEmpty();
+        cluster.run(
+                0, output.replaceFirst("(?s).*: capstan (table restore \\S+ --at \\S+).*", "$1"));
+        assertThat(cluster.sql("undo", "select * from later, t")).isEqualTo("7");
     }
 
     @Test

@@ -17,7 +17,7 @@ record VacuumCommands(SessionContext context) {
         context.state().requireNoBlock("VACUUM");
         context.access().requireDatabaseAdministrator();
         check("VACUUM", vacuum.tables(), vacuum.options());
-        if (!new StorageCleaner(context.database()).run())
+        if (!new StorageCleaner(context.database()).removeGarbage())
             context.settings()
                     .notice(Notice.of("VACUUM stopped early because a schema change is running"));
     }

@@ -2,7 +2,6 @@ package io.capstan.sql.table.transaction;
 
 import io.capstan.core.Bytes;
 import io.capstan.sql.schema.Catalog;
-import io.capstan.sql.schema.CatalogCodec;
 import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.store.Isolation;
 import io.capstan.sql.store.KvCursor;
@@ -131,8 +130,7 @@ public final class Database {
         KvScan scan =
                 KvScan.ofPrefix(keyspace, StorageKeys.CATALOG_ENTRIES, KvCursor.MAX_PAGE_ROWS);
         List<CatalogEntry> entries =
-                new KvCursor(transaction::scan, scan)
-                        .readAll().stream().map(row -> CatalogCodec.decode(row.value())).toList();
+                StoredCatalog.entries(new KvCursor(transaction::scan, scan).readAll(), this);
         var catalog = new Catalog(version(versionRow), entries);
         cache.offer(name, catalog);
         return catalog;

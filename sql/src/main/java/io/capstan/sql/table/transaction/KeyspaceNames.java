@@ -35,6 +35,12 @@ public final class KeyspaceNames {
         return PREFIX + database + TABLE + tableOid;
     }
 
+    /// What follows the database's name in one of its keyspaces; empty for the main one.
+    public static String suffix(String keyspace) {
+        int dot = keyspace.indexOf('.', PREFIX.length());
+        return dot < 0 ? "" : keyspace.substring(dot);
+    }
+
     public static boolean belongsToSql(String keyspace) {
         return keyspace.startsWith(PREFIX);
     }

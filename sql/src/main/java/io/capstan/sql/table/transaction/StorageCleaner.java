@@ -2,6 +2,8 @@ package io.capstan.sql.table.transaction;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.consistency.Consistency;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
 import io.capstan.sql.schema.Catalog;
 import io.capstan.sql.store.KvCursor;
 import io.capstan.sql.store.KvDatabase;
@@ -25,6 +27,10 @@ public final class StorageCleaner {
     /// cleaners share it, so they do not stop each other.
     public static final Bytes EPOCH = StorageKeys.prefix(0).concat(Bytes.utf8("c"));
 
+    /// With the suffix of a keyspace that a restore has left unused: until when it stays, so that
+    /// the restore can be undone.
+    static final Bytes RETIRED = StorageKeys.prefix(0).concat(Bytes.utf8("r"));
+
     private final Database database;
 
     public StorageCleaner(Database database) {
@@ -45,9 +51,19 @@ public final class StorageCleaner {
         }
     }
 
-    /// Returns whether all is removed. It stops while a schema change runs, because that may be
-    /// loading recorded storage.
+    static Bytes retired(String keyspace) {
+        return RETIRED.concat(Bytes.utf8(KeyspaceNames.suffix(keyspace)));
+    }
+
+    /// Returns whether nothing is left for a later run.
     public boolean run() {
+        boolean allDue = database.computeSeparately(this::releaseRetired);
+        return removeGarbage() && allDue;
+    }
+
+    /// Returns whether all is removed. It stops while a schema change runs, because that may be
+    /// loading recorded storage, and during a restore.
+    public boolean removeGarbage() {
         try {
             while (!database.computeSeparately(this::records).isEmpty())
                 remove(database.computeSeparately(this::claim));
@@ -55,7 +71,28 @@ public final class StorageCleaner {
         } catch (KvException failure) {
             if (failure.kind() == KvException.Kind.LOCK_NOT_AVAILABLE) return false;
             throw failure;
+        } catch (SqlException error) {
+            if (error.state() == SqlState.CANNOT_CONNECT_NOW) return false;
+            throw error;
         }
+    }
+
+    /// Records the retired keyspaces whose time is over as garbage. Returns whether that was all.
+    private boolean releaseRetired(KvTransaction transaction) {
+        String main = database.keyspace();
+        boolean allDue = true;
+        for (KvPage.Entry row : firstPage(transaction, RETIRED)) {
+            boolean isDue = row.value().longAt(0) <= database.unixMicros();
+            allDue &= isDue;
+            if (!isDue) continue;
+            Bytes locked = transaction.lock(main, row.key(), KvTransaction.LockMode.EXCLUSIVE);
+            if (locked == null || !locked.equals(row.value())) continue;
+            transaction.delete(main, row.key());
+            Bytes suffix = row.key().slice(RETIRED.length(), row.key().length());
+            transaction.put(
+                    main, StorageKeys.garbage(database.newId()), Bytes.utf8(main).concat(suffix));
+        }
+        return allDue;
     }
 
     private void remove(Garbage garbage) {
@@ -71,8 +108,11 @@ public final class StorageCleaner {
     }
 
     private List<KvPage.Entry> records(KvTransaction transaction) {
-        KvScan scan =
-                KvScan.ofPrefix(database.keyspace(), StorageKeys.GARBAGE, KvCursor.MAX_PAGE_ROWS);
+        return firstPage(transaction, StorageKeys.GARBAGE);
+    }
+
+    private List<KvPage.Entry> firstPage(KvTransaction transaction, Bytes prefix) {
+        KvScan scan = KvScan.ofPrefix(database.keyspace(), prefix, KvCursor.MAX_PAGE_ROWS);
         return new KvCursor(transaction::scan, scan).nextPage();
     }
 

@@ -1,0 +1,193 @@
+package io.capstan.backup.job;
+
+import io.capstan.backup.BackupException;
+import io.capstan.backup.cluster.PartialCatalog;
+import io.capstan.backup.cluster.SqlDatabase;
+import io.capstan.backup.row.SavedRow;
+import io.capstan.client.net.CapstanClient;
+import io.capstan.core.Bytes;
+import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.shard.Partitioning;
+import io.capstan.sql.schema.Catalog;
+import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.table.transaction.StoredCatalog;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/// The part of a [RestoreJob] that concerns one SQL database: its catalog before and after.
+final class DatabaseRestore {
+    private final CapstanClient client;
+    private final String name;
+    private final List<String> warnings = new ArrayList<>();
+    private final Set<String> keptTables = new TreeSet<>();
+    private StoredCatalog saved;
+    private StoredCatalog present;
+    private @Nullable SqlDatabase live;
+
+    /// `savedTables` are those of the backup, by their new names.
+    DatabaseRestore(
+            CapstanClient client, StoredCatalog complete, Set<String> savedTables, boolean exists) {
+        this.client = client;
+        name = complete.keyspace();
+        if (complete.stage() == StoredCatalog.Stage.OVERWRITING)
+            throw new BackupException(
+                    "%s was saved in the middle of a restore; use another backup or time", name);
+        present = exists ? live().read() : new StoredCatalog(name, Collections.emptyMap());
+        var partial = new PartialCatalog(complete.catalog(), savedTables);
+        partial.lostTables().forEach(this::requireGone);
+        warnings.addAll(partial.warnings());
+        saved = complete.with(partial.catalog());
+    }
+
+    /// Otherwise the restore would drop a table that the user wants back.
+    private void requireGone(TableDefinition lost) {
+        if (present.catalog().entry(lost.oid()).orElse(null) instanceof TableDefinition table)
+            throw new BackupException(
+                    "SQL table %s has moved since, and its old versions are gone; nothing was"
+                            + " changed. Name a later time, or restore under another name",
+                    table.name());
+    }
+
+    SqlDatabase live() {
+        if (live == null) live = new SqlDatabase(client, name);
+        return live;
+    }
+
+    List<String> warnings() {
+        return warnings;
+    }
+
+    /// Leaves the rows of the quorum tables that still exist as they are.
+    void keepQuorumTables() {
+        for (TableDefinition table : saved.catalog().tables()) {
+            if (table.storage().keyspace().transactional()) continue;
+            if (!(present.catalog().entry(table.oid()).orElse(null) instanceof TableDefinition now))
+                continue;
+            keptTables.add(table.storage().keyspace().name());
+            saved = saved.with(saved.catalog().with(withRowsOf(now, table)));
+        }
+    }
+
+    /// The rows may have values of later columns, whose numbers must not be given out again.
+    private static TableDefinition withRowsOf(TableDefinition now, TableDefinition old) {
+        return new TableDefinition(
+                old.oid(),
+                old.schemaOid(),
+                old.name(),
+                old.version(),
+                old.storage().withId(now.storage().id()),
+                old.columns(),
+                Math.max(old.lastColumnNumber(), now.lastColumnNumber()),
+                old.allIndexes(),
+                old.checks(),
+                old.foreignKeys());
+    }
+
+    /// Whether the rows of this key-value table are to be restored.
+    boolean restores(String table) {
+        return saved.keyspaces().contains(table) && !keptTables.contains(table);
+    }
+
+    /// The key-value tables whose SQL tables the restore drops.
+    Set<String> abandonedTables() {
+        Set<String> names = present.keyspaces();
+        names.removeAll(saved.keyspaces());
+        return names;
+    }
+
+    /// A cleaner may have claimed the saved rows of a quorum table that no longer uses them.
+    /// Nothing can stop its deletes there, so the table needs a new id. Returns whether it was
+    /// dropped.
+    boolean dropIfClaimable(TableEntry table) {
+        if (table.policy().quorum().isEmpty() || !hasOtherStorage(table.name())) return false;
+        live().drop(table);
+        return true;
+    }
+
+    private boolean hasOtherStorage(String table) {
+        return !storageIn(table, present).equals(storageIn(table, saved));
+    }
+
+    private static List<Integer> storageIn(String table, StoredCatalog stored) {
+        return stored.catalog().tables().stream()
+                .filter(found -> found.storage().keyspace().name().equals(table))
+                .map(found -> found.storage().id())
+                .toList();
+    }
+
+    boolean hasOtherDefinitions() {
+        return !saved.includes(present);
+    }
+
+    boolean hasTables() {
+        return !present.catalog().tables().isEmpty();
+    }
+
+    /// Whether sessions may have written since it was checked.
+    boolean wasOpen() {
+        return present.stage() == StoredCatalog.Stage.OPEN;
+    }
+
+    /// Whether its rows are a state to which a user may want to return.
+    boolean isConsistent() {
+        return present.stage() != StoredCatalog.Stage.OVERWRITING;
+    }
+
+    void close() {
+        live().close();
+        present = live().read();
+        if (keptTables.stream().anyMatch(this::hasOtherStorage))
+            throw new BackupException(
+                    "a quorum table of %s was just truncated or dropped; nothing was changed, so"
+                            + " run the command again",
+                    name);
+    }
+
+    void reopen() {
+        if (live != null) live.reopen();
+    }
+
+    void publish() {
+        live().publish(saved);
+    }
+
+    /// Counts the rows that the catalog before or after shows, whether or not they are stored.
+    BiConsumer<SavedRow, SavedRow> counter(Partitioning partitioning, RestoreChanges into) {
+        Set<Integer> before = rowStorage(present);
+        Set<Integer> after = rowStorage(saved);
+        return (current, wanted) -> {
+            Bytes key = partitioning.key(wanted.routingKey());
+            int storageId = key.length() < Integer.BYTES ? 0 : key.intAt(0);
+            into.count(
+                    !current.isDeleted() && before.contains(storageId),
+                    !wanted.isDeleted() && after.contains(storageId),
+                    current.equals(wanted));
+        };
+    }
+
+    private static Set<Integer> rowStorage(StoredCatalog stored) {
+        Set<Integer> ids = new TreeSet<>();
+        stored.catalog().tables().forEach(table -> ids.add(table.storage().id()));
+        return ids;
+    }
+
+    List<String> droppedTables() {
+        return tablesOnlyIn(present.catalog(), saved.catalog());
+    }
+
+    List<String> returningTables() {
+        return tablesOnlyIn(saved.catalog(), present.catalog());
+    }
+
+    private static List<String> tablesOnlyIn(Catalog one, Catalog other) {
+        return one.tables().stream()
+                .filter(table -> other.entry(table.oid()).isEmpty())
+                .map(table -> PartialCatalog.name(one, table))
+                .toList();
+    }
+}
