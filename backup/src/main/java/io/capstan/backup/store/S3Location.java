@@ -6,6 +6,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.SocketTimeoutException;
+import java.security.cert.CertPathBuilderException;
+import java.security.cert.CertPathValidatorException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -54,6 +56,10 @@ public final class S3Location implements BackupLocation {
     }
 
     private static S3Client connect(S3Settings settings, int attempts) {
+        var http = UrlConnectionHttpClient.builder().socketTimeout(settings.timeout());
+        settings.authorities()
+                .map(CaBundle::trustManagers)
+                .ifPresent(managers -> http.tlsTrustManagersProvider(() -> managers));
         return S3Client.builder()
                 .endpointOverride(settings.endpoint())
                 .region(Region.of(settings.region()))
@@ -65,8 +71,7 @@ public final class S3Location implements BackupLocation {
                         service.pathStyleAccessEnabled(true).chunkedEncodingEnabled(false))
                 .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
                 .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
-                .httpClientBuilder(
-                        UrlConnectionHttpClient.builder().socketTimeout(settings.timeout()))
+                .httpClientBuilder(http)
                 .overrideConfiguration(client ->
                         client.defaultProfileFile(ProfileFile.aggregator().build())
                                 .apiCallAttemptTimeout(settings.timeout())
@@ -174,7 +179,20 @@ public final class S3Location implements BackupLocation {
                 return "no complete answer within "
                         + Durations.format(settings.timeout())
                         + "; check the server, or raise --s3-timeout";
+        for (Throwable cause = failure; cause != null; cause = cause.getCause())
+            if (cause instanceof CertPathBuilderException
+                    || cause instanceof CertPathValidatorException)
+                return "its certificate is not trusted ("
+                        + cause.getMessage()
+                        + "); "
+                        + trustRemedy();
         return failure.getMessage() + "; check AWS_ENDPOINT_URL, the server and the network";
+    }
+
+    private String trustRemedy() {
+        return settings.authorities()
+                .map(file -> "check that AWS_CA_BUNDLE, " + file + ", has its authority")
+                .orElse("set AWS_CA_BUNDLE to a PEM file with its authority");
     }
 
     private static String remedy(int status, String code) {

@@ -3,8 +3,10 @@ package io.capstan.backup.store;
 import io.capstan.backup.BackupException;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
@@ -12,8 +14,13 @@ import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
 /// How to reach an S3 server. Nothing has a default, so no other host is ever asked.
 ///
 /// @param timeout for one attempt of one request
+/// @param authorities a PEM file with the only authorities to trust, instead of Java's own
 public record S3Settings(
-        URI endpoint, String region, AwsCredentials credentials, Duration timeout) {
+        URI endpoint,
+        String region,
+        AwsCredentials credentials,
+        Duration timeout,
+        Optional<Path> authorities) {
     /// Reads the variables that AWS's own tools use.
     public static S3Settings of(Map<String, String> variables, Duration timeout) {
         URI endpoint = endpoint(required(variables, "AWS_ENDPOINT_URL"));
@@ -27,7 +34,10 @@ public record S3Settings(
                 token.isEmpty()
                         ? AwsBasicCredentials.create(key, secret)
                         : AwsSessionCredentials.create(key, secret, token),
-                timeout);
+                timeout,
+                Optional.of(variables.getOrDefault("AWS_CA_BUNDLE", "").strip())
+                        .filter(file -> !file.isEmpty())
+                        .map(Path::of));
     }
 
     private static String required(Map<String, String> variables, String name) {

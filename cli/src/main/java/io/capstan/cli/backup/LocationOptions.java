@@ -40,7 +40,7 @@ final class LocationOptions {
             paramLabel = "FILE",
             description =
                     "Lines of NAME=VALUE, read instead of the environment: AWS_ENDPOINT_URL,"
-                            + " AWS_REGION, AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY.")
+                            + " AWS_REGION, AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, and if needed AWS_SESSION_TOKEN and AWS_CA_BUNDLE.")
     private @Nullable Path config;
 
     @Option(
