@@ -17,10 +17,7 @@ final class Automaton {
     record Read(IntPredicate characters, int next) implements State {}
 
     /// Goes both ways.
-    record Fork(int preferred, int other) implements State {}
-
-    /// Notes the position as the start or the end of a group.
-    record Mark(int slot, int next) implements State {}
+    record Fork(int one, int other) implements State {}
 
     /// Goes on only at a boundary.
     record CheckBoundary(RegexNode.Boundary boundary, int next) implements State {}
@@ -35,65 +32,57 @@ final class Automaton {
 
     final List<State> states = new ArrayList<>(List.of(new Accept()));
     final int start;
-    final int groupCount;
-    final boolean prefersLongest;
+
+    /// Whether it reads the text from right to left.
+    final boolean backwards;
+
     private int nodeCount;
 
-    Automaton(String pattern, RegexFlags flags) {
-        var parser = new RegexParser(pattern, flags);
-        var root = new RegexNode.Group(0, parser.parse());
-        groupCount = parser.groupCount();
-        prefersLongest = root.prefersLongest().orElse(true);
-        start = compile(root, ACCEPT, false);
+    Automaton(RegexNode root, boolean backwards) {
+        this.backwards = backwards;
+        start = compile(root, ACCEPT, backwards);
     }
 
     /// Adds states that match the node and then go to `next`, and returns the first.
-    private int compile(RegexNode node, int next, boolean backwards) {
+    private int compile(RegexNode node, int next, boolean reversed) {
         if (++nodeCount > MAX_NODES) throw RegexParser.tooComplex();
         return switch (node) {
             case RegexNode.OneOf(IntPredicate characters) -> add(new Read(characters, next));
             case RegexNode.Anchor(RegexNode.Boundary boundary) ->
                     add(new CheckBoundary(boundary, next));
-            case RegexNode.Sequence(List<RegexNode> parts) -> sequence(parts, next, backwards);
-            case RegexNode.Choice(List<RegexNode> branches) -> choice(branches, next, backwards);
-            case RegexNode.Repetition repetition -> repetition(repetition, next, backwards);
-            case RegexNode.Group(int number, RegexNode body) -> {
-                int end = add(new Mark(2 * number + 1, next));
-                yield add(new Mark(2 * number, compile(body, end, backwards)));
-            }
+            case RegexNode.Sequence(List<RegexNode> parts) -> sequence(parts, next, reversed);
+            case RegexNode.Choice(List<RegexNode> branches) -> choice(branches, next, reversed);
+            case RegexNode.Repetition repetition -> repetition(repetition, next, reversed);
+            case RegexNode.Group group -> compile(group.body(), next, reversed);
             case RegexNode.Lookaround(RegexNode body, boolean behind, boolean expected) ->
                     add(new CheckAround(compile(body, ACCEPT, behind), behind, expected, next));
         };
     }
 
-    private int sequence(List<RegexNode> parts, int next, boolean backwards) {
+    private int sequence(List<RegexNode> parts, int next, boolean reversed) {
         int first = next;
-        for (RegexNode part : backwards ? parts : parts.reversed())
-            first = compile(part, first, backwards);
+        for (RegexNode part : reversed ? parts : parts.reversed())
+            first = compile(part, first, reversed);
         return first;
     }
 
-    private int choice(List<RegexNode> branches, int next, boolean backwards) {
-        int first = compile(branches.getLast(), next, backwards);
+    private int choice(List<RegexNode> branches, int next, boolean reversed) {
+        int first = compile(branches.getLast(), next, reversed);
         for (int i = branches.size() - 2; i >= 0; i--)
-            first = add(new Fork(compile(branches.get(i), next, backwards), first));
+            first = add(new Fork(compile(branches.get(i), next, reversed), first));
         return first;
     }
 
-    private int repetition(RegexNode.Repetition node, int next, boolean backwards) {
+    private int repetition(RegexNode.Repetition node, int next, boolean reversed) {
         int optional = next;
         if (node.max() == RegexNode.UNBOUNDED) {
             // The loop's number must be known before its body can lead back to it.
             optional = add(new Accept());
-            states.set(optional, fork(node, compile(node.body(), optional, backwards), next));
+            states.set(optional, new Fork(compile(node.body(), optional, reversed), next));
         }
         for (int i = node.min(); i < node.max(); i++)
-            optional = add(fork(node, compile(node.body(), optional, backwards), next));
-        return sequence(Collections.nCopies(node.min(), node.body()), optional, backwards);
-    }
-
-    private static Fork fork(RegexNode.Repetition node, int again, int leave) {
-        return node.greedy() ? new Fork(again, leave) : new Fork(leave, again);
+            optional = add(new Fork(compile(node.body(), optional, reversed), next));
+        return sequence(Collections.nCopies(node.min(), node.body()), optional, reversed);
     }
 
     private int add(State state) {

@@ -78,7 +78,7 @@ public final class PatternFunctions {
 
     private static Stream<RegexMatch> all(Arguments a, RegexFlags flags, int position) {
         int skipped = atLeast(1, position, "start") - 1;
-        var search = new RegexSearch(new Automaton(a.text(1), flags), a.text(0), a.context());
+        var search = new RegexSearch(a.text(1), flags, a.text(0), a.context());
         return skipped > Texts.length(a.text(0))
                 ? Stream.empty()
                 : search.matches(a.text(0).offsetByCodePoints(0, skipped));

@@ -4,43 +4,51 @@ import io.capstan.sql.type.ArrayValue;
 import io.capstan.sql.type.ValueLimits;
 import io.capstan.sql.type.Values;
 import java.util.ArrayList;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Where a regular expression and its groups matched.
 final class RegexMatch {
+    /// The characters from `start` up to `end`.
+    record Span(int start, int end) {}
+
     private final String text;
+    private final Span whole;
+    private final RegexGroups finder;
 
-    /// The start and the end of each group, or -1.
-    private final int[] marks;
+    /// Most callers need no groups, so they are found at the first use.
+    private @Nullable Map<Integer, Span> groups;
 
-    RegexMatch(String text, int[] marks) {
+    RegexMatch(String text, Span whole, RegexGroups finder) {
         this.text = text;
-        this.marks = marks;
+        this.whole = whole;
+        this.finder = finder;
     }
 
     int start() {
-        return marks[0];
+        return whole.start;
     }
 
     int end() {
-        return marks[1];
+        return whole.end;
     }
 
     @Nullable String group(int number) {
-        return number >= marks.length / 2 || marks[2 * number] < 0
-                ? null
-                : text.substring(marks[2 * number], marks[2 * number + 1]);
+        if (number == 0) return text.substring(whole.start, whole.end);
+        if (groups == null) groups = finder.within(whole);
+        Span span = groups.get(number);
+        return span == null ? null : text.substring(span.start, span.end);
     }
 
     /// The texts of all groups, or of the whole match if there are none.
     ArrayValue groups() {
-        var groups = new ArrayList<@Nullable Object>();
+        var texts = new ArrayList<@Nullable Object>();
         long bytes = 0;
-        for (int number = marks.length == 2 ? 0 : 1; number < marks.length / 2; number++) {
-            groups.add(group(number));
-            bytes += Values.sizeBytes(groups.getLast());
+        for (int number = finder.count == 0 ? 0 : 1; number <= finder.count; number++) {
+            texts.add(group(number));
+            bytes += Values.sizeBytes(texts.getLast());
             ValueLimits.checkHeap(bytes);
         }
-        return ArrayValue.of(groups);
+        return ArrayValue.of(texts);
     }
 }

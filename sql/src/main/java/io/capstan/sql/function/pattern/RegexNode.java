@@ -3,6 +3,8 @@ package io.capstan.sql.function.pattern;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// The tree of a regular expression.
 sealed interface RegexNode {
@@ -27,7 +29,10 @@ sealed interface RegexNode {
     record Choice(List<RegexNode> branches) implements RegexNode {}
 
     /// A quantifier.
-    record Repetition(RegexNode body, int min, int max, boolean greedy) implements RegexNode {}
+    ///
+    /// @param greedy null for `{3}`, which leaves the preference to its body
+    record Repetition(RegexNode body, int min, int max, @Nullable Boolean greedy)
+            implements RegexNode {}
 
     /// Capturing parentheses; number 0 is the whole expression.
     record Group(int number, RegexNode body) implements RegexNode {}
@@ -41,15 +46,29 @@ sealed interface RegexNode {
             case OneOf _, Anchor _, Lookaround _ -> Optional.empty();
             case Choice _ -> Optional.of(true);
             case Group group -> group.body.prefersLongest();
+            case Repetition repetition when repetition.max == 0 -> Optional.empty();
             case Repetition repetition ->
-                    repetition.min == repetition.max
-                            ? repetition.body.prefersLongest()
-                            : Optional.of(repetition.greedy);
+                    Optional.ofNullable(repetition.greedy).or(repetition.body::prefersLongest);
             case Sequence sequence ->
                     sequence.parts.stream()
                             .map(RegexNode::prefersLongest)
                             .flatMap(Optional::stream)
                             .findFirst();
         };
+    }
+
+    /// Whether the test holds for this node or one within it, except within a lookaround.
+    default boolean contains(Predicate<RegexNode> test) {
+        return test.test(this)
+                || switch (this) {
+                    case OneOf _, Anchor _, Lookaround _ -> false;
+                    case Group group -> group.body.contains(test);
+                    case Repetition repetition ->
+                            repetition.max != 0 && repetition.body.contains(test);
+                    case Choice choice ->
+                            choice.branches.stream().anyMatch(part -> part.contains(test));
+                    case Sequence sequence ->
+                            sequence.parts.stream().anyMatch(part -> part.contains(test));
+                };
     }
 }

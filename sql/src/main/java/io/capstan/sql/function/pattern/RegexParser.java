@@ -80,6 +80,10 @@ final class RegexParser {
         int min = Integer.parseInt(counts.group(1));
         int max = counts.group(3).isEmpty() ? min : Integer.parseInt(counts.group(3));
         if (min > max || max > MAX_COUNT) throw invalid("invalid repetition count(s)");
+        if (counts.group(2).isEmpty()) {
+            accept("?");
+            return new RegexNode.Repetition(atom, min, max, null);
+        }
         return repetition(atom, min, counts.group().endsWith(",}") ? RegexNode.UNBOUNDED : max);
     }
 
