@@ -56,7 +56,7 @@ public final class BinaryFormat {
             case FLOAT8 -> out.i64(Double.doubleToLongBits((Double) value));
             case TEXT, VARCHAR, BPCHAR, NAME, JSON, PG_NODE_TREE, ACLITEM, VOID, UNKNOWN ->
                     out.raw(Bytes.utf8((String) value));
-            case CHAR -> out.u8(value.equals("") ? 0 : ((String) value).charAt(0) & 0xff);
+            case CHAR -> out.u8(SingleBytes.toByte((String) value) & 0xff);
             case BYTEA -> out.raw((Bytes) value);
             case INTERVAL -> writeInterval(out, (Interval) value);
             case UUID ->
@@ -86,7 +86,7 @@ public final class BinaryFormat {
             case FLOAT8 -> Double.longBitsToDouble(in.i64());
             case TEXT, VARCHAR, BPCHAR, NAME, JSON, JSONB, PG_NODE_TREE, ACLITEM, VOID, UNKNOWN ->
                     readText(in, type, context);
-            case CHAR -> Character.toString(in.u8()).replace("\0", "");
+            case CHAR -> SingleBytes.of((byte) in.u8());
             case BYTEA -> readBytes(in);
             case INTERVAL -> readInterval(in);
             case UUID -> new UUID(in.i64(), in.i64());

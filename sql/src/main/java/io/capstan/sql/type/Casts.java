@@ -46,6 +46,8 @@ public final class Casts {
         if (from.isArray() || to.isArray()) return null;
         if (from.category() == 'N' && to.category() == 'N')
             return NumberCasts.find(from.kind(), to.kind());
+        if (from.is(SqlType.INT4) && to.is(SqlType.CHAR))
+            return Conversion.immutable(EXPLICIT, value -> SingleBytes.ofInteger((Long) value));
         return switch (from.kind()) {
             case BOOL ->
                     to.is(SqlType.INT4)
@@ -58,7 +60,7 @@ public final class Casts {
             case CHAR ->
                     to.is(SqlType.INT4)
                             ? Conversion.immutable(
-                                    EXPLICIT, value -> (long) ((String) value).codePoints().sum())
+                                    EXPLICIT, value -> (long) SingleBytes.toByte((String) value))
                             : null;
             case JSON -> to.is(SqlType.JSONB) ? parsing(ASSIGNMENT, to) : null;
             case JSONB -> fromJsonb(to);

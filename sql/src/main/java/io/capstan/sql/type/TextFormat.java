@@ -71,7 +71,7 @@ public final class TextFormat {
             case FLOAT8 -> Floats.parseDouble(text);
             case TEXT, VARCHAR, BPCHAR, PG_NODE_TREE, ACLITEM, UNKNOWN -> text;
             case NAME -> Texts.truncateToName(text);
-            case CHAR -> Texts.slice(text, 0, 1);
+            case CHAR -> SingleBytes.parse(text);
             case VOID -> "";
             case BYTEA -> ByteaText.parse(text);
             case DATE -> dateTime(text, "date", context).date();

@@ -272,3 +272,45 @@ SELECT U&'a' UESCAPE '+'
 SELECT U&'a' UESCAPE 'xy'
 SELECT U&'a' UESCAPE 1
 SELECT 'a' UESCAPE '!'
+
+-- Templates for reading
+SELECT to_timestamp('2024 11 25', 'YYYYzMMzDD'), to_timestamp('2024 111', 'YYYYzzMM'), to_timestamp('2024x11', 'YYYY"-"MM'), to_timestamp('2024 x 11', 'YYYY x MM')
+SELECT to_timestamp('2024 -03', 'YYYY TZH'), to_timestamp('2024 -03', 'YYYY  TZH'), to_timestamp('2024  -03', 'YYYY  TZH'), to_timestamp('2024-03', 'YYYY TZH')
+SELECT to_timestamp('2024 45', 'YYYY TZM'), to_timestamp('2024 30 -03', 'YYYY TZM TZH'), to_timestamp('2024035', 'YYYYMMDD'), to_timestamp('5Mar24', 'DDMonYY')
+SELECT to_timestamp('-2024', 'YYYY'), to_timestamp('1 p.m.', 'HH A.M.'), to_timestamp('2024 100 5', 'YYYY DDD MM'), to_timestamp('2024 10', 'YYYY WW')
+SELECT to_timestamp('2024 3 2', 'YYYY MM W'), to_timestamp('2024 10 3', 'IYYY IW ID'), to_timestamp('2024 10 Sun', 'IYYY IW Dy'), to_timestamp('2021 1', 'IYYY IDDD')
+SELECT to_timestamp('2460000', 'J'), to_timestamp('21 00', 'CC YY'), to_timestamp('5 10 BC', 'CC YY BC'), to_timestamp('520', 'YYY')
+SELECT to_timestamp('0024', 'YY'), to_timestamp('2,024', 'Y,YYY'), to_timestamp('2024 viii', 'YYYY rm'), to_timestamp('3661', 'SSSS')
+SELECT to_timestamp('1.05', 'SS.MS'), to_timestamp('1.9999', 'SS.FF2'), to_timestamp('2024 11', 'FX YYYY MM'), to_timestamp('2024 5th3', 'YYYY DDthMM')
+SELECT to_timestamp('20243', 'YYYYMMDD')
+SELECT to_timestamp('2024 3 5', 'YYYYMMDD')
+SELECT to_timestamp('2024 07 Feb', 'YYYY MM Mon')
+SELECT to_timestamp('2021 3', 'YYYY IW')
+SELECT to_timestamp('2024 16', 'YYYY TZH')
+SELECT to_timestamp('2023 366', 'YYYY DDD')
+
+-- Spellings of dates, zones and intervals
+SELECT timestamptz '20240305T091500.250+01', timestamptz '2024-03-05 09:15.5', timestamptz '2024.065'
+SELECT timestamptz '2024-065T09:15', timestamptz '2024 065 0915', timestamptz 'J2451187.5'
+SELECT timestamptz 'J2451187T040506-08', timestamptz 'Jan/08/1999', timestamptz 'March 5 2024 0915'
+SELECT timestamptz '5/Mar/2024:09:15:00 +0100', timestamptz 'Tue, 5 Mar 2024 09:15:00 (CET)', timestamptz '2024-07-05 09:15 MET DST'
+SELECT timestamptz '2024-07-05 09:15 EST5EDT', timestamptz '2024-03-05 09:15 IST', timestamptz '2024-03-05 09:15 ACST'
+SELECT timestamptz '1995-03-05 09:15 VET', timestamptz '2005-07-05 09:15 MSK', timestamptz '2011-03-27 02:30 MSK'
+SELECT timestamptz '2014-10-26 01:30 MSK', timestamptz '2012-01-01' AT TIME ZONE 'msk', time '091500.25'
+SELECT interval 'P0001-02-03T04:05:06', interval 'P00010203T040506', interval 'P1DT04:05'
+SELECT interval 'PT', interval '1 2 hours', interval '1 day ago 2 hours'
+SELECT '2024.367'::date
+
+-- Floats in templates, exact variances, single bytes
+SELECT to_char(5e19::float8, '99999999999999999999D99'), to_char(123456::float8, 'FM999D99999999999999999999'), to_char(1234.5678::float4, '9999.9999')
+SELECT to_char(0.125::float8, '0.99'), to_char(1.005::float8, '0.99'), to_char(-0.001::float8, '0.99'), to_char(1234, '9D')
+SELECT trim_scale(variance(v) * 1e1000) FROM (VALUES (0::numeric), (7e-500 - 1e-16383)) t (v)
+SELECT variance(v), stddev_pop(v) FROM (VALUES ('inf'::numeric), (1)) t (v)
+SELECT '\102'::"char", '\303'::"char"::int, 'é'::"char"::text, '\000'::"char", '\1020'::"char", 65::"char", (-61)::"char"
+
+-- Groups of regular expressions
+SELECT regexp_match('xxyy', '^(x*){1,1}?(.*)$'), regexp_match('xxyy', '^(x*?){1,1}(.*)$'), regexp_match('xxyy', '^(x*?){1}(.*)$')
+SELECT regexp_match('abc', '(a|ab)(c|bc)'), regexp_match('abb', '((a?)(ab)?)(b*)'), regexp_match('aab', '^a*(?:ab)?(b?)$')
+SELECT regexp_match('ab', '(?:(a)|(b))*'), regexp_match('aaa', '(a*)+'), regexp_match('b', '(a*)*')
+SELECT regexp_match('b', '(a*?)*'), regexp_match('a,b,c,', '^(.*?,)*$'), regexp_match('aaab', '^(a{1,2}){0,2}(.*)$')
+SELECT regexp_match('😀é😀', '(.)(?=é)(.+?)(?<=é)(.)')

@@ -8,7 +8,6 @@ SELECT jsonb_path_exists('1', '$') -- 0A000
 SELECT 'aa' ~ '(a)\1' -- 0A000
 SELECT to_char(4, 'RN') -- 0A000
 SELECT to_char('NaN'::numeric, '999') -- 0A000
-SELECT to_date('2020-10', 'IYYY-IW') -- 0A000
 SELECT regexp_like('a', 'a', 'b') -- 0A000
 SELECT 'a'::bytea LIKE 'a' -- 0A000
 SELECT gcd(4.0, 6) -- 0A000
@@ -16,6 +15,8 @@ SELECT jsonb_array_elements(from_json => '[1]') -- 0A000
 CREATE TABLE t (r int[]); UPDATE t SET r[2:2] = '{1}' -- 0A000
 SELECT percentile_cont(0.5) WITHIN GROUP (ORDER BY 1) -- 0A000
 SELECT format('%s', VARIADIC ARRAY['a']) -- 0A000
+CREATE TABLE r (a int); SELECT NULL::r -- 0A000
+CREATE TABLE IF NOT EXISTS r (a int); CREATE TABLE whole AS SELECT r FROM r -- 0A000
 
 -- Values have lower limits, which protect the heap and the stack.
 SELECT length(repeat('0123456789', 1700000)) -- 54000
@@ -25,16 +26,13 @@ SELECT jsonb_typeof((repeat('[', 201) || repeat(']', 201))::jsonb) -- 54001
 -- Transcendental functions come from StrictMath, which gives the same last digit on every node.
 SELECT cbrt(27.0::float8 * 125) -- [[15]]
 
--- The whole match is the longest, but its groups prefer the first alternative.
-SELECT regexp_match('abc', '(a|ab)(c|bc)') -- [[{a,bc}]]
-
 -- json accepts only what jsonb accepts.
 SELECT '"\u0000"'::json -- 22P05
 
 -- Rare spellings of dates, zones and intervals are not read.
-SELECT 'J2451187'::date -- 22007
-SELECT '2020-01-01 00:00 ACST'::timestamptz -- 22007
-SELECT 'P0001-02-03T04:05:06'::interval -- 22007
+SELECT 'y2001m02d04'::date -- 22007
+SELECT '2020-01-01 00:00 ABC3DEF'::timestamptz -- 22007
+SELECT 'P1e2D'::interval -- 22007
 
 -- An infinite timestamp has no time of day. PostgreSQL gives NULL.
 SELECT 'infinity'::timestamp::time -- 22008
@@ -58,7 +56,7 @@ SELECT quote_literal('a'::"char") -- [['a']]
 SELECT to_json('a') -- 42804
 
 -- Corners that no known client uses.
-SELECT 65::"char" -- 42846
+SELECT '\303'::"char" > 'a'::"char" -- [[f]]
 SELECT '1 '::regtype -- 42704
 SELECT format_type(1186, 5) -- 22023
 SELECT to_char(1, '.') -- [[ ]]

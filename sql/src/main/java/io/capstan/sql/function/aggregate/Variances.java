@@ -40,8 +40,9 @@ final class Variances {
     private static final class ExactVariance implements AggregateState {
         private final Variant variant;
         private long count;
-        private Number sum = BigDecimal.ZERO;
-        private Number squares = BigDecimal.ZERO;
+        private BigDecimal sum = BigDecimal.ZERO;
+        private BigDecimal squares = BigDecimal.ZERO;
+        private boolean finite = true;
 
         ExactVariance(Variant variant) {
             this.variant = variant;
@@ -49,24 +50,27 @@ final class Variances {
 
         @Override
         public void add(Arguments row) {
-            Number x = Numerics.of(row.number(0));
             count++;
-            sum = Numerics.add(sum, x);
-            squares = Numerics.add(squares, Numerics.multiply(x, x));
+            if (Numerics.of(row.number(0)) instanceof BigDecimal x) {
+                sum = sum.add(x);
+                squares = squares.add(x.multiply(x));
+            } else {
+                finite = false;
+            }
         }
 
         @Override
         public @Nullable Object result() {
             if (count <= variant.lostDegrees) return null;
-            Number n = Numerics.of(count);
-            Number spread =
-                    Numerics.subtract(Numerics.multiply(n, squares), Numerics.multiply(sum, sum));
-            if (Numerics.signum(spread) <= 0) return BigDecimal.ZERO;
+            if (!finite) return Double.NaN;
+            BigDecimal n = BigDecimal.valueOf(count);
+            BigDecimal spread = n.multiply(squares).subtract(sum.multiply(sum));
+            if (spread.signum() <= 0) return BigDecimal.ZERO;
             Number variance =
                     Numerics.divide(
-                            spread, Numerics.multiply(n, Numerics.of(count - variant.lostDegrees)));
-            return variant.takesRoot && variance instanceof BigDecimal finite
-                    ? Powers.sqrt(finite, finite.scale())
+                            spread, n.multiply(BigDecimal.valueOf(count - variant.lostDegrees)));
+            return variant.takesRoot && variance instanceof BigDecimal square
+                    ? Powers.sqrt(square, square.scale())
                     : variance;
         }
 

@@ -32,10 +32,10 @@ public final class DateTimeFunctions {
         Truncation.register(registry);
         registry.scalar(
                 "timezone(text, timestamptz) timestamp",
-                a -> DateTimes.toLocal(a.int8(1), TimeZones.named(a.text(0))));
+                a -> DateTimes.toLocal(a.int8(1), TimeZones.forInstant(a.text(0), a.int8(1))));
         registry.scalar(
                 "timezone(text, timestamp) timestamptz",
-                a -> DateTimes.toInstant(a.int8(1), TimeZones.named(a.text(0))));
+                a -> DateTimes.toInstant(a.int8(1), TimeZones.forLocal(a.text(0), a.int8(1))));
         registry.scalar(
                 "timezone(interval, timestamptz) timestamp",
                 a -> DateTimes.plusMicros(a.int8(1), offsetMicros(a)));
@@ -171,8 +171,9 @@ public final class DateTimeFunctions {
                     SqlType.TIMESTAMPTZ,
                     DateTimeText.timestamp(makeTimestamp(a), null) + " " + zone,
                     a.context());
+        long local = makeTimestamp(a);
         return DateTimes.toInstant(
-                makeTimestamp(a), a.has(6) ? TimeZones.named(zone) : a.context().timeZone());
+                local, a.has(6) ? TimeZones.forLocal(zone, local) : a.context().timeZone());
     }
 
     private static Interval makeInterval(Arguments a) {

@@ -5,6 +5,7 @@ import static java.time.ZoneOffset.UTC;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.function.Arguments;
+import io.capstan.sql.function.FunctionBody;
 import io.capstan.sql.function.FunctionRegistry;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TypeContext;
@@ -41,15 +42,21 @@ public final class DateTimeOperators {
         registry.scalar("-(interval) interval", a -> a.interval(0).negate());
         registry.commutative("*(interval, float8) interval", a -> a.interval(0).times(a.float8(1)));
         registry.scalar("/(interval, float8) interval", a -> a.interval(0).dividedBy(a.float8(1)));
-        FunctionRegistry periods =
-                registry.stable().acceptingNulls().forTypes("time", "timestamp", "timestamptz");
+        FunctionRegistry periods = registry.acceptingNulls();
+        FunctionBody.Scalar overlaps = a -> overlap(period(a, 0), period(a, 2));
         for (String ends :
                 List.of(
                         "T, T, T, T",
                         "T, interval, T, T",
                         "T, T, T, interval",
-                        "T, interval, T, interval"))
-            periods.scalar("overlaps(" + ends + ") bool", a -> overlap(period(a, 0), period(a, 2)));
+                        "T, interval, T, interval")) {
+            String signature = "overlaps(" + ends + ") bool";
+            periods.forTypes("time", "timestamp").scalar(signature, overlaps);
+            // Adding days to an instant depends on the time zone.
+            (ends.contains("interval") ? periods.stable() : periods)
+                    .forTypes("timestamptz")
+                    .scalar(signature, overlaps);
+        }
     }
 
     private static void registerShift(FunctionRegistry registry, SqlType type, SqlType result) {

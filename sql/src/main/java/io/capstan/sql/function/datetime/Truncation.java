@@ -26,7 +26,7 @@ final class Truncation {
                                 truncate(
                                         a,
                                         a.has(2)
-                                                ? TimeZones.named(a.text(2))
+                                                ? TimeZones.forInstant(a.text(2), a.int8(1))
                                                 : a.context().timeZone()));
         registry.scalar("date_trunc(text, interval) interval", Truncation::truncateInterval);
         registry.forTypes("timestamp", "timestamptz")

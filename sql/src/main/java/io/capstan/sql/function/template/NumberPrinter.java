@@ -2,9 +2,11 @@ package io.capstan.sql.function.template;
 
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.type.number.Floats;
 import io.capstan.sql.type.number.Numerics;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -21,18 +23,25 @@ final class NumberPrinter {
     private int printed;
     private boolean started;
 
-    NumberPrinter(String template, Number value) {
-        parts = TemplatePart.ofNumber(template);
+    NumberPrinter(String template, Number number, boolean isFloat) {
+        List<TemplatePart> written = TemplatePart.ofNumber(template);
+        parts = isFloat ? withinPrecision(written, number) : written;
         fields = parts.stream().map(part -> part.field().equals("D") ? "." : part.field()).toList();
         blank = fields.contains("FM") ? "" : " ";
         String places = places(fields);
         int point = places.indexOf('.');
         if (point != places.lastIndexOf('.'))
             throw new SqlException(SqlState.SYNTAX_ERROR, "multiple decimal points");
+        int scale = point < 0 ? 0 : places.length() - point - 1;
+        // A float is rounded from its exact binary value, and keeps its sign if that gives zero.
+        boolean binary = isFloat && Double.isFinite(number.doubleValue());
         Number rounded =
-                Numerics.round(
-                        value, point < 0 ? 0 : places.length() - point - 1, RoundingMode.HALF_UP);
-        negative = Numerics.signum(rounded) < 0;
+                binary
+                        ? new BigDecimal(number.doubleValue())
+                                .setScale(scale, RoundingMode.HALF_EVEN)
+                        : Numerics.round(Numerics.of(number), scale, RoundingMode.HALF_UP);
+        negative =
+                binary ? Math.copySign(1, number.doubleValue()) < 0 : Numerics.signum(rounded) < 0;
         digits =
                 rounded instanceof BigDecimal finite
                         ? layOut(finite.abs(), places)
@@ -56,6 +65,27 @@ final class NumberPrinter {
         return out.toString();
     }
 
+    /// Leaves out the places after the point for which a float has no reliable digits. As in
+    /// PostgreSQL, the text ends at the first of them that would have been printed.
+    private static List<TemplatePart> withinPrecision(List<TemplatePart> parts, Number number) {
+
+        int left =
+                (number instanceof Float ? Floats.FLOAT_DIGITS : Floats.DOUBLE_DIGITS)
+                        - (Double.isFinite(number.doubleValue())
+                                ? new BigDecimal(Math.rint(number.doubleValue())).precision()
+                                : "Infinity".length());
+        List<TemplatePart> kept = new ArrayList<>();
+        boolean afterPoint = false;
+        boolean fillMode = parts.stream().anyMatch(part -> part.field().equals("FM"));
+        for (TemplatePart part : parts) {
+            boolean isDigit = part.field().equals("9") || part.field().equals("0");
+            if (!afterPoint || !isDigit || left-- > 0) kept.add(part);
+            else if (!fillMode || part.field().equals("0")) break;
+            afterPoint |= part.field().equals(".") || part.field().equals("D");
+        }
+        return kept;
+    }
+
     private String layOut(BigDecimal size, String places) {
         String plain = size.toPlainString() + (places.endsWith(".") ? "." : "");
         if (plain.length() > places.length()) return overflow(places);
@@ -75,7 +105,7 @@ final class NumberPrinter {
         char digit = digits.charAt(printed++);
         if (digit != ' ' && !started) out.append(signBefore());
         started |= digit != ' ';
-        boolean endsWithPoint = digit == '.' && printed == digits.length();
+        boolean endsWithPoint = digit == '.' && printed == digits.length() && !digits.contains("#");
         if (!endsWithPoint) out.append(digit == ' ' ? blank : String.valueOf(digit));
         if (printed == digits.length()) out.append(signAfter());
     }

@@ -2,7 +2,6 @@ package io.capstan.sql.function.template;
 
 import io.capstan.sql.function.Arguments;
 import io.capstan.sql.function.FunctionRegistry;
-import io.capstan.sql.type.number.Numerics;
 import io.capstan.sql.type.time.DateTimes;
 import java.time.ZoneId;
 import org.jspecify.annotations.Nullable;
@@ -13,10 +12,14 @@ public final class TemplateFunctions {
 
     public static void register(FunctionRegistry registry) {
         FunctionRegistry stable = registry.stable();
-        stable.forTypes("int4", "int8", "numeric", "float4", "float8")
+        stable.forTypes("int4", "int8", "numeric")
                 .scalar(
                         "to_char(T, text) text",
-                        a -> new NumberPrinter(a.text(1), Numerics.of(a.number(0))).print());
+                        a -> new NumberPrinter(a.text(1), a.number(0), false).print());
+        stable.forTypes("float4", "float8")
+                .scalar(
+                        "to_char(T, text) text",
+                        a -> new NumberPrinter(a.text(1), a.number(0), true).print());
         stable.scalar("to_char(timestamp, text) text", a -> printTimestamp(a, null));
         stable.scalar(
                 "to_char(timestamptz, text) text", a -> printTimestamp(a, a.context().timeZone()));

@@ -14,9 +14,9 @@ import java.util.regex.Pattern;
 /// to zero is an error.
 public final class Floats {
     /// The decimal digits that always survive a round trip through the type.
-    static final int FLOAT_DIGITS = 6;
+    public static final int FLOAT_DIGITS = 6;
 
-    static final int DOUBLE_DIGITS = 15;
+    public static final int DOUBLE_DIGITS = 15;
 
     static final Pattern DECIMAL =
             Pattern.compile("[+-]?(\\d++\\.?\\d*+|\\.\\d++)(?:[eE][+-]?\\d++)?");

@@ -13,22 +13,33 @@ import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
+import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Reads a date, a time and a zone from one text, in any order: ISO 8601, `1/8/1999` (month first),
-/// `Jan 8, 1999 4:05 pm PST`, and words such as `today`. Each type takes the parts that it needs.
+/// `Jan 8, 1999 4:05 pm PST`, `1999.008` (day of the year), `J2451187` (Julian day), and words such
+/// as `today`. Each type takes the parts that it needs.
 public final class DateTimeParser {
     private static final int MAX_LENGTH = 128;
     private static final int MAX_OFFSET_HOURS = 15;
     private static final Pattern TOKEN =
             Pattern.compile(
-                    "[\\s,]*+(?:"
-                            + "(?<date>\\d++(?<mark>[-/.])(?:\\d++|[a-z]++)\\k<mark>\\d++|[a-z]++-\\d++-\\d++)"
-                            + "|t?(?<hour>\\d++):(?<minute>\\d++)(?::(?<second>\\d++(?:\\.\\d*+)?))?|t?(?<number>\\d++)|(?<offset>[+-]"
-                            + " ?\\d[\\d:]*+)|(?<word>-?[a-z]++(?:[/+\\-][\\w/+\\-:]++)?))");
+                    "[\\s,;_\"'()\\[\\]{}]*+(?:"
+                            + String.join(
+                                    "|",
+                                    "(?<date>(?:\\d++(?<mark>[-/.])(?:\\d++|[a-z]++)\\k<mark>\\d++"
+                                            + "|[a-z]++(?<monthMark>[-/.])\\d++\\k<monthMark>\\d++"
+                                            + "|\\d{4}[-/]\\d{3}(?!\\d))):?",
+                                    "(?:t ?)?(?<hour>\\d++):(?<minute>\\d*+)(?::(?<second>\\d*+))?(?<secondFraction>\\.\\d*+)?",
+                                    "(?<prefix>t|j|jd|julian)? ?(?<number>\\d++)(?<fraction>\\.\\d++)?",
+                                    "(?<offset>[+-] ?\\d[\\d:]*+)",
+                                    "(?<word>[a-z]{3}\\d[a-z]dt|(?:gmt|utc)\\d++|-?[a-z]++(?:[/+\\-][\\w/+\\-:]++)?)",
+                                    "$")
+                            + ")");
 
     private final String text;
     private final String typeName;
@@ -39,7 +50,7 @@ public final class DateTimeParser {
     private boolean beforeChrist;
     private @Nullable Long namedDate;
     private @Nullable Long time;
-    private @Nullable ZoneId zone;
+    private @Nullable LongFunction<ZoneId> zoneForLocal;
 
     public DateTimeParser(
             String text, String typeName, ZoneId sessionZone, LongSupplier nowUnixMicros) {
@@ -58,6 +69,7 @@ public final class DateTimeParser {
 
     public long date() {
         if (namedDate != null && dateNumbers.isEmpty()) return namedDate;
+        if (namedDate == null && hasDayOfYear()) return dayOfYear();
         if (namedMonth == 0 && startsWithImpossibleMonth()) throw overflow();
         if (namedDate != null || dateNumbers.size() != (namedMonth == 0 ? 3 : 2)) throw invalid();
         var numbers = new ArrayList<>(dateNumbers);
@@ -86,7 +98,28 @@ public final class DateTimeParser {
     }
 
     public long instant() {
-        return DateTimes.toInstant(timestamp(), zone == null ? sessionZone : zone);
+        long local = timestamp();
+        return DateTimes.toInstant(
+                local, zoneForLocal == null ? sessionZone : zoneForLocal.apply(local));
+    }
+
+    private boolean hasDayOfYear() {
+        return namedMonth == 0
+                && dateNumbers.size() == 2
+                && dateNumbers.getFirst().length() > 2
+                && dateNumbers.getLast().length() == 3;
+    }
+
+    private long dayOfYear() {
+        int day = integer(dateNumbers.getLast());
+        if (day < 1 || day > 366) throw invalid();
+        return DateTimes.checkDate(DateTimes.date(year(dateNumbers.getFirst()), 1, 1) + day - 1);
+    }
+
+    private boolean hasDate() {
+        return namedDate != null
+                || hasDayOfYear()
+                || dateNumbers.size() == (namedMonth == 0 ? 3 : 2);
     }
 
     private boolean startsWithImpossibleMonth() {
@@ -97,11 +130,31 @@ public final class DateTimeParser {
 
     private void read(Matcher token) {
         if (token.group("date") != null) readDate(token.group("date"));
-        else if (token.group("hour") != null)
-            setTime(token.group("hour"), token.group("minute"), token.group("second"));
-        else if (token.group("number") != null) readNumber(token.group("number"));
-        else if (token.group("offset") != null) readOffset(token.group("offset"));
-        else readWord(token.group("word"));
+        else if (token.group("hour") != null) readTime(token);
+        else if (token.group("number") != null) {
+            String fraction = Objects.requireNonNullElse(token.group("fraction"), "");
+            if (Objects.toString(token.group("prefix")).startsWith("j"))
+                readJulianDay(token.group("number"), fraction);
+            else readNumber(token.group("number"), fraction);
+        } else if (token.group("offset") != null) readOffset(token.group("offset"));
+        else if (token.group("word") != null) readWord(token.group("word"));
+    }
+
+    /// Two numbers are hours and minutes, but with a fraction they are minutes and seconds.
+    private void readTime(Matcher token) {
+        String minute = "0" + token.group("minute");
+        String fraction = Objects.requireNonNullElse(token.group("secondFraction"), "");
+        if (token.group("second") != null)
+            setTime(token.group("hour"), minute, "0" + token.group("second") + fraction);
+        else if (fraction.isEmpty()) setTime(token.group("hour"), minute, "0");
+        else setTime("0", token.group("hour"), minute + fraction);
+    }
+
+    private void readJulianDay(String digits, String fraction) {
+        if (hasDate()) throw invalid();
+        namedDate = DateTimes.checkDate(DateTimes.FIRST_DATE + integer(digits));
+        if (!fraction.isEmpty())
+            time = (long) (Double.parseDouble(fraction) * DateTimes.DAY_MICROS);
     }
 
     private void readDate(String date) {
@@ -112,14 +165,17 @@ public final class DateTimeParser {
     }
 
     /// Digits without separators are a time, a whole date or one part of a date.
-    private void readNumber(String digits) {
+    private void readNumber(String digits, String fraction) {
         int length = digits.length();
-        if ((dateNumbers.size() == 3 || typeName.equals("time")) && (length == 4 || length == 6))
+        if ((hasDate() || typeName.equals("time")) && (length == 4 || length == 6))
             setTime(
                     digits.substring(0, 2),
                     digits.substring(2, 4),
-                    length == 6 ? digits.substring(4) : null);
-        else if (dateNumbers.isEmpty() && length == 6)
+                    "0" + digits.substring(4) + fraction);
+        else if (!fraction.isEmpty()) {
+            dateNumbers.addAll(List.of(digits, fraction.substring(1)));
+            if (!hasDayOfYear()) throw invalid();
+        } else if (dateNumbers.isEmpty() && length == 6)
             dateNumbers.addAll(
                     List.of(digits.substring(2, 4), digits.substring(4), digits.substring(0, 2)));
         else if (dateNumbers.isEmpty() && length > 6)
@@ -136,8 +192,8 @@ public final class DateTimeParser {
         String[] parts = (digits + ":0:0").split(":", -1);
         boolean compact = !digits.contains(":") && digits.length() > 2;
         int hours = compact ? integer(digits) / 100 : integer(parts[0]);
-        int minutes = compact ? integer(digits) % 100 : integer(parts[1]);
-        int seconds = integer(parts[2]);
+        int minutes = compact ? integer(digits) % 100 : integer("0" + parts[1]);
+        int seconds = integer("0" + parts[2]);
         if (hours > MAX_OFFSET_HOURS || minutes > 59 || seconds > 59)
             throw new SqlException(
                     SqlState.INVALID_TIME_ZONE_DISPLACEMENT_VALUE,
@@ -161,14 +217,14 @@ public final class DateTimeParser {
             case "am" -> setHalfOfDay(0);
             case "pm" -> setHalfOfDay(12 * HOUR_MICROS);
             case "bc" -> beforeChrist = true;
-            case "ad", "at", "on" -> {}
+            case "dst" -> addSummerTime();
+            case "ad", "at", "on", "weds" -> {}
             default -> {
                 if (readMonth(word) || CalendarNames.numberOf(word, CalendarNames.WEEKDAYS) != 0)
                     return;
-                setZone(
-                        word.contains("/")
-                                ? TimeZones.named(word)
-                                : TimeZones.find(word).orElseThrow(this::invalid));
+                if (word.contains("/")) setZone(TimeZones.named(word));
+                else if (TimeZones.find(word).isEmpty()) throw invalid();
+                else setZoneForLocal(local -> TimeZones.forLocal(word, local));
             }
         }
     }
@@ -179,9 +235,9 @@ public final class DateTimeParser {
         return namedMonth != 0;
     }
 
-    private void setTime(String hour, String minute, @Nullable String second) {
+    private void setTime(String hour, String minute, String second) {
         if (time != null) throw invalid();
-        double seconds = second == null ? 0 : Double.parseDouble(second);
+        double seconds = Double.parseDouble(second);
         if (integer(minute) > 59 || seconds >= 61) throw overflow();
         time =
                 integer(hour) * HOUR_MICROS
@@ -203,9 +259,20 @@ public final class DateTimeParser {
         setZone(ZoneOffset.ofTotalSeconds(DateTimes.offsetSeconds(instant, seenFrom)));
     }
 
-    private void setZone(ZoneId found) {
-        if (zone != null) throw invalid();
-        zone = found;
+    private void addSummerTime() {
+        if (zoneForLocal == null
+                || !(zoneForLocal.apply(0) instanceof ZoneOffset standard)
+                || standard.getTotalSeconds() > MAX_OFFSET_HOURS * 3600) throw invalid();
+        zoneForLocal = _ -> ZoneOffset.ofTotalSeconds(standard.getTotalSeconds() + 3600);
+    }
+
+    private void setZone(ZoneId zone) {
+        setZoneForLocal(_ -> zone);
+    }
+
+    private void setZoneForLocal(LongFunction<ZoneId> found) {
+        if (zoneForLocal != null) throw invalid();
+        zoneForLocal = found;
     }
 
     private long now() {

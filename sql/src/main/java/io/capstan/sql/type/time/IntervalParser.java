@@ -4,6 +4,7 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
@@ -12,11 +13,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Reads intervals in the forms `1 year 2.5 days 03:04:05 ago`, `1-2 3 4:05` and `P1Y2M3DT4H`.
+/// Reads intervals in the forms `1 year 2.5 days 03:04:05 ago`, `1-2 3 4:05`, `P1Y2M3DT4H` and
+/// `P0001-02-03T04:00:00`.
 public final class IntervalParser {
     private static final int MAX_LENGTH = 256;
     private static final String NUMBER = "(?:\\d++\\.?\\d*+|\\.\\d++)";
     private static final Pattern ISO_PART = Pattern.compile("(-?" + NUMBER + ")([YMWDHS])");
+    private static final Pattern POSITIONAL_DATE = positional(4, "-");
+    private static final Pattern POSITIONAL_TIME = positional(2, ":");
     private static final Pattern PART =
             Pattern.compile(
                     "[\\s,@]*+(?<sign>[+-]?)\\s*+(?:"
@@ -29,7 +33,9 @@ public final class IntervalParser {
                             + "|(?<amount>"
                             + NUMBER
                             + ")\\s*+(?<unit>[a-z]*+))");
-    private static final Pattern TIME_FOLLOWS = Pattern.compile("[+-]?\\d++:");
+    private static final Pattern TIME_FOLLOWS = Pattern.compile("[+-]?\\d++(?::|[.\\d]*+\\s*+h)");
+
+    private static final Pattern AGO = Pattern.compile("(?<=\\s)ago(?![a-z])");
 
     private final String text;
     private final IntervalFields fields;
@@ -53,7 +59,25 @@ public final class IntervalParser {
         }
     }
 
+    /// Three numbers of fixed width, or up to three with separators.
+    private static Pattern positional(int firstWidth, String separator) {
+        String number = "(-?" + NUMBER + ")";
+        return Pattern.compile(
+                "(\\d{"
+                        + firstWidth
+                        + "})(\\d\\d)(\\d\\d)|"
+                        + number
+                        + "(?:"
+                        + separator
+                        + number
+                        + "(?:"
+                        + separator
+                        + number
+                        + ")?)?");
+    }
+
     private Interval iso() {
+        if (text.equals("PT")) return new Interval(0, 0, 0);
         int time = text.indexOf('T');
         isoParts(text.substring(1, time < 0 ? text.length() : time), false);
         if (time >= 0) isoParts(text.substring(time + 1), true);
@@ -61,6 +85,18 @@ public final class IntervalParser {
     }
 
     private void isoParts(String parts, boolean ofTime) {
+        Matcher positional = (ofTime ? POSITIONAL_TIME : POSITIONAL_DATE).matcher(parts);
+        if (positional.matches()) {
+            List<CalendarUnit> units =
+                    ofTime
+                            ? List.of(CalendarUnit.HOUR, CalendarUnit.MINUTE, CalendarUnit.SECOND)
+                            : List.of(CalendarUnit.YEAR, CalendarUnit.MONTH, CalendarUnit.DAY);
+            for (int group = 1; group <= positional.groupCount(); group++) {
+                if (positional.group(group) != null)
+                    add(positional.group(group), units.get((group - 1) % 3));
+            }
+            return;
+        }
         forEach(
                 ISO_PART,
                 parts,
@@ -76,8 +112,8 @@ public final class IntervalParser {
 
     private Interval traditional() {
         String words = text.strip().toLowerCase(Locale.ROOT);
-        boolean ago = words.endsWith(" ago");
-        String parts = ago ? words.substring(0, words.lastIndexOf(' ')).strip() : words;
+        String parts = AGO.matcher(words).replaceFirst("").strip();
+        boolean ago = !parts.equals(words);
         forEach(PART, parts, part -> addPart(part, parts.substring(part.end())));
         return ago ? result().negate() : result();
     }

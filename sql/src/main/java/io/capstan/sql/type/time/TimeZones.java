@@ -6,7 +6,6 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -38,8 +37,24 @@ public final class TimeZones {
                         "invalid value for parameter \"TimeZone\": \"" + setting + "\""));
     }
 
-    /// Reads the zone of `AT TIME ZONE` or of a literal.
-    public static ZoneId named(String name) {
+    /// Reads the zone of `AT TIME ZONE` or of a literal, to convert this instant. `MSK` is Moscow's
+    /// time without its summer time, for which the JDK has no zone.
+    public static ZoneId forInstant(String name, long instant) {
+        ZoneId zone = named(name);
+        if (!name.equalsIgnoreCase("msk") || !DateTimes.isFinite(instant)) return zone;
+        int seconds =
+                zone.getRules().getStandardOffset(DateTimes.javaInstant(instant)).getTotalSeconds();
+        return ZoneOffset.ofHours(seconds == 4 * 3600 ? 4 : 3);
+    }
+
+    /// Like [#forInstant], to convert a local time.
+    public static ZoneId forLocal(String name, long local) {
+        return name.equalsIgnoreCase("msk")
+                ? forInstant(name, DateTimes.toInstant(local, named(name)))
+                : named(name);
+    }
+
+    static ZoneId named(String name) {
         return find(name)
                 .orElseThrow(() ->
                         new SqlException(
@@ -48,7 +63,7 @@ public final class TimeZones {
     }
 
     static Optional<ZoneId> find(String name) {
-        return abbreviation(name).or(() -> region(name)).or(() -> posix(name));
+        return ZoneAbbreviations.find(name).or(() -> region(name)).or(() -> posix(name));
     }
 
     private static Optional<ZoneId> region(String name) {
@@ -67,33 +82,6 @@ public final class TimeZones {
                                     ? 0
                                     : Integer.parseInt(matcher.group(group)));
         return fixed(matcher.group(1).equals("-") ? seconds : -seconds);
-    }
-
-    private static Optional<ZoneId> abbreviation(String name) {
-        return switch (name.toLowerCase(Locale.ROOT)) {
-            case "hst" -> hours(-10);
-            case "akst" -> hours(-9);
-            case "pst", "akdt" -> hours(-8);
-            case "mst", "pdt" -> hours(-7);
-            case "cst", "mdt" -> hours(-6);
-            case "est", "cdt" -> hours(-5);
-            case "ast", "edt" -> hours(-4);
-            case "z", "zulu", "ut", "utc", "gmt", "wet" -> hours(0);
-            case "cet", "met", "bst" -> hours(1);
-            case "cest", "eet", "sast" -> hours(2);
-            case "eest", "eat" -> hours(3);
-            case "hkt", "awst" -> hours(8);
-            case "jst", "kst" -> hours(9);
-            case "aest" -> hours(10);
-            case "aedt" -> hours(11);
-            case "nzst" -> hours(12);
-            case "nzdt" -> hours(13);
-            default -> Optional.empty();
-        };
-    }
-
-    private static Optional<ZoneId> hours(int hours) {
-        return fixed(hours * 3600);
     }
 
     private static Optional<ZoneId> fixed(int seconds) {
