@@ -100,6 +100,11 @@ abstract class SqlAccessCases {
                 "vacuum",
                 "create role other",
                 "grant select on hidden to shop",
+                "alter role dba set jit = on",
+                "alter role all set jit = on",
+                "alter database capstan set jit = on",
+                "select pg_terminate_backend(pid) from pg_stat_activity where usename = 'dba'",
+                "select pg_cancel_backend(pid) from pg_stat_activity where usename = 'dba'",
                 "alter role shop superuser",
                 "alter role dba password 'mine'"
             })
@@ -123,6 +128,29 @@ abstract class SqlAccessCases {
                                         + " pg_roles where rolname = user"))
                 .isEqualTo("(t,f,f)");
         cluster.awaitAudit("started: DROP TABLE capstan/own/things");
+    }
+
+    @Test
+    void usersSeeAndEndOnlyTheirOwnSessions() throws SQLException {
+        assertThat(run(app, "show is_superuser")).isEqualTo("off");
+        assertThat(run(app, "select max(query) from pg_stat_activity where usename = 'dba'"))
+                .isEqualTo("<insufficient privilege>");
+        try (Connection other = connect("shop", "first")) {
+            String pid = run(other, "select pg_backend_pid()");
+            assertThat(run(app, "select query from pg_stat_activity where pid = " + pid))
+                    .isEqualTo("select pg_backend_pid()");
+            assertThat(run(app, "select pg_terminate_backend(" + pid + ")")).isEqualTo("t");
+            cluster.awaitAudit("done: terminate session " + pid);
+        }
+    }
+
+    @Test
+    void aDroppedRoleTakesItsSettingsWithIt() throws SQLException {
+        String count = "select count(*) from pg_db_role_setting";
+        run(admin, "create role tuned; alter role tuned in database capstan set jit = on");
+        assertThat(run(admin, count)).isEqualTo("1");
+        run(admin, "drop role tuned");
+        assertThat(run(admin, count)).isEqualTo("0");
     }
 
     @Test

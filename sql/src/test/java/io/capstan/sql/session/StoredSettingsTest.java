@@ -15,6 +15,25 @@ class StoredSettingsTest {
             order by 1, 2
             """;
 
+    private static final class Clock implements Environment {
+        private long micros = 1;
+
+        @Override
+        public long unixMicros() {
+            return micros;
+        }
+
+        @Override
+        public long randomLong() {
+            return micros++;
+        }
+
+        @Override
+        public void sleep(long millis) {
+            micros += millis * 1000;
+        }
+    }
+
     private final TestDatabase db = new TestDatabase();
 
     private String inNewSession(String setting) {
@@ -110,6 +129,23 @@ class StoredSettingsTest {
         db.execute("drop database shop");
         db.execute("create database shop");
         assertThat(db.rows(LISTING)).isEmpty();
+    }
+
+    @Test
+    void aSessionThatCouldNotReadThemWarnsAndTriesAgain() {
+        var clock = new Clock();
+        var early = new TestDatabase(clock);
+        early.execute("alter database capstan set jit = on; alter role all set work_mem = 100");
+        early.execute("alter database capstan set lock_timeout = 5");
+        early.store().setReplicasAnswer(false);
+        TestDatabase session = early.connect();
+        early.store().setReplicasAnswer(true);
+        assertThat(session.rows("set lock_timeout = 7; show jit")).containsExactly("off");
+        assertThat(session.notices()).hasSize(2);
+        clock.sleep(30_000);
+        assertThat(session.rows("show jit")).containsExactly("on");
+        assertThat(session.rows("show lock_timeout")).containsExactly("7ms");
+        assertThat(session.rows("reset all; show lock_timeout")).containsExactly("5ms");
     }
 
     @Test

@@ -38,6 +38,7 @@ public final class MemoryKvDatabase implements KvDatabase {
     private final Map<String, Content> keyspaces = new TreeMap<>();
     private final Map<String, TablePolicy> policies = new TreeMap<>();
     private final Deque<Runnable> beforeCommits = new ArrayDeque<>();
+    private volatile boolean replicasAnswer = true;
     long time;
     long roundTrips;
     int maxRows = KvTransaction.MAX_ROWS;
@@ -109,8 +110,14 @@ public final class MemoryKvDatabase implements KvDatabase {
         return read(new Address(keyspace, key), time).value();
     }
 
+    /// Affects only [#getNewestAtHand].
+    public void setReplicasAnswer(boolean answer) {
+        replicasAnswer = answer;
+    }
+
     @Override
     public @Nullable Bytes getNewestAtHand(String keyspace, Bytes key) {
+        if (!replicasAnswer) throw new KvException(KvException.Kind.UNAVAILABLE, "no replica");
         return get(keyspace, key, null);
     }
 
