@@ -39,6 +39,7 @@ abstract class SqlAccessCases {
                 create table inbox (id serial primary key);
                 create schema own; create schema spare;
                 create table own.base (id int primary key);
+                create table outside (base int references own.base);
                 create view report as select * from own.base\
                 """);
         run(
@@ -79,6 +80,10 @@ abstract class SqlAccessCases {
                 "delete from inbox where id = 1",
                 "select nextval('shown_id_seq')",
                 "select * from hidden_id_seq",
+                "select pg_sequence_last_value('hidden_id_seq')",
+                "alter index hidden_pkey set (fillfactor = 50)",
+                "alter table shown disable trigger all",
+                "alter table own.base disable trigger all",
                 "truncate shown",
                 "drop table shown",
                 "create index on shown (note)",
@@ -110,6 +115,14 @@ abstract class SqlAccessCases {
             })
     void whatNoGrantIncludesIsRefused(String sql) {
         assertFails("42501", () -> run(app, sql));
+    }
+
+    @Test
+    void theCatalogHidesTheValueOfAHiddenSequence() throws SQLException {
+        String value = "select count(last_value) from pg_sequences where sequencename ^@ 'hidden'";
+        run(admin, "select nextval('hidden_id_seq')");
+        assertThat(run(admin, value)).isEqualTo("1");
+        assertThat(run(app, value)).isEqualTo("0");
     }
 
     @Test

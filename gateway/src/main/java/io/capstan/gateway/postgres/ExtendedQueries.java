@@ -13,7 +13,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Handles the messages that take a statement through its steps one by one: Parse, Bind, Describe,
-/// Execute and Close.
+/// Execute and Close. Where they name a portal, they also find a cursor that DECLARE has made.
 final class ExtendedQueries {
     private final ClientConnection connection;
     private final SqlSession session;
@@ -63,6 +63,7 @@ final class ExtendedQueries {
             statement
                     .columns()
                     .ifPresent(columns -> formats.checkCount(columns.size(), "result columns"));
+        if (session.declaredCursor(name).isPresent()) throw Portals.duplicate(name);
         portals.makeRoom(name, body.length());
         portals.add(
                 name,
@@ -100,8 +101,7 @@ final class ExtendedQueries {
     void describe(MessageBody body, boolean unnamedExecuteFollows) {
         Target target = Target.read(body);
         if (target.isPortal()) {
-            portals.get(target.name())
-                    .describe(unnamedExecuteFollows && target.name().isEmpty(), out);
+            portal(target.name()).describe(unnamedExecuteFollows && target.name().isEmpty(), out);
             return;
         }
         PreparedStatement statement = statements.get(target.name());
@@ -116,9 +116,18 @@ final class ExtendedQueries {
         String name = body.text();
         int maxRows = body.i32();
         body.expectEnd();
-        portals.get(name)
+        portal(name)
                 .execute(maxRows, syncFollows, session, out)
+                .map(tag -> portals.contains(name) ? tag : tag.replace("FETCH", "SELECT"))
                 .ifPresentOrElse(this::complete, out::portalSuspended);
+    }
+
+    /// The session keeps the position of a declared cursor, so each message gets a new portal.
+    private OpenPortal portal(String name) {
+        if (portals.contains(name)) return portals.get(name);
+        PreparedStatement fetch =
+                session.declaredCursor(name).orElseThrow(() -> Portals.undefined(name));
+        return new OpenPortal(name, fetch, fetch.bind(new Object[0]), FormatCodes.TEXT, 0);
     }
 
     private void complete(String tag) {
@@ -129,8 +138,9 @@ final class ExtendedQueries {
 
     void close(MessageBody body) {
         Target target = Target.read(body);
-        if (target.isPortal()) portals.close(target.name());
-        else statements.close(target.name());
+        if (!target.isPortal()) statements.close(target.name());
+        else if (portals.contains(target.name())) portals.close(target.name());
+        else session.closeCursor(target.name());
         out.closeComplete();
     }
 

@@ -22,9 +22,7 @@ final class Portals {
             close(name);
             return;
         }
-        if (open.containsKey(name))
-            throw new SqlException(
-                    SqlState.DUPLICATE_CURSOR, "cursor \"" + name + "\" already exists");
+        if (contains(name)) throw duplicate(name);
         long totalBytes = sizeBytes + open.values().stream().mapToLong(OpenPortal::sizeBytes).sum();
         if (open.size() >= MAX_PORTALS || totalBytes > MAX_TOTAL_BYTES)
             throw new SqlException(
@@ -41,12 +39,24 @@ final class Portals {
         open.put(name, portal);
     }
 
+    boolean contains(String name) {
+        return open.containsKey(name);
+    }
+
     OpenPortal get(String name) {
         OpenPortal portal = open.get(name);
-        if (portal == null)
-            throw new SqlException(
-                    SqlState.INVALID_CURSOR_NAME, "portal \"" + name + "\" does not exist");
+        if (portal == null) throw undefined(name);
         return portal;
+    }
+
+    static SqlException undefined(String name) {
+        return new SqlException(
+                SqlState.INVALID_CURSOR_NAME, "portal \"" + name + "\" does not exist");
+    }
+
+    static SqlException duplicate(String name) {
+        return new SqlException(
+                SqlState.DUPLICATE_CURSOR, "cursor \"" + name + "\" already exists");
     }
 
     void close(String name) {

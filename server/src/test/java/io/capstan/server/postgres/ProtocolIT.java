@@ -137,6 +137,38 @@ class ProtocolIT {
     }
 
     @Test
+    void aDeclaredCursorIsAPortal() throws IOException {
+        client.query("insert into t values (1), (2), (3), (4); begin");
+        client.query("declare c cursor for select id from t order by 1");
+        assertThat(client.message('D', "Pc\0").execute("c", 1).sync()).isEqualTo("T D:1 s Z:T");
+        assertThat(client.query("fetch c")).contains("D:2 C:FETCH 1");
+        assertThat(client.execute("c", 0).sync()).isEqualTo("D:3 D:4 C:SELECT 2 Z:T");
+        assertThat(client.message('C', "Pc\0").message('D', "Pc\0").sync())
+                .isEqualTo("3 E:34000 Z:E");
+    }
+
+    @Test
+    void aCursorWithHoldIsDescribedAfterItsTransactionAndKeepsItsName() throws IOException {
+        assertThat(client.run("declare c cursor with hold for select 1").sync())
+                .endsWith("C:DECLARE CURSOR Z:I");
+        assertThat(client.message('D', "Pc\0").sync()).isEqualTo("T Z:I");
+        assertThat(client.parse("", "select 2").bind("c", "").sync()).isEqualTo("1 E:42P03 Z:I");
+        assertThat(client.query("fetch c")).contains("D:1");
+    }
+
+    @Test
+    void aPortalDoesNotReturnRowsThatARollbackHasUndone() throws IOException {
+        for (String rollback : new String[] {"rollback to s", "rollback and chain"}) {
+            client.query("begin; savepoint s");
+            client.parse("", "insert into t values (1), (2) returning id").bind("p", "");
+            assertThat(client.execute("p", 1).sync()).isEqualTo("1 2 D:1 s Z:T");
+            client.query("select 1; " + rollback);
+            assertThat(client.execute("p", 1).sync()).isEqualTo("E:34000 Z:E");
+            client.query("rollback");
+        }
+    }
+
+    @Test
     void aPortalSurvivesSyncButNotItsTransaction() throws IOException {
         client.query("insert into t values (1), (2), (3); begin");
         assertThat(

@@ -3,6 +3,7 @@ package io.capstan.sql.api;
 import io.capstan.sql.type.TypeContext;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /// The state of one connection: settings, prepared statements and the current transaction.
 ///
@@ -15,6 +16,14 @@ public interface SqlSession {
     /// The named statements, in a map that the protocol may change. It shares them with `PREPARE`,
     /// `EXECUTE`, `DEALLOCATE` and `DISCARD`.
     Map<String, PreparedStatement> preparedStatements();
+
+    /// If DECLARE has made a cursor of this name: the statement that fetches its unread rows.
+    default Optional<PreparedStatement> declaredCursor(String name) {
+        return Optional.empty();
+    }
+
+    /// Closes the cursor of this name, if DECLARE has made one.
+    default void closeCursor(String name) {}
 
     /// Commits the implicit transaction, if one is open.
     void sync();

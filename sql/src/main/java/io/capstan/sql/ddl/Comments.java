@@ -5,11 +5,13 @@ import io.capstan.sql.relation.Column;
 import io.capstan.sql.schema.Catalog;
 import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.ObjectComment;
+import io.capstan.sql.schema.ObjectProperty;
 import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.syntax.Ddl;
 import io.capstan.sql.syntax.QualifiedName;
 import io.capstan.sql.table.CatalogNamespace;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -55,7 +57,7 @@ record Comments(SchemaEdit edit) {
         replace(oid, 0, comment.text());
     }
 
-    /// Removes the comments on objects that were dropped.
+    /// Removes the comments and properties of objects that were dropped.
     void removeOrphans() {
         Catalog catalog = edit.catalog();
         Set<Integer> parts = new TreeSet<>();
@@ -72,6 +74,18 @@ record Comments(SchemaEdit edit) {
             if (columnDropped || (object == null && !parts.contains(comment.objectOid())))
                 edit.remove(comment.oid());
         }
+        for (ObjectComment property : catalog.properties()) {
+            int owner = property.objectOid();
+            if (catalog.entry(owner).isEmpty() && !parts.contains(owner))
+                edit.remove(property.oid());
+        }
+    }
+
+    /// Replaces the words of a property, which is stored like a comment.
+    void set(ObjectProperty property, int objectOid, List<String> words) {
+        if (property.of(edit.catalog(), objectOid).equals(words)) return;
+        property.entries(edit.catalog(), objectOid).forEach(old -> edit.remove(old.oid()));
+        if (!words.isEmpty()) edit.put(property.entry(edit.newId(), objectOid, words));
     }
 
     private void replace(int objectOid, int column, @Nullable String text) {

@@ -9,6 +9,7 @@ import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.StoredExpression;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.syntax.Option;
 import io.capstan.sql.syntax.TableConstraint;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -77,7 +78,7 @@ record Constraints(SchemaEdit edit, int tableOid) {
         TableDefinition keyed =
                 table.with(
                         new IndexDefinition(
-                                edit.newId(),
+                                newIndexOid(key.options()),
                                 indexName(table, key, List.of(), "pkey"),
                                 IndexDefinition.Kind.PRIMARY_KEY,
                                 edit.newId(),
@@ -93,7 +94,7 @@ record Constraints(SchemaEdit edit, int tableOid) {
     private IndexDefinition uniqueIndex(TableDefinition table, TableConstraint.Unique unique) {
         List<IndexDefinition.Part> parts = parts(table, unique, unique.columns(), "unique");
         return new IndexDefinition(
-                edit.newId(),
+                newIndexOid(unique.options()),
                 indexName(table, unique, unique.columns(), "key"),
                 IndexDefinition.Kind.UNIQUE_CONSTRAINT,
                 edit.newId(),
@@ -101,6 +102,12 @@ record Constraints(SchemaEdit edit, int tableOid) {
                 parts,
                 null,
                 !unique.nullsNotDistinct());
+    }
+
+    private int newIndexOid(List<Option> options) {
+        int oid = edit.newId();
+        new StorageOptions(edit).setOnIndex(oid, options);
+        return oid;
     }
 
     private List<IndexDefinition.Part> parts(

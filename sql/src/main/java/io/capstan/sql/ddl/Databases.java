@@ -6,28 +6,14 @@ import io.capstan.sql.error.SqlState;
 import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.store.KvDatabase;
 import io.capstan.sql.syntax.Ddl;
-import io.capstan.sql.syntax.Option;
 import io.capstan.sql.table.transaction.Database;
 import io.capstan.sql.table.transaction.KeyspaceNames;
-import java.util.regex.Pattern;
 
 /// CREATE DATABASE and DROP DATABASE. They create and drop keyspaces, so no rollback undoes them.
 record Databases(SchemaEdit edit) {
-    /// The options that ask for what every database has anyway.
-    private static final Pattern USUAL_OPTION =
-            Pattern.compile(
-                    "encoding=(utf-?8|unicode)|template=template[01]"
-                            + "|(locale|lc_collate|lc_ctype)=(c|posix)",
-                    Pattern.CASE_INSENSITIVE);
-
     void create(Ddl.CreateDatabase create) {
         String name = create.name();
-        for (Option option : create.options()) {
-            String text = option.name() + "=" + option.value();
-            if (!USUAL_OPTION.matcher(text).matches())
-                throw SqlException.unsupported("CREATE DATABASE with " + text)
-                        .at(option.position());
-        }
+        DatabaseOptions.check(create.options(), edit::notice);
         if (!KeyspaceNames.isValidDatabaseName(name))
             throw SqlErrors.of(SqlState.INVALID_NAME, "invalid database name \"%s\"", name)
                     .withHint("Use at most 40 ASCII letters, digits, '_' and '-'.");

@@ -21,7 +21,7 @@ public final class DdlStatements {
             case Ddl.CreateSequence _ -> "CREATE SEQUENCE";
             case Ddl.CreateSchema _ -> "CREATE SCHEMA";
             case Ddl.CreateDatabase _ -> "CREATE DATABASE";
-            case Ddl.AlterTable _ -> "ALTER TABLE";
+            case Ddl.AlterTable alter -> "ALTER " + alter.kind();
             case Ddl.AlterSequence _ -> "ALTER SEQUENCE";
             case Ddl.Rename rename -> "ALTER " + rename.kind();
             case Ddl.Drop drop -> "DROP " + drop.kind();

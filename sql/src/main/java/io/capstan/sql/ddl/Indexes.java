@@ -51,10 +51,12 @@ record Indexes(SchemaEdit edit) {
                 create.name() != null ? create.name() : generatedName(table, create.elements());
         if (!edit.claimName(table.schemaOid(), name, create.ifNotExists())) return;
         var kind = create.unique() ? IndexDefinition.Kind.UNIQUE : IndexDefinition.Kind.PLAIN;
+        int oid = edit.newId();
+        new StorageOptions(edit).setOnIndex(oid, create.options());
         edit.put(
                 table.with(
                         new IndexDefinition(
-                                edit.newId(),
+                                oid,
                                 name,
                                 kind,
                                 0,
@@ -94,7 +96,6 @@ record Indexes(SchemaEdit edit) {
         if (!create.method().equals("btree"))
             throw SqlException.unsupported("index method \"" + create.method() + "\"");
         if (!create.include().isEmpty()) throw SqlException.unsupported("CREATE INDEX ... INCLUDE");
-        if (!create.options().isEmpty()) throw SqlException.unsupported("CREATE INDEX ... WITH");
         if (create.concurrently())
             throw SqlException.unsupported("CREATE INDEX CONCURRENTLY")
                     .withHint(

@@ -25,19 +25,31 @@ import java.util.stream.Stream;
 /// ALTER TABLE SET (...). A table with a keyspace of its own changes that keyspace's policy online.
 /// A range table shares its keyspace with others, so its rows move to one with the new policy.
 record PolicyAlteration(SchemaEdit edit) {
-    /// The options, if the statement does nothing but set them.
+    /// The options, if the statement does nothing but set them, and one belongs to the policy.
     static Optional<List<Option>> optionsOf(Ddl.AlterTable alter) {
         return alter.actions().size() == 1
                         && alter.actions().getFirst() instanceof AlterAction.SetOptions set
+                        && alter.kind() == Ddl.ObjectKind.TABLE
+                        && concernsPolicy(set.options())
                 ? Optional.of(set.options())
                 : Optional.empty();
     }
 
+    static boolean concernsPolicy(List<Option> options) {
+        return options.stream().anyMatch(option -> PolicyOptions.names().contains(option.name()));
+    }
+
     void run(Ddl.AlterTable alter, List<Option> written) {
-        if (edit.context().names().find(alter.name()).orElse(null) instanceof TableDefinition table)
-            alter(table, TablePlacement.asText(written));
-        else if (edit.relation(alter.name(), alter.ifExists()).isPresent())
+        if (edit.context().names().find(alter.name()).orElse(null)
+                instanceof TableDefinition table) {
+            boolean stored = !table.storage().isKeyValueTable();
+            if (stored) new StorageOptions(edit).setOnTable(table.oid(), written);
+            alter(
+                    stored ? edit.table(table.oid()) : table,
+                    TablePlacement.asText(StorageOptions.others(written)));
+        } else if (edit.relation(alter.name(), alter.ifExists()).isPresent()) {
             throw SchemaEdit.wrongKind(alter.name(), Ddl.ObjectKind.TABLE);
+        }
     }
 
     private void alter(TableDefinition table, List<String> written) {

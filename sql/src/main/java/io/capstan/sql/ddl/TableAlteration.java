@@ -4,6 +4,7 @@ import io.capstan.sql.binder.TypeResolver;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.schema.Catalog;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.ViewDefinition;
@@ -30,7 +31,10 @@ record TableAlteration(SchemaEdit edit, TableDefinition table) {
             new PolicyAlteration(edit).run(alter, policy.get());
             return;
         }
+        if (alterIndex(alter, edit)) return;
         if (edit.relation(alter.name(), alter.ifExists()).isEmpty()) return;
+        if (alter.kind() == Ddl.ObjectKind.INDEX)
+            throw SchemaEdit.wrongKind(alter.name(), alter.kind());
         if (edit.find(alter.name()).orElseThrow() instanceof ViewDefinition view) {
             alter.actions().forEach(new ViewAlteration(edit, view.oid())::apply);
             return;
@@ -45,6 +49,22 @@ record TableAlteration(SchemaEdit edit, TableDefinition table) {
             new TableAlteration(edit, edit.table(table.oid())).apply(action);
             new StorageUpdate(edit).run();
         }
+    }
+
+    /// Sets or resets options if the statement names an index, and tells whether it does.
+    private static boolean alterIndex(Ddl.AlterTable alter, SchemaEdit edit) {
+        if (edit.find(alter.name()).isPresent()) return false;
+        Optional<Catalog.TableIndex> found = edit.context().names().findIndex(alter.name());
+        if (found.isEmpty()) return false;
+        int oid = found.get().index().oid();
+        for (AlterAction action : alter.actions()) {
+            if (action instanceof AlterAction.SetOptions set)
+                new StorageOptions(edit).setOnIndex(oid, set.options());
+            else if (action instanceof AlterAction.ResetOptions reset)
+                new StorageOptions(edit).reset(oid, reset.options());
+            else throw SchemaEdit.wrongKind(alter.name(), Ddl.ObjectKind.TABLE);
+        }
+        return true;
     }
 
     private static int rank(AlterAction action) {
@@ -96,10 +116,38 @@ record TableAlteration(SchemaEdit edit, TableDefinition table) {
             case AlterAction.ValidateConstraint validate -> validateConstraint(validate.name());
             case AlterAction.RenameConstraint rename ->
                     new Renames(edit).renameConstraint(table, rename);
-            case AlterAction.SetOptions _ ->
-                    throw SqlException.unsupported("SET (...) together with other actions")
-                            .withHint("Change the policy in a statement of its own.");
+            case AlterAction.SetOptions set -> setOptions(set.options());
+            case AlterAction.ResetOptions reset -> resetOptions(reset.options());
+            case AlterAction.SwitchTriggers change -> new TriggerSwitch(edit, table).run(change);
+            case AlterAction.WithoutEffect named -> requireExisting(named);
         }
+    }
+
+    private void setOptions(List<Option> options) {
+        if (PolicyAlteration.concernsPolicy(options))
+            throw SqlException.unsupported("SET (...) together with other actions")
+                    .withHint("Change the policy in a statement of its own.");
+        // This refuses unknown names, and suggests the nearest option of a policy.
+        var _ = TablePlacement.policyOf(TablePlacement.asText(StorageOptions.others(options)));
+        new StorageOptions(edit).setOnTable(table.oid(), options);
+    }
+
+    private void resetOptions(List<Option> options) {
+        if (PolicyAlteration.concernsPolicy(options))
+            throw SqlException.unsupported("RESET of an option of the table's policy")
+                    .withHint("Name the value that you want with ALTER TABLE ... SET (...).");
+        new StorageOptions(edit).reset(table.oid(), options);
+    }
+
+    private void requireExisting(AlterAction.WithoutEffect named) {
+        if (named.column() != null) SchemaEdit.requireColumn(table, named.column());
+        String index = named.index();
+        if (index != null && table.indexes().stream().noneMatch(own -> own.name().equals(index)))
+            throw SqlErrors.of(
+                    SqlState.UNDEFINED_OBJECT,
+                    "index \"%s\" for table \"%s\" does not exist",
+                    index,
+                    table.name());
     }
 
     private ColumnAlteration column(String name) {

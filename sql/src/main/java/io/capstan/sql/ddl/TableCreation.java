@@ -86,6 +86,7 @@ record TableCreation(SchemaEdit edit) {
         int schemaOid = edit.schemaFor(name);
         if (!edit.claimName(schemaOid, name.name(), ifNotExists)) return OptionalInt.empty();
         int oid = edit.newId();
+        new StorageOptions(edit).setOnTable(oid, options);
         edit.put(
                 TableDefinition.empty(
                         oid,

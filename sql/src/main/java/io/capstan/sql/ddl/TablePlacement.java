@@ -5,7 +5,6 @@ import io.capstan.core.policy.PolicyCheck;
 import io.capstan.core.policy.PolicyOptions;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.sql.error.Notice;
-import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.schema.TableDefinition;
@@ -18,20 +17,17 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 
 /// Chooses the keyspace of a new table from the policy in its `WITH (...)`.
 ///
 /// Range tables with equal policies share a keyspace, so that a small schema commits in one shard.
 /// A hash or quorum table gets its own.
 record TablePlacement(SchemaEdit edit) {
-    /// PostgreSQL's option for its page layout, which pgbench always sends. There are no pages.
+    /// Earlier releases stored this [StorageOption] with the policy.
     private static final String FILLFACTOR = "fillfactor";
 
-    private static final Pattern PERCENTAGE = Pattern.compile("[1-9][0-9]|100");
-
     TableStorage place(int oid, String table, List<Option> written) {
-        List<String> options = asText(written);
+        List<String> options = asText(StorageOptions.others(written));
         Map<String, String> policyOptions = policyOptions(options);
         PolicyCheck.Accepted accepted = check(policyOptions);
         TablePolicy policy = accepted.policy();
@@ -39,7 +35,7 @@ record TablePlacement(SchemaEdit edit) {
         Keyspace keyspace = existing.orElseGet(() -> newKeyspace(oid, policy));
         int id = edit.change().newStorageId(keyspace);
         if (existing.isEmpty()) edit.change().recordAsGarbage(List.of(id));
-        if (written.stream().anyMatch(option -> !option.name().equals(FILLFACTOR))) {
+        if (!options.isEmpty()) {
             String card = edit.database().store().createKeyspace(keyspace.name(), policyOptions);
             accepted.notices().forEach(text -> edit.notice(Notice.of(text)));
             edit.notice(Notice.of(card.replace(keyspace.name(), table).stripTrailing()));
@@ -59,19 +55,9 @@ record TablePlacement(SchemaEdit edit) {
         Map<String, String> byName = new TreeMap<>();
         for (String option : options) {
             String[] parts = option.split("=", 2);
-            if (byName.put(parts[0], parts[1]) != null)
-                throw SqlErrors.of(
-                        SqlState.INVALID_PARAMETER_VALUE,
-                        "parameter \"%s\" specified more than once",
-                        parts[0]);
+            if (byName.put(parts[0], parts[1]) != null) throw StorageOptions.repeated(parts[0]);
         }
-        String fillfactor = byName.remove(FILLFACTOR);
-        if (fillfactor != null && !PERCENTAGE.matcher(fillfactor).matches()) {
-            throw SqlErrors.of(
-                    SqlState.INVALID_PARAMETER_VALUE,
-                    "value %s out of bounds for option \"fillfactor\"",
-                    fillfactor);
-        }
+        byName.remove(FILLFACTOR);
         return byName;
     }
 

@@ -28,9 +28,14 @@ final class AlterGrammar {
         if (kind == ObjectKind.DATABASE && in.atAny("set", "reset")) {
             return StoredSettingGrammar.ofDatabase(in, name.name());
         }
+        AlterAction options = kind == ObjectKind.INDEX ? TuningGrammar.options(in) : null;
+        if (options != null) {
+            return new Ddl.AlterTable(kind, name, ifExists, List.of(options));
+        }
         return switch (kind) {
             case TABLE ->
                     new Ddl.AlterTable(
+                            kind,
                             name,
                             ifExists,
                             in.accept("rename")
@@ -66,10 +71,13 @@ final class AlterGrammar {
     }
 
     private static AlterAction action(Tokens in, String table) {
+        AlterAction tuning = TuningGrammar.ofTable(in);
+        if (tuning != null) {
+            return tuning;
+        }
         in.refuseAny(
                 "ALTER TABLE ...",
                 "attach",
-                "cluster",
                 "detach",
                 "disable",
                 "enable",
@@ -80,8 +88,7 @@ final class AlterGrammar {
                 "of",
                 "options",
                 "owner",
-                "replica",
-                "reset");
+                "replica");
         return switch (in.expectAny("add", "drop", "alter", "validate", "set")) {
             case "validate" -> {
                 in.expect("constraint");
@@ -91,14 +98,7 @@ final class AlterGrammar {
             case "drop" -> drop(in);
             case "alter" -> alterColumn(in);
             default -> {
-                in.refuseAny(
-                        "ALTER TABLE ... SET",
-                        "access",
-                        "logged",
-                        "schema",
-                        "tablespace",
-                        "unlogged",
-                        "without");
+                in.refuseAny("ALTER TABLE ... SET", "access", "schema", "tablespace", "unlogged");
                 yield new AlterAction.SetOptions(OptionGrammar.assignments(in));
             }
         };
@@ -130,7 +130,11 @@ final class AlterGrammar {
             throw in.unsupported("ALTER COLUMN by number");
         }
         String column = NameGrammar.name(in);
-        in.refuseAny("ALTER COLUMN ...", "options", "reset");
+        AlterAction tuning = TuningGrammar.ofColumn(in, column);
+        if (tuning != null) {
+            return tuning;
+        }
+        in.refuseAny("ALTER COLUMN ...", "options");
         if (in.at("restart")) {
             return identityChange(
                     in, new AlterAction.RestartIdentity(column, SequenceGrammar.option(in)));
@@ -161,12 +165,10 @@ final class AlterGrammar {
         if (in.acceptPhrase("not", "null")) {
             return new AlterAction.SetNotNull(column, true);
         }
-        in.refuse("(", "a column with options");
         in.refuseAny(
                 "ALTER COLUMN ... SET",
                 "as",
                 "cache",
-                "compression",
                 "cycle",
                 "increment",
                 "maxvalue",
@@ -175,9 +177,7 @@ final class AlterGrammar {
                 "owned",
                 "restart",
                 "sequence",
-                "start",
-                "statistics",
-                "storage");
+                "start");
         in.expect("data", "type");
         return setType(in, column);
     }

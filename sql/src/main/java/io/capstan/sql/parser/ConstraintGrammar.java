@@ -60,12 +60,20 @@ final class ConstraintGrammar {
         TableConstraint key;
         if (in.accept("unique")) {
             boolean nullsNotDistinct = nullsNotDistinct(in);
-            key = new TableConstraint.Unique(name, columns.get(), nullsNotDistinct, position);
+            key =
+                    new TableConstraint.Unique(
+                            name,
+                            columns.get(),
+                            nullsNotDistinct,
+                            OptionGrammar.with(in),
+                            position);
         } else {
             in.expect("primary", "key");
-            key = new TableConstraint.PrimaryKey(name, columns.get(), position);
+            key =
+                    new TableConstraint.PrimaryKey(
+                            name, columns.get(), OptionGrammar.with(in), position);
         }
-        in.refuseAny("a key constraint followed by", "include", "with", "using");
+        in.refuseAny("a key constraint followed by", "include", "using");
         return key;
     }
 

@@ -8,6 +8,7 @@ final class CursorGrammar {
     private CursorGrammar() {}
 
     static Statement declare(Tokens in) {
+        Token first = in.current();
         in.expect("declare");
         String name = NameGrammar.name(in);
         while (!in.accept("cursor")) {
@@ -18,7 +19,7 @@ final class CursorGrammar {
         }
         boolean held = !in.acceptPhrase("without", "hold") && in.acceptPhrase("with", "hold");
         in.expect("for");
-        return new Command.DeclareCursor(name, QueryGrammar.query(in), held);
+        return new Command.DeclareCursor(name, QueryGrammar.query(in), held, in.textSince(first));
     }
 
     static Statement fetch(Tokens in) {

@@ -28,6 +28,7 @@ public final class Catalog {
     private final SortedMap<Integer, CatalogEntry> entries = new TreeMap<>();
     private final Map<String, SchemaDefinition> schemas = new LinkedHashMap<>();
     private final Map<Name, RelationDefinition> relations = new LinkedHashMap<>();
+    private final Map<Integer, List<ObjectComment>> properties = new LinkedHashMap<>();
 
     /// Of several entries with one oid, the last one counts.
     public Catalog(long version, Collection<? extends CatalogEntry> content) {
@@ -37,6 +38,8 @@ public final class Catalog {
             if (entry instanceof SchemaDefinition schema) schemas.put(schema.name(), schema);
             if (entry instanceof RelationDefinition relation)
                 relations.put(new Name(relation.schemaOid(), relation.name()), relation);
+            if (entry instanceof ObjectComment stored && ObjectProperty.isStoredIn(stored))
+                properties.computeIfAbsent(stored.objectOid(), _ -> new ArrayList<>()).add(stored);
         }
     }
 
@@ -74,7 +77,25 @@ public final class Catalog {
     }
 
     public List<ObjectComment> comments() {
-        return all(ObjectComment.class);
+        return all(ObjectComment.class).stream()
+                .filter(comment -> !ObjectProperty.isStoredIn(comment))
+                .toList();
+    }
+
+    /// The entries that store an [ObjectProperty].
+    public List<ObjectComment> properties() {
+        return properties.values().stream().flatMap(List::stream).toList();
+    }
+
+    List<ObjectComment> propertiesOf(int objectOid) {
+        return properties.getOrDefault(objectOid, List.of());
+    }
+
+    /// Whether writes to the table enforce a foreign key from or to it.
+    public boolean enforces(int tableOid, ForeignKey key) {
+        return !ObjectProperty.DISABLED_FOREIGN_KEYS
+                .of(this, tableOid)
+                .contains(Integer.toString(key.oid()));
     }
 
     public Optional<SchemaDefinition> schema(String name) {

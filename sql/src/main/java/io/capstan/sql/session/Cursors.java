@@ -7,28 +7,39 @@ import io.capstan.sql.error.SqlState;
 import io.capstan.sql.relation.RowCursor;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.syntax.Command;
+import io.capstan.sql.system.SystemSession;
+import io.capstan.sql.table.StoredTable;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The results of a transaction that have unread rows: suspended portals and declared cursors.
 ///
 /// Only the latest statement still reads from the store. Before the next one takes a new snapshot
 /// or writes, the rest of that result is computed and kept in memory.
+///
+/// A rollback ends the results that were opened after its savepoint, because their rows may have
+/// been undone. Savepoints are numbered, and each result has the number of the last one before it.
 final class Cursors {
     /// With more open cursors, DECLARE fails with 54000.
     private static final int MAX_DECLARED = 1000;
 
-    private record Declared(List<ResultColumn> columns, StatementResult rows, boolean held) {}
+    private record Declared(
+            SystemSession.Cursor cursor,
+            List<ResultColumn> columns,
+            StatementResult rows,
+            long savepoint) {}
+
+    private record Detached(StatementResult rows, long savepoint) {}
 
     private final Map<String, Declared> declared = new LinkedHashMap<>();
-    private final List<StatementResult> detached = new ArrayList<>();
-    private final Set<String> declaredInTransaction = new TreeSet<>();
+    private final List<Detached> detached = new ArrayList<>();
     private @Nullable StatementResult running;
+    private long lastSavepoint;
+    private long transactionStart;
 
     void setRunning(StatementResult result) {
         running = result;
@@ -39,10 +50,11 @@ final class Cursors {
         StatementResult result = running;
         if (result == null) return;
         running = null;
-        detached.removeIf(earlier -> earlier.bufferedBytes() == 0);
+        detached.removeIf(earlier -> !earlier.rows().hasUnreadRows());
+        if (!result.hasUnreadRows()) return;
         long freeBytes = limitBytes;
-        for (StatementResult earlier : detached) freeBytes -= earlier.bufferedBytes();
-        detached.add(result);
+        for (Detached earlier : detached) freeBytes -= earlier.rows().bufferedBytes();
+        detached.add(new Detached(result, lastSavepoint));
         try {
             result.bufferAll(freeBytes);
         } catch (SqlException error) {
@@ -55,21 +67,37 @@ final class Cursors {
     }
 
     void abandonRunning() {
-        if (running != null)
-            running.failRest(() ->
-                    new SqlException(
-                            SqlState.INVALID_CURSOR_NAME,
-                            "the cursor has ended with its transaction or savepoint"));
+        if (running != null) running.failRest(Cursors::ended);
         running = null;
+    }
+
+    /// The transaction updates or deletes this row.
+    void rowChanged(StoredTable table, @Nullable Object[] row) {
+        for (Detached result : detached)
+            result.rows().lockedRows().rowChanged(table, row, lastSavepoint);
+    }
+
+    /// The running result must be detached first.
+    long savepoint() {
+        return ++lastSavepoint;
+    }
+
+    void rollbackTo(long savepoint) {
+        if (running != null) running.discardRest(Cursors::ended);
+        running = null;
+        while (!detached.isEmpty() && detached.getLast().savepoint() >= savepoint)
+            detached.removeLast().rows().discardRest(Cursors::ended);
+        detached.forEach(result -> result.rows().lockedRows().rollbackTo(savepoint));
+        closeIf(cursor -> cursor.savepoint() >= savepoint);
     }
 
     /// Only a cursor WITH HOLD outlasts the commit of its transaction.
     void endTransaction(boolean committed) {
+        if (!committed) rollbackTo(transactionStart);
         abandonRunning();
-        for (String name : declaredInTransaction)
-            if (!committed || !find(name).held()) declared.remove(name);
-        declaredInTransaction.clear();
+        closeIf(open -> !open.cursor().held());
         detached.clear();
+        transactionStart = savepoint();
     }
 
     /// Computes all rows of a cursor WITH HOLD. All cursors together stay within the limit.
@@ -81,7 +109,8 @@ final class Cursors {
                                 .sum());
     }
 
-    void declare(String name, List<ResultColumn> columns, StatementResult rows, boolean held) {
+    void declare(SystemSession.Cursor cursor, List<ResultColumn> columns, StatementResult rows) {
+        String name = cursor.name();
         if (declared.containsKey(name))
             throw SqlErrors.of(SqlState.DUPLICATE_CURSOR, "cursor \"%s\" already exists", name);
         if (declared.size() == MAX_DECLARED)
@@ -89,8 +118,15 @@ final class Cursors {
                     SqlState.PROGRAM_LIMIT_EXCEEDED,
                     "a session can have at most %s cursors",
                     MAX_DECLARED);
-        declared.put(name, new Declared(columns, rows, held));
-        declaredInTransaction.add(name);
+        declared.put(name, new Declared(cursor, columns, rows, lastSavepoint));
+    }
+
+    boolean isDeclared(String name) {
+        return declared.containsKey(name);
+    }
+
+    List<SystemSession.Cursor> declared() {
+        return declared.values().stream().map(Declared::cursor).toList();
     }
 
     List<ResultColumn> columns(String name) {
@@ -115,11 +151,26 @@ final class Cursors {
 
     /// Closes one cursor, or all if `name` is null.
     void close(@Nullable String name) {
-        for (String closed : name == null ? List.copyOf(declared.keySet()) : List.of(name)) {
-            find(closed).rows().close();
-            declared.remove(closed);
-            declaredInTransaction.remove(closed);
+        if (name == null) {
+            closeIf(_ -> true);
+            return;
         }
+        find(name).rows().close();
+        declared.remove(name);
+    }
+
+    private void closeIf(Predicate<Declared> ends) {
+        if (declared.isEmpty()) return;
+        declared.values().stream()
+                .filter(ends)
+                .toList()
+                .forEach(open -> close(open.cursor().name()));
+    }
+
+    private static SqlException ended() {
+        return new SqlException(
+                SqlState.INVALID_CURSOR_NAME,
+                "the cursor has ended with its transaction or savepoint");
     }
 
     private Declared find(String name) {

@@ -108,8 +108,11 @@ final class RowPlan implements Plan {
     }
 
     private StatementResult query(QueryPlan plan, Execution execution) {
-        StatementResult result = StatementResult.counting("SELECT", plan.open(execution));
+        LockedRows locked = bound.locksRows() ? LockedRows.of(plan) : LockedRows.NONE;
+        StatementResult result =
+                StatementResult.counting("SELECT", locked.track(plan.open(execution), execution));
         if (!onlyReads()) {
+            result.skipChanged(locked);
             result.bufferAll(context.memoryLimitBytes());
             context.writes().finish();
         }
@@ -123,6 +126,9 @@ final class RowPlan implements Plan {
         context.writes().finish();
         context.transaction().verifyCatalogOnce();
         String command = plan.command().equals("INSERT") ? "INSERT 0" : plan.command();
-        return StatementResult.of(command + " " + affected.count(), affected.returned());
+        StatementResult result =
+                StatementResult.of(command + " " + affected.count(), affected.returned());
+        if (columns.isPresent()) context.state().cursors().setRunning(result);
+        return result;
     }
 }

@@ -8,6 +8,7 @@ import io.capstan.sql.api.TransactionStatus;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.parser.Parser;
 import io.capstan.sql.session.setting.ParsedSettings;
+import io.capstan.sql.syntax.Command;
 import io.capstan.sql.syntax.Statement;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TypeContext;
@@ -15,6 +16,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /// The session as a protocol sees it.
 final class Session implements SqlSession {
@@ -56,6 +58,18 @@ final class Session implements SqlSession {
     @Override
     public Map<String, PreparedStatement> preparedStatements() {
         return preparedStatements;
+    }
+
+    @Override
+    public Optional<PreparedStatement> declaredCursor(String name) {
+        if (!context.state().cursors().isDeclared(name)) return Optional.empty();
+        var fetchAll = new Command.Fetch(name, Long.MAX_VALUE, false);
+        return Optional.of(PlannedStatement.of(this, fetchAll, null));
+    }
+
+    @Override
+    public void closeCursor(String name) {
+        if (context.state().cursors().isDeclared(name)) context.state().cursors().close(name);
     }
 
     @Override

@@ -20,6 +20,7 @@ import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.session.setting.Settings;
 import io.capstan.sql.system.SystemCatalog;
 import io.capstan.sql.table.CatalogNamespace;
+import io.capstan.sql.table.StoredTable;
 import io.capstan.sql.table.transaction.AdvisoryLocks;
 import io.capstan.sql.table.transaction.Database;
 import io.capstan.sql.table.transaction.Sequences;
@@ -219,6 +220,11 @@ final class SessionContext implements WriteContext {
     @Override
     public DeferredChecks deferredChecks() {
         return state.deferredChecks();
+    }
+
+    @Override
+    public void rowChanged(StoredTable table, @Nullable Object[] row) {
+        state.cursors().rowChanged(table, row);
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.capstan.sql.function.FunctionContext;
 import io.capstan.sql.relation.View;
 import io.capstan.sql.schema.Catalog;
 import io.capstan.sql.schema.CatalogEntry;
+import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.ViewDefinition;
 import io.capstan.sql.system.ObjectNames;
 import io.capstan.sql.system.SystemSession;
@@ -19,6 +20,7 @@ import io.capstan.sql.type.TypeKind;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -151,6 +153,16 @@ final class SessionValues implements FunctionContext, SystemSession {
     @Override
     public ClusterActivity clusterActivity() {
         return context.clusterActivity();
+    }
+
+    @Override
+    public List<SystemSession.Cursor> cursors() {
+        return context.state().cursors().declared();
+    }
+
+    @Override
+    public Map<Integer, Long> lastValues(List<SequenceDefinition> sequences) {
+        return context.sequences().lastValues(sequences);
     }
 
     @Override

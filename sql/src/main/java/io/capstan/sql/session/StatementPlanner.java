@@ -13,6 +13,7 @@ import io.capstan.sql.syntax.Query;
 import io.capstan.sql.syntax.RoleStatement;
 import io.capstan.sql.syntax.Statement;
 import io.capstan.sql.syntax.TransactionControl;
+import io.capstan.sql.system.SystemSession;
 import io.capstan.sql.table.transaction.AdvisoryLocks;
 import io.capstan.sql.type.SqlType;
 import java.util.List;
@@ -162,7 +163,13 @@ record StatementPlanner(Session session, @Nullable List<SqlType> parameterTypes)
                     if (cursor.held()) cursors.hold(rows, context.memoryLimitBytes());
                     context.forbidRepetition();
                     cursors.declare(
-                            cursor.name(), query.columns().orElseThrow(), rows, cursor.held());
+                            new SystemSession.Cursor(
+                                    cursor.name(),
+                                    cursor.text(),
+                                    cursor.held(),
+                                    context.deadline().startMicros()),
+                            query.columns().orElseThrow(),
+                            rows);
                     return StatementResult.of("DECLARE CURSOR");
                 });
     }

@@ -19,6 +19,7 @@ final class StatementResult {
     private final boolean tagCountsRows;
     private @Nullable RowCursor source;
     private @Nullable RuntimeException failure;
+    private LockedRows lockedRows = LockedRows.NONE;
     private long bufferedBytes;
     private long rowCount;
 
@@ -44,10 +45,27 @@ final class StatementResult {
     }
 
     @Nullable Object @Nullable [] next() {
+        while (!buffered.isEmpty() && lockedRows.nextIsChanged()) {
+            buffered.removeFirst();
+            rowCount--;
+        }
         if (!buffered.isEmpty()) return buffered.removeFirst();
         bufferedBytes = 0;
         if (failure != null) throw failure;
         return pull();
+    }
+
+    /// For a result that is buffered completely.
+    void skipChanged(LockedRows locked) {
+        lockedRows = locked;
+    }
+
+    LockedRows lockedRows() {
+        return lockedRows;
+    }
+
+    boolean hasUnreadRows() {
+        return source != null || !buffered.isEmpty();
     }
 
     /// Reads and discards the remaining rows.
@@ -84,6 +102,12 @@ final class StatementResult {
     void failRest(Supplier<RuntimeException> error) {
         if (source != null) failure = error.get();
         source = null;
+    }
+
+    /// If rows are still unread, the reader gets this error in their place.
+    void discardRest(Supplier<RuntimeException> error) {
+        if (hasUnreadRows()) failure = error.get();
+        close();
     }
 
     void close() {

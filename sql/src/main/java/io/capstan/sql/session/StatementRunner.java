@@ -96,7 +96,9 @@ final class StatementRunner {
 
     private <T> T repeat(Mode mode, boolean first, Supplier<T> statement) {
         DeferredChecks.Savepoint checks = state.deferredChecks().savepoint();
+        long cursors = state.cursors().savepoint();
         for (int attempt = 1; ; attempt++) {
+            if (attempt > 1) state.cursors().rollbackTo(cursors);
             SqlTransaction transaction = state.start(mode);
             SqlTransaction.Savepoint before = transaction.beginStatement(state.isInBlock());
             context.beginAttempt(attempt <= MAX_RESTARTS);

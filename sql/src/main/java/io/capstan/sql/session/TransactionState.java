@@ -28,6 +28,7 @@ final class TransactionState {
             String name,
             SqlTransaction.Savepoint data,
             DeferredChecks.Savepoint checks,
+            long cursors,
             Settings.Snapshot settings) {}
 
     private final Database database;
@@ -188,17 +189,19 @@ final class TransactionState {
                         name,
                         start(StatementRunner.Mode.ONE_OF_SEVERAL).savepoint(),
                         deferredChecks.savepoint(),
+                        cursors.savepoint(),
                         settings.snapshot()));
     }
 
     void release(String name) {
+        settings.restoreReadOnly(savepoints.get(indexOf(name)).settings());
         savepoints.subList(indexOf(name), savepoints.size()).clear();
     }
 
     void rollbackTo(String name) {
         savepoints.subList(indexOf(name) + 1, savepoints.size()).clear();
         NamedSavepoint savepoint = savepoints.getLast();
-        cursors.abandonRunning();
+        cursors.rollbackTo(savepoint.cursors());
         Objects.requireNonNull(started).rollbackToNamed(savepoint.data());
         deferredChecks.rollbackTo(savepoint.checks());
         settings.restore(savepoint.settings());

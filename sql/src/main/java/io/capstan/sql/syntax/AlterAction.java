@@ -49,4 +49,14 @@ public sealed interface AlterAction {
 
     /// `SET (options)`.
     record SetOptions(List<Option> options) implements AlterAction {}
+
+    /// `RESET (options)`.
+    record ResetOptions(List<Option> options) implements AlterAction {}
+
+    /// ENABLE TRIGGER or DISABLE TRIGGER; null for ALL.
+    record SwitchTriggers(@Nullable String name, boolean enabled) implements AlterAction {}
+
+    /// An action that only tunes PostgreSQL, or asks for what holds anyway. The column or index
+    /// that it names must exist.
+    record WithoutEffect(@Nullable String column, @Nullable String index) implements AlterAction {}
 }

@@ -70,7 +70,7 @@ public sealed interface Command extends Statement {
     record Analyze(List<QualifiedName> tables, List<Option> options) implements Command {}
 
     /// DECLARE of a cursor that moves forwards. Unless it is `held`, it ends with its transaction.
-    record DeclareCursor(String name, Query query, boolean held) implements Command {}
+    record DeclareCursor(String name, Query query, boolean held, String text) implements Command {}
 
     /// FETCH or MOVE forwards. The count is positive; ALL is `Long.MAX_VALUE`.
     record Fetch(String cursor, long count, boolean move) implements Command {}

@@ -60,8 +60,9 @@ public sealed interface Ddl extends Statement {
     /// CREATE DATABASE.
     record CreateDatabase(String name, List<Option> options) implements Ddl {}
 
-    /// ALTER TABLE, except RENAME TO.
-    record AlterTable(QualifiedName name, boolean ifExists, List<AlterAction> actions)
+    /// ALTER TABLE, except RENAME TO; and ALTER INDEX with SET or RESET.
+    record AlterTable(
+            ObjectKind kind, QualifiedName name, boolean ifExists, List<AlterAction> actions)
             implements Ddl {}
 
     /// ALTER SEQUENCE, except RENAME TO.

@@ -10,12 +10,17 @@ public sealed interface TableConstraint {
     int position();
 
     /// PRIMARY KEY.
-    record PrimaryKey(@Nullable String name, List<String> columns, int position)
+    record PrimaryKey(
+            @Nullable String name, List<String> columns, List<Option> options, int position)
             implements TableConstraint {}
 
     /// UNIQUE.
     record Unique(
-            @Nullable String name, List<String> columns, boolean nullsNotDistinct, int position)
+            @Nullable String name,
+            List<String> columns,
+            boolean nullsNotDistinct,
+            List<Option> options,
+            int position)
             implements TableConstraint {}
 
     /// CHECK.

@@ -1,5 +1,6 @@
 package io.capstan.sql.system;
 
+import io.capstan.core.access.Privilege;
 import io.capstan.sql.function.FunctionContext;
 import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.schema.Catalog;
@@ -121,6 +122,12 @@ record CatalogObjects(SystemSession session, Catalog catalog) {
     /// The shortest SQL that names the relation in this session.
     String shortName(RelationInfo relation) {
         return isVisible(relation) ? Identifiers.quote(relation.name()) : relation.qualifiedName();
+    }
+
+    /// Whether the user may see the sequence's value. Drawing from it would show that too.
+    boolean mayRead(SequenceDefinition sequence) {
+        return session.has(session.user(), Privilege.READ, sequence)
+                || session.has(session.user(), Privilege.WRITE, sequence);
     }
 
     boolean servesIdentityColumn(RelationInfo.Sequence sequence) {

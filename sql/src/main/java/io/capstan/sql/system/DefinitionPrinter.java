@@ -5,6 +5,7 @@ import io.capstan.sql.parser.Parser;
 import io.capstan.sql.parser.StoredExpressions;
 import io.capstan.sql.schema.ForeignKey;
 import io.capstan.sql.schema.IndexDefinition;
+import io.capstan.sql.schema.ObjectProperty;
 import io.capstan.sql.syntax.Expr;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -28,9 +29,25 @@ record DefinitionPrinter(CatalogObjects objects, boolean pretty) {
                 + Identifiers.quote(index.name())
                 + (" ON " + table + " USING btree (" + keys + ")")
                 + nulls(definition)
+                + options(index)
                 + (definition.predicate() == null
                         ? ""
                         : " WHERE " + expression(definition.predicate().sql()));
+    }
+
+    private String options(RelationInfo.Index index) {
+        List<String> options = ObjectProperty.STORAGE_OPTIONS.of(objects.catalog(), index.oid());
+        if (options.isEmpty()) {
+            return "";
+        }
+        return options.stream()
+                .map(option -> option.split("=", 2))
+                .map(parts -> parts[0] + "=" + wordOrString(parts[1]))
+                .collect(Collectors.joining(", ", " WITH (", ")"));
+    }
+
+    private static String wordOrString(String value) {
+        return Identifiers.quote(value).equals(value) ? value : "'" + value + "'";
     }
 
     /// One part of the key, counted from 1; empty if there is no such part.

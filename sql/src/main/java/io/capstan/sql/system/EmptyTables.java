@@ -59,9 +59,16 @@ final class EmptyTables {
               partrelid oid, partstrat char, partnatts int2, partdefid oid, partattrs int2vector,
               partclass oidvector, partcollation oidvector, partexprs pg_node_tree
 
+            pg_policies 12018
+              schemaname name, tablename name, policyname name, permissive text, roles _name,
+              cmd text, qual text, with_check text
+
             pg_policy 3256
               oid oid, polname name, polrelid oid, polcmd char, polpermissive bool, polroles _oid,
               polqual pg_node_tree, polwithcheck pg_node_tree
+
+            pg_prepared_xacts 12090
+              transaction xid, gid text, prepared timestamptz, owner name, database name
 
             pg_publication 6104
               oid oid, pubname name, pubowner oid, puballtables bool, pubinsert bool,
@@ -81,6 +88,9 @@ final class EmptyTables {
               oid oid, rulename name, ev_class oid, ev_type char, ev_enabled char,
               is_instead bool, ev_qual pg_node_tree, ev_action pg_node_tree
 
+            pg_rules 12023
+              schemaname name, tablename name, rulename name, definition text
+
             pg_shdescription 2396
               objoid oid, classoid oid, description text
 
@@ -92,13 +102,6 @@ final class EmptyTables {
               oid oid, subdbid oid, subname name, subowner oid, subenabled bool, subbinary bool,
               substream bool, subtwophasestate char, subdisableonerr bool, subconninfo text,
               subslotname name, subsynccommit text, subpublications _text
-
-            pg_trigger 2620
-              oid oid, tgrelid oid, tgparentid oid, tgname name, tgfoid oid, tgtype int2,
-              tgenabled char, tgisinternal bool, tgconstrrelid oid, tgconstrindid oid,
-              tgconstraint oid, tgdeferrable bool, tginitdeferred bool, tgnargs int2,
-              tgattr int2vector, tgargs bytea, tgqual pg_node_tree, tgoldtable name,
-              tgnewtable name
 
             pg_ts_config 3602
               oid oid, cfgname name, cfgnamespace oid, cfgowner oid, cfgparser oid

@@ -146,6 +146,18 @@ record FunctionInfo(
                 true);
     }
 
+    /// The name of any type that `pg_proc` refers to.
+    static String typeName(long oid) {
+        return SqlType.byOid(oid)
+                .map(SqlType::displayName)
+                .or(() ->
+                        Stream.of(DeclaredType.Polymorphic.values())
+                                .filter(pseudo -> typeOid(pseudo) == oid)
+                                .findFirst()
+                                .map(FunctionInfo::typeName))
+                .orElse(oid == 0 ? "-" : "???");
+    }
+
     private static String typeName(DeclaredType declared) {
         return switch (declared) {
             case DeclaredType.Concrete(SqlType type) -> type.displayName();

@@ -15,9 +15,11 @@ import static io.capstan.sql.type.SqlType.TEXT;
 import static io.capstan.sql.type.SqlType.XID;
 
 import io.capstan.sql.schema.ObjectComment;
+import io.capstan.sql.schema.ObjectProperty;
 import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.system.RelationInfo.Sequence;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -82,7 +84,7 @@ final class RelationTables {
                 .constant("relfrozenxid", XID, 0)
                 .constant("relminmxid", XID, 0)
                 .nulls(ACLITEM.array(), "relacl")
-                .column("reloptions", TEXT.array(), RelationTables::options)
+                .lookup("reloptions", TEXT.array(), RelationTables::options)
                 .nulls(PG_NODE_TREE, "relpartbound")
                 .build();
     }
@@ -190,11 +192,12 @@ final class RelationTables {
                 : 0;
     }
 
-    private static @Nullable List<String> options(RelationInfo relation) {
-        List<String> options =
-                relation instanceof RelationInfo.Table table
-                        ? table.definition().storage().options()
-                        : List.of();
+    private static @Nullable List<String> options(CatalogObjects objects, RelationInfo relation) {
+        List<String> options = new ArrayList<>();
+        if (relation instanceof RelationInfo.Table table) {
+            options.addAll(table.definition().storage().options());
+        }
+        options.addAll(ObjectProperty.STORAGE_OPTIONS.of(objects.catalog(), relation.oid()));
         return options.isEmpty() ? null : options;
     }
 

@@ -6,15 +6,27 @@ import static io.capstan.sql.type.SqlType.INT8;
 import static io.capstan.sql.type.SqlType.NAME;
 import static io.capstan.sql.type.SqlType.REGTYPE;
 import static io.capstan.sql.type.SqlType.TEXT;
+import static io.capstan.sql.type.SqlType.TIMESTAMPTZ;
 
+import io.capstan.sql.schema.SequenceDefinition;
+import io.capstan.sql.type.time.DateTimes;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/// The views of `pg_catalog` that list the user's relations by name rather than by oid.
+/// The views of `pg_catalog` that list the user's objects by name rather than by oid.
 final class SummaryViews {
+    private record SequenceState(RelationInfo.Sequence sequence, @Nullable Long lastValue) {
+        SequenceDefinition.Options options() {
+            return sequence.options();
+        }
+    }
+
     private SummaryViews() {}
 
     static List<SystemTable<?>> all() {
-        return List.of(pgTables(), pgViews(), pgIndexes(), pgSequences());
+        return List.of(pgTables(), pgViews(), pgIndexes(), pgSequences(), pgCursors());
     }
 
     private static SystemTable<?> pgTables() {
@@ -52,11 +64,10 @@ final class SummaryViews {
                 .build();
     }
 
-    /// Has no `last_value`, which would cost a read per row. Select it from the sequence itself.
     private static SystemTable<?> pgSequences() {
-        return inPgCatalog("pg_sequences", 12_048, CatalogObjects::sequences)
-                .column("schemaname", NAME, row -> row.schema().name())
-                .column("sequencename", NAME, RelationInfo::name)
+        return inPgCatalog("pg_sequences", 12_048, SummaryViews::sequenceStates)
+                .column("schemaname", NAME, row -> row.sequence().schema().name())
+                .column("sequencename", NAME, row -> row.sequence().name())
                 .ownerName("sequenceowner")
                 .column("data_type", REGTYPE, row -> row.options().type().oid())
                 .column("start_value", INT8, row -> row.options().start())
@@ -65,6 +76,29 @@ final class SummaryViews {
                 .column("increment_by", INT8, row -> row.options().increment())
                 .column("cycle", BOOL, row -> row.options().cycle())
                 .column("cache_size", INT8, row -> row.options().cache())
+                .column("last_value", INT8, SequenceState::lastValue)
+                .build();
+    }
+
+    /// One read fetches the values of all sequences that the user may read.
+    private static Stream<SequenceState> sequenceStates(CatalogObjects objects) {
+        List<SequenceDefinition> readable =
+                objects.catalog().sequences().stream().filter(objects::mayRead).toList();
+        Map<Integer, Long> lastValues = objects.session().lastValues(readable);
+        return objects.sequences()
+                .map(sequence -> new SequenceState(sequence, lastValues.get(sequence.oid())));
+    }
+
+    private static SystemTable<?> pgCursors() {
+        return inPgCatalog("pg_cursors", 12_077, objects -> objects.session().cursors().stream())
+                .column("name", TEXT, SystemSession.Cursor::name)
+                .column("statement", TEXT, SystemSession.Cursor::statement)
+                .column("is_holdable", BOOL, SystemSession.Cursor::held)
+                .flags(false, "is_binary", "is_scrollable")
+                .column(
+                        "creation_time",
+                        TIMESTAMPTZ,
+                        row -> DateTimes.fromUnixMicros(row.createdUnixMicros()))
                 .build();
     }
 }

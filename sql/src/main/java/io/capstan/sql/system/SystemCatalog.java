@@ -11,10 +11,12 @@ public final class SystemCatalog {
             Stream.of(
                             RelationTables.all(),
                             ConstraintTables.all(),
+                            List.<SystemTable<?>>of(DisabledTrigger.pgTrigger()),
                             TypeTables.all(),
                             OperatorTables.all(),
                             ServerTables.all(),
                             SummaryViews.all(),
+                            StatisticsViews.all(),
                             EmptyTables.all(),
                             StandardRelationViews.all(),
                             StandardConstraintViews.all())

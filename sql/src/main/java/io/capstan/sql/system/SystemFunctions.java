@@ -1,5 +1,6 @@
 package io.capstan.sql.system;
 
+import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.function.Arguments;
 import io.capstan.sql.function.FunctionRegistry;
@@ -12,7 +13,9 @@ import io.capstan.sql.type.TypeKind;
 import io.capstan.sql.type.TypeNames;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /// The functions that read the catalog. Given an oid that no object has, they return NULL.
 public final class SystemFunctions {
@@ -60,6 +63,10 @@ public final class SystemFunctions {
                 "pg_get_function_arguments(oid) text",
                 (objects, a) ->
                         FunctionInfo.find(objects, a.int8(0)).map(FunctionInfo::parametersSql));
+        add(
+                "pg_get_triggerdef(oid, bool?) text",
+                (objects, a) -> DisabledTrigger.find(objects, a.int8(0)).map(DisabledTrigger::sql));
+        registry.scalar("oidvectortypes(oidvector) text", SystemFunctions::typeNames);
         registry.alias("pg_get_function_identity_arguments", "pg_get_function_arguments");
     }
 
@@ -77,6 +84,10 @@ public final class SystemFunctions {
         }
         add("to_regtype(text) regtype", (_, a) -> typeOid(Parser.parseTypeName(a.text(0))));
         add("pg_get_serial_sequence(text, text) text", SystemFunctions::serialSequence);
+        add("pg_sequence_last_value(regclass) int8", SystemFunctions::lastValue);
+        registry.scalar(
+                "pg_identify_object(oid, oid, int4) (type text, schema text, name text, identity text)",
+                ObjectIdentity::of);
     }
 
     private void addVisibility() {
@@ -120,7 +131,6 @@ public final class SystemFunctions {
     private void addAbsentFeatures() {
         for (String call :
                 List.of(
-                        "pg_get_triggerdef(oid, bool?)",
                         "pg_get_ruledef(oid, bool?)",
                         "pg_get_partkeydef(oid)",
                         "pg_get_statisticsobjdef_columns(oid)",
@@ -177,6 +187,31 @@ public final class SystemFunctions {
                 .filter(sequence -> owner.equals(sequence.definition().owner()))
                 .findFirst()
                 .map(SchemaObject::qualifiedName);
+    }
+
+    private static Optional<Long> lastValue(CatalogObjects objects, Arguments a) {
+        RelationInfo relation = objects.relation(a.int8(0)).orElse(null);
+        if (relation == null) {
+            return Optional.empty();
+        }
+        if (!(relation instanceof RelationInfo.Sequence(_, SequenceDefinition sequence))) {
+            throw SqlErrors.of(
+                    SqlState.WRONG_OBJECT_TYPE, "\"%s\" is not a sequence", relation.name());
+        }
+        if (!objects.mayRead(sequence)) {
+            throw SqlErrors.of(
+                    SqlState.INSUFFICIENT_PRIVILEGE,
+                    "permission denied for sequence %s",
+                    sequence.name());
+        }
+        return Optional.ofNullable(
+                objects.session().lastValues(List.of(sequence)).get(sequence.oid()));
+    }
+
+    private static String typeNames(Arguments a) {
+        return a.array(0).elements().stream()
+                .map(oid -> FunctionInfo.typeName((Long) Objects.requireNonNull(oid)))
+                .collect(Collectors.joining(", "));
     }
 
     private static Optional<Long> typeOid(TypeName name) {

@@ -6,8 +6,10 @@ import io.capstan.sql.activity.ClusterActivity;
 import io.capstan.sql.function.FunctionCatalog;
 import io.capstan.sql.schema.Catalog;
 import io.capstan.sql.schema.CatalogEntry;
+import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.ViewDefinition;
 import java.util.List;
+import java.util.Map;
 
 /// What the system tables and functions need to know of the session that uses them.
 public interface SystemSession {
@@ -16,6 +18,9 @@ public interface SystemSession {
 
     /// What ALTER DATABASE or ALTER ROLE has stored, as `name=value`. An empty name stands for all.
     record StoredSetting(String database, String role, String assignment) {}
+
+    /// A row of `pg_cursors`.
+    record Cursor(String name, String statement, boolean held, long createdUnixMicros) {}
 
     /// The catalog as the running statement sees it.
     Catalog catalog();
@@ -48,6 +53,12 @@ public interface SystemSession {
 
     /// The query of a view, written so that it would mean the same if this session ran it.
     String queryText(ViewDefinition view);
+
+    /// The open cursors that DECLARE has made.
+    List<Cursor> cursors();
+
+    /// The last value that any session has reserved, by oid. An unused sequence has none.
+    Map<Integer, Long> lastValues(List<SequenceDefinition> sequences);
 
     FunctionCatalog functionCatalog();
 }

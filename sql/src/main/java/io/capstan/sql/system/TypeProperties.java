@@ -66,6 +66,7 @@ final class TypeProperties {
                     JSONB,
                     PG_NODE_TREE,
                     RECORD,
+                    TRIGGER,
                     VOID ->
                     type.name() + "_" + direction;
             default -> type.name() + direction;

@@ -54,7 +54,7 @@ public final class BinaryFormat {
             case NUMERIC -> BinaryNumeric.write(out, (Number) value);
             case FLOAT4 -> out.i32(Float.floatToIntBits((Float) value));
             case FLOAT8 -> out.i64(Double.doubleToLongBits((Double) value));
-            case TEXT, VARCHAR, BPCHAR, NAME, JSON, PG_NODE_TREE, ACLITEM, VOID, UNKNOWN ->
+            case TEXT, VARCHAR, BPCHAR, NAME, JSON, PG_NODE_TREE, ACLITEM, VOID, TRIGGER, UNKNOWN ->
                     out.raw(Bytes.utf8((String) value));
             case CHAR -> out.u8(SingleBytes.toByte((String) value) & 0xff);
             case BYTEA -> out.raw((Bytes) value);
@@ -84,7 +84,17 @@ public final class BinaryFormat {
             case NUMERIC -> BinaryNumeric.read(in);
             case FLOAT4 -> Float.intBitsToFloat(in.i32());
             case FLOAT8 -> Double.longBitsToDouble(in.i64());
-            case TEXT, VARCHAR, BPCHAR, NAME, JSON, JSONB, PG_NODE_TREE, ACLITEM, VOID, UNKNOWN ->
+            case TEXT,
+                    VARCHAR,
+                    BPCHAR,
+                    NAME,
+                    JSON,
+                    JSONB,
+                    PG_NODE_TREE,
+                    ACLITEM,
+                    VOID,
+                    TRIGGER,
+                    UNKNOWN ->
                     readText(in, type, context);
             case CHAR -> SingleBytes.of((byte) in.u8());
             case BYTEA -> readBytes(in);

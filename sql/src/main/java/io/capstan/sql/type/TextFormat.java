@@ -31,7 +31,17 @@ public final class TextFormat {
         return switch (type.kind()) {
             case BOOL -> (Boolean) value ? "t" : "f";
             case INT2, INT4, INT8, OID, XID, UUID -> value.toString();
-            case TEXT, VARCHAR, BPCHAR, NAME, CHAR, JSON, PG_NODE_TREE, ACLITEM, VOID, UNKNOWN ->
+            case TEXT,
+                    VARCHAR,
+                    BPCHAR,
+                    NAME,
+                    CHAR,
+                    JSON,
+                    PG_NODE_TREE,
+                    ACLITEM,
+                    VOID,
+                    TRIGGER,
+                    UNKNOWN ->
                     (String) value;
             case NUMERIC -> Numerics.format((Number) value);
             case FLOAT4, FLOAT8 -> Floats.format((Number) value);
@@ -73,6 +83,10 @@ public final class TextFormat {
             case NAME -> Texts.truncateToName(text);
             case CHAR -> SingleBytes.parse(text);
             case VOID -> "";
+            case TRIGGER ->
+                    throw new SqlException(
+                            SqlState.FEATURE_NOT_SUPPORTED,
+                            "cannot accept a value of type trigger");
             case BYTEA -> ByteaText.parse(text);
             case DATE -> dateTime(text, "date", context).date();
             case TIME -> dateTime(text, "time", context).time();

@@ -40,6 +40,7 @@ public enum TypeKind {
     ACLITEM(1033, 1034, "aclitem", 12, 'U', Representation.STRING),
     RECORD(2249, 2287, "record", -1, 'P', Representation.RECORD),
     VOID(2278, 0, "void", 4, 'P', Representation.STRING),
+    TRIGGER(2279, 0, "trigger", 4, 'P', Representation.STRING),
     UNKNOWN(705, 0, "unknown", -2, 'X', Representation.STRING);
 
     final int oid;

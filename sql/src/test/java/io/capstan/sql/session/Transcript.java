@@ -17,7 +17,14 @@ import org.jspecify.annotations.Nullable;
 record Transcript(String rule, String text) {
     static List<Path> files() {
         Path folder = Path.of("../sql/src/test/resources/io/capstan/sql/session");
-        return Stream.of("rows", "foreign-keys", "schema", "sessions", "settings")
+        return Stream.of(
+                        "rows",
+                        "foreign-keys",
+                        "schema",
+                        "sessions",
+                        "cursors",
+                        "tools",
+                        "settings")
                 .map(name -> folder.resolve(name + ".txt"))
                 .toList();
     }

@@ -204,6 +204,15 @@ public final class Settings {
         }
     }
 
+    /// READ ONLY ends with the savepoint after which it was set, even if that is released.
+    public void restoreReadOnly(Snapshot atSavepoint) {
+        String name = Setting.TRANSACTION_READ_ONLY.sqlName();
+        Map<String, String> effective = new TreeMap<>(current.effective());
+        effective.compute(name, (_, _) -> atSavepoint.effective().get(name));
+        if (!effective.equals(current.effective()))
+            restore(snapshotOf(current.session(), effective));
+    }
+
     private void refuseChangeOfMode(SettingDefinition setting) {
         SqlState state = SqlState.ACTIVE_SQL_TRANSACTION;
         if (setting == Setting.TRANSACTION_ISOLATION)

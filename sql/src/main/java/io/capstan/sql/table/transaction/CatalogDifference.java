@@ -5,6 +5,7 @@ import io.capstan.sql.schema.Catalog;
 import io.capstan.sql.schema.CatalogCodec;
 import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.ForeignKey;
+import io.capstan.sql.schema.ObjectProperty;
 import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.KvTransaction;
@@ -42,7 +43,10 @@ final class CatalogDifference {
         List<CatalogEntry> entries = new ArrayList<>(edited.entries());
         for (TableDefinition table : edited.tables()) {
             CatalogEntry old = before.entry(table.oid()).orElse(null);
-            if (table.equals(old)) continue;
+            ObjectProperty disabled = ObjectProperty.DISABLED_FOREIGN_KEYS;
+            if (table.equals(old)
+                    && disabled.of(before, table.oid()).equals(disabled.of(edited, table.oid())))
+                continue;
             entries.add(table.withVersion(version));
             for (ForeignKey key : table.foreignKeys()) {
                 // Writers of the parent must learn of a new foreign key before they delete a row.

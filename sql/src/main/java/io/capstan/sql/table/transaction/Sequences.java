@@ -7,7 +7,9 @@ import io.capstan.sql.error.SqlState;
 import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.store.KvTransaction;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// The sequences as one session uses them. Values are reserved in separate transactions, so a
 /// rollback never returns a value and sessions do not wait for each other's commits.
@@ -93,6 +95,20 @@ public final class Sequences {
     public SequenceCounter read(SequenceDefinition sequence) {
         return database.computeSeparately(separate ->
                 SequenceCounter.decode(sequence, separate.get(database.keyspace(), key(sequence))));
+    }
+
+    /// The last reserved value of each sequence that has given out any, by oid.
+    public Map<Integer, Long> lastValues(List<SequenceDefinition> sequences) {
+        List<Bytes> keys = sequences.stream().map(Sequences::key).toList();
+        Map<Integer, Long> values = new LinkedHashMap<>();
+        if (keys.isEmpty()) return values;
+        List<@Nullable Bytes> stored =
+                database.computeSeparately(separate -> separate.getAll(database.keyspace(), keys));
+        for (int i = 0; i < keys.size(); i++) {
+            SequenceCounter counter = SequenceCounter.decode(sequences.get(i), stored.get(i));
+            if (counter.called()) values.put(sequences.get(i).oid(), counter.lastValue());
+        }
+        return values;
     }
 
     /// Returns what the statement reserved beyond the `CACHE` of each sequence.

@@ -25,6 +25,7 @@ final class ForeignKeyChecks {
     }
 
     void rowChanged(WritableTable table, RowChange change) {
+        if (change.before() != null) context.rowChanged(table.stored(), change.before());
         for (TableLink link : table.children())
             parentChanged(link, change.before(), change.after());
         for (TableLink link : table.parents()) childChanged(link, change.before(), change.after());

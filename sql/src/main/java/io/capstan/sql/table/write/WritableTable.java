@@ -64,10 +64,12 @@ public final class WritableTable {
         Catalog catalog = names.catalog();
         parents =
                 table.foreignKeys().stream()
+                        .filter(key -> catalog.enforces(table.oid(), key))
                         .map(key -> new TableLink(catalog, table, key))
                         .toList();
         children =
                 catalog.referencesTo(table.oid()).stream()
+                        .filter(found -> catalog.enforces(table.oid(), found.key()))
                         .map(found -> new TableLink(catalog, found.child(), found.key()))
                         .toList();
     }
@@ -125,12 +127,12 @@ public final class WritableTable {
         return indexes;
     }
 
-    /// The table's own foreign keys.
+    /// The table's own foreign keys, unless its triggers are disabled.
     List<TableLink> parents() {
         return parents;
     }
 
-    /// The foreign keys that refer to the table.
+    /// The foreign keys that refer to the table, unless its triggers are disabled.
     List<TableLink> children() {
         return children;
     }

@@ -2,7 +2,9 @@ package io.capstan.sql.table.write;
 
 import io.capstan.core.Bytes;
 import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.table.StoredTable;
 import io.capstan.sql.table.TableContext;
+import org.jspecify.annotations.Nullable;
 
 /// What changing a table needs of the session.
 public interface WriteContext extends TableContext {
@@ -13,6 +15,9 @@ public interface WriteContext extends TableContext {
 
     /// The table, which belongs to the catalog of [#names], with its expressions bound.
     WritableTable writable(TableDefinition table);
+
+    /// Tells the open cursors that the statement updates or deletes this row.
+    void rowChanged(StoredTable table, @Nullable Object[] row);
 
     /// A key for a row of a table without primary key.
     Bytes newRowId();

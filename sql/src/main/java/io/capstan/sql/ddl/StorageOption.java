@@ -1,0 +1,139 @@
+package io.capstan.sql.ddl;
+
+import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/// An option of `WITH (...)` that tunes PostgreSQL's pages or its vacuum, with the values that
+/// PostgreSQL 15 accepts. Capstan has neither, so it only checks them.
+record StorageOption(String name, Type type, long min, long max) {
+    /// The kinds of values, with their names in messages.
+    enum Type {
+        BOOLEAN("boolean", "t|tr|tru|true|y|ye|yes|on|1|" + FALSE),
+        SWITCH("enum", "auto|on|off|true|false|yes|no|1|0"),
+        INTEGER("integer", NUMBER),
+        REAL("floating point", NUMBER);
+
+        private final String label;
+        private final Pattern values;
+
+        Type(String label, String values) {
+            this.label = label;
+            this.values = Pattern.compile(values, Pattern.CASE_INSENSITIVE);
+        }
+    }
+
+    /// Old schemas say `WITH (oids = false)`, which is how every table is.
+    static final String OIDS = "oids";
+
+    private static final String FALSE = "f|fa|fal|fals|false|n|no|of|off|0";
+    private static final String NUMBER = "[+-]?(\\d+(\\.\\d*)?|\\.\\d+)(e[+-]?\\d+)?";
+    private static final String TOAST = "toast.";
+    private static final int ANY = Integer.MAX_VALUE;
+    private static final int BILLION = 1_000_000_000;
+    private static final StorageOption FILLFACTOR = integer("fillfactor", 10, 100);
+
+    /// These also exist with the prefix `toast.`.
+    private static final List<StorageOption> OF_VACUUM =
+            List.of(
+                    flag("autovacuum_enabled"),
+                    integer("autovacuum_vacuum_threshold", 0, ANY),
+                    real("autovacuum_vacuum_scale_factor", 100),
+                    integer("autovacuum_vacuum_insert_threshold", -1, ANY),
+                    real("autovacuum_vacuum_insert_scale_factor", 100),
+                    real("autovacuum_vacuum_cost_delay", 100),
+                    integer("autovacuum_vacuum_cost_limit", 1, 10_000),
+                    integer("autovacuum_freeze_min_age", 0, BILLION),
+                    integer("autovacuum_freeze_max_age", 100_000, 2 * BILLION),
+                    integer("autovacuum_freeze_table_age", 0, 2 * BILLION),
+                    integer("autovacuum_multixact_freeze_min_age", 0, BILLION),
+                    integer("autovacuum_multixact_freeze_max_age", 10_000, 2 * BILLION),
+                    integer("autovacuum_multixact_freeze_table_age", 0, 2 * BILLION),
+                    integer("log_autovacuum_min_duration", -1, ANY),
+                    new StorageOption("vacuum_index_cleanup", Type.SWITCH, 0, 0),
+                    flag("vacuum_truncate"));
+
+    private static final List<StorageOption> OF_TABLES =
+            List.of(
+                    FILLFACTOR,
+                    integer("autovacuum_analyze_threshold", 0, ANY),
+                    real("autovacuum_analyze_scale_factor", 100),
+                    integer("parallel_workers", 0, 1024),
+                    integer("toast_tuple_target", 128, 8160),
+                    flag("user_catalog_table"));
+
+    private static final List<StorageOption> OF_INDEXES =
+            List.of(
+                    FILLFACTOR,
+                    flag("deduplicate_items"),
+                    real("vacuum_cleanup_index_scale_factor", 10L * BILLION));
+
+    static Optional<StorageOption> ofTable(String name) {
+        return find(OF_TABLES, name).or(() -> find(OF_VACUUM, name));
+    }
+
+    static void checkForTable(String name, String value) {
+        if (name.equals(OIDS)) {
+            flag(OIDS).check(value);
+            if (!value.toLowerCase(Locale.ROOT).matches(FALSE))
+                throw new SqlException(
+                        SqlState.FEATURE_NOT_SUPPORTED,
+                        "tables declared WITH OIDS are not supported");
+        } else if (name.startsWith(TOAST)) {
+            String plain = name.substring(TOAST.length());
+            find(OF_VACUUM, plain).orElseThrow(() -> unknown(plain)).check(value);
+        } else {
+            ofTable(name).orElseThrow(() -> unknown(name)).check(value);
+        }
+    }
+
+    static void checkForIndex(String name, String value) {
+        find(OF_INDEXES, name).orElseThrow(() -> unknown(name)).check(value);
+    }
+
+    private void check(String value) {
+        if (!type.values.matcher(value).matches())
+            throw invalid("invalid value for %s option \"%s\": %s", type.label, name, value);
+        if (type != Type.INTEGER && type != Type.REAL) return;
+        double number = Double.parseDouble(value);
+        if (type == Type.INTEGER) number = Math.rint(number);
+        if (number >= min && number <= max) return;
+        String decimals = type == Type.REAL ? ".000000" : "";
+        throw invalid("value %s out of bounds for option \"%s\"", value, name)
+                .withDetail(
+                        SqlErrors.format(
+                                "Valid values are between \"%s\" and \"%s\".",
+                                min + decimals, max + decimals));
+    }
+
+    private static Optional<StorageOption> find(List<StorageOption> options, String name) {
+        return options.stream().filter(option -> option.name.equals(name)).findFirst();
+    }
+
+    private static SqlException unknown(String name) {
+        int dot = name.indexOf('.');
+        return dot < 0
+                ? invalid("unrecognized parameter \"%s\"", name)
+                : invalid("unrecognized parameter namespace \"%s\"", name.substring(0, dot));
+    }
+
+    private static SqlException invalid(String format, Object... values) {
+        return SqlErrors.of(SqlState.INVALID_PARAMETER_VALUE, format, values);
+    }
+
+    private static StorageOption flag(String name) {
+        return new StorageOption(name, Type.BOOLEAN, 0, 0);
+    }
+
+    private static StorageOption integer(String name, int min, int max) {
+        return new StorageOption(name, Type.INTEGER, min, max);
+    }
+
+    private static StorageOption real(String name, long max) {
+        return new StorageOption(name, Type.REAL, 0, max);
+    }
+}

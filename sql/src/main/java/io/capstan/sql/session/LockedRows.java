@@ -1,0 +1,112 @@
+package io.capstan.sql.session;
+
+import io.capstan.core.Bytes;
+import io.capstan.sql.execution.Compute;
+import io.capstan.sql.execution.KeyLookup;
+import io.capstan.sql.execution.Limit;
+import io.capstan.sql.execution.LockRows;
+import io.capstan.sql.execution.OneTimeFilter;
+import io.capstan.sql.execution.Operator;
+import io.capstan.sql.execution.TableColumns;
+import io.capstan.sql.expression.Execution;
+import io.capstan.sql.plan.QueryPlan;
+import io.capstan.sql.relation.Index;
+import io.capstan.sql.relation.RowCursor;
+import io.capstan.sql.table.StoredTable;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// The table rows behind the unread rows of a query with FOR UPDATE or FOR SHARE.
+///
+/// Such a query promises the newest version of each row. Other transactions cannot change a locked
+/// row, but its own can, between two fetches. The result then leaves the row out, as in PostgreSQL:
+///
+/// ```sql
+/// DECLARE c CURSOR FOR SELECT id FROM jobs FOR UPDATE;  -- locks 1, 2 and 3
+/// DELETE FROM jobs WHERE id = 2;
+/// FETCH ALL c;                                          -- 1 and 3
+/// ```
+final class LockedRows {
+    /// For a result without locks.
+    static final LockedRows NONE = new LockedRows(List.of());
+
+    private static final long UNCHANGED = Long.MAX_VALUE;
+
+    private record RowId(int tableOid, Bytes key) {}
+
+    private final List<TableColumns> tables;
+
+    /// For each unread row of the result, one id for each of the tables.
+    private final Deque<List<RowId>> unread = new ArrayDeque<>();
+
+    /// For each locked row, the last savepoint before its first change.
+    private final Map<RowId, Long> changedAfter = new LinkedHashMap<>();
+
+    private LockedRows(List<TableColumns> tables) {
+        this.tables = tables;
+    }
+
+    static LockedRows of(QueryPlan plan) {
+        List<KeyLookup> locks = locksOf(plan.subplan().root());
+        return locks.isEmpty()
+                ? NONE
+                : new LockedRows(locks.stream().map(KeyLookup::table).toList());
+    }
+
+    /// The locks of the outermost query, whose rows are still in their slots at the root.
+    private static List<KeyLookup> locksOf(Operator operator) {
+        return switch (operator) {
+            case Compute compute -> locksOf(compute.input());
+            case Limit limit -> locksOf(limit.input());
+            case OneTimeFilter filter -> locksOf(filter.input());
+            case LockRows rows -> rows.locks();
+            case KeyLookup lookup when lookup.lock() != null -> List.of(lookup);
+            default -> List.of();
+        };
+    }
+
+    /// The same rows. It notes where each of them comes from.
+    RowCursor track(RowCursor rows, Execution execution) {
+        if (tables.isEmpty()) return rows;
+        return () -> {
+            @Nullable Object[] row = rows.next();
+            if (row == null) return null;
+            List<RowId> ids = new ArrayList<>(tables.size());
+            for (TableColumns table : tables) ids.add(currentRow(table, execution));
+            for (RowId id : ids) changedAfter.put(id, UNCHANGED);
+            unread.add(ids);
+            return row;
+        };
+    }
+
+    void rowChanged(StoredTable table, @Nullable Object[] row, long savepoint) {
+        if (unread.isEmpty()) return;
+        changedAfter.computeIfPresent(
+                new RowId(table.oid(), table.keyOf(row)), (_, first) -> Math.min(first, savepoint));
+    }
+
+    void rollbackTo(long savepoint) {
+        if (unread.isEmpty()) return;
+        changedAfter.replaceAll((_, first) -> first >= savepoint ? UNCHANGED : first);
+    }
+
+    /// Moves on to the result's next row, and tells whether that is out of date.
+    boolean nextIsChanged() {
+        if (unread.isEmpty()) return false;
+        return unread.removeFirst().stream()
+                .anyMatch(id -> changedAfter.getOrDefault(id, UNCHANGED) != UNCHANGED);
+    }
+
+    private static RowId currentRow(TableColumns use, Execution execution) {
+        var table = (StoredTable) use.table();
+        @Nullable Object[] row = new Object[table.columns().size()];
+        for (Index.Part part : table.primaryIndex().orElseThrow().parts())
+            row[part.column()] = execution.get(use.slots().get(part.column()));
+        return new RowId(table.oid(), table.keyOf(row));
+    }
+}
