@@ -225,6 +225,12 @@ abstract class SqlAccessCases {
         assertThat(cluster.run("status").text())
                 .contains("capstan/public/carts")
                 .doesNotContain(".table_");
+        run(
+                admin,
+                "create table likes (id int primary key) with (replication = quorum, conflict = lww, shards = 1)");
+        assertThatThrownBy(() -> run(admin, "set capstan.consistency = linearizable; table likes"))
+                .hasMessageContaining("table capstan/public/likes does not");
+        run(admin, "reset capstan.consistency");
         Telemetry node = cluster.nodes.nodes().getLast().runner().telemetry();
         eventually(() ->
                 assertThat(node.metrics().scrape())

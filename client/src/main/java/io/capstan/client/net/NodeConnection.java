@@ -219,8 +219,12 @@ final class NodeConnection implements ContactConnection {
             open.pipeline().addFirst(tls);
             tls.handshakeFuture()
                     .addListener(done -> {
-                        if (done.isSuccess())
-                            write(open, ConnectionFrames.login(started.firstMessage()));
+                        try {
+                            if (done.isSuccess())
+                                write(open, ConnectionFrames.login(started.firstMessage()));
+                        } catch (CredentialsException unusable) {
+                            open.pipeline().fireExceptionCaught(unusable);
+                        }
                     });
             Runnable giveUp =
                     () -> {

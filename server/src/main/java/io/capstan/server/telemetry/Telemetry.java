@@ -8,6 +8,7 @@ import io.capstan.core.trace.TraceContext;
 import io.capstan.node.actor.HostObserver;
 import io.capstan.server.port.RefusalListener;
 import io.capstan.server.port.RefusalReason;
+import io.capstan.sql.table.transaction.StoredTableNames;
 import java.net.SocketAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,9 +67,16 @@ public final class Telemetry implements RefusalListener, AutoCloseable {
         return metrics.join();
     }
 
-    /// The last events of each kind in the log.
+    /// The last events of each kind in the log. A new SQL table gets its name only after its first
+    /// events.
     public List<RecentEvent> recentEvents() {
-        return log.recent();
+        return log.recent().stream()
+                .map(event ->
+                        new RecentEvent(
+                                event.timeMillis(),
+                                event.level(),
+                                StoredTableNames.replaceIn(event.message(), names.sqlTables())))
+                .toList();
     }
 
     public DisplayNames names() {

@@ -39,7 +39,7 @@ function Table({ table }) {
         </dl>
       <//>
       ${database
-        ? html`<${SqlTables} database=${database} />`
+        ? html`<${SqlTables} database=${database} label=${table.label} />`
         : table.name !== 'system' && html`<${KeyValueRows} table=${table} levels=${levels} />`}
     </div>`;
 }

@@ -20,8 +20,8 @@ const primaryKey = table => `SELECT a.attname FROM pg_constraint c
   JOIN pg_attribute a ON a.attrelid = c.conrelid AND a.attnum = ANY (c.conkey)
   WHERE c.contype = 'p' AND c.conrelid = ${literal(table)}::regclass ORDER BY array_position(c.conkey, a.attnum)`;
 
-/** @param {{database: string}} props */
-export function SqlTables({ database }) {
+/** @param {{database: string, label: string}} props a label `DATABASE/SCHEMA/TABLE` names the table to show first */
+export function SqlTables({ database, label }) {
   async function run(sql) {
     const answer = await post('sql', { database, sql });
     if (answer.error) throw new Error(answer.error);
@@ -30,7 +30,8 @@ export function SqlTables({ database }) {
   const { value, error } = useAnswer(() => run(TABLES), []);
   const [chosen, choose] = useState();
   const tables = value?.rows.flat() ?? [];
-  const table = chosen ?? tables[0];
+  const labelled = label.split(',')[0].split('/').slice(1).join('.');
+  const table = chosen ?? tables.find(name => name.replaceAll('"', '') === labelled) ?? tables[0];
   return html`
     <${Failure} error=${error} />
     ${table && html`

@@ -49,11 +49,16 @@ public final class StoredTableNames {
 
     /// For the store's messages, which know only keyspaces.
     public static String replaceIn(String message, Database database) {
-        return KEYSPACE.matcher(message)
+        return KEYSPACE.matcher(message).find()
+                ? replaceIn(message, of(database.name(), database.cachedCatalog()))
+                : message;
+    }
+
+    public static String replaceIn(String text, Map<String, String> byKeyspace) {
+        return KEYSPACE.matcher(text)
                 .replaceAll(found ->
                         Matcher.quoteReplacement(
-                                of(database.name(), database.cachedCatalog())
-                                        .getOrDefault(found.group(), found.group())));
+                                byKeyspace.getOrDefault(found.group(), found.group())));
     }
 
     private static String shortened(List<String> names) {
