@@ -77,7 +77,8 @@ public record LockRows(
                         if (missing.get(row) || newest.getLast().get(row) != null) continue;
                         missing.set(row);
                         if (requireNonNull(lock.lock()).waitPolicy()
-                                != RowLock.WaitPolicy.SKIP_LOCKED)
+                                        != RowLock.WaitPolicy.SKIP_LOCKED
+                                && lock.table().reader(execution).keysCanChange())
                             execution.context().rowVanished();
                     }
                 }

@@ -13,7 +13,7 @@ public interface StatementContext {
     long memoryLimitBytes();
 
     /// Reports that a row of the snapshot was gone once it was locked. It may have got another
-    /// primary key, so the session may throw, and start the statement again with a newer snapshot.
+    /// primary key, so the session throws, and starts the statement again if it can.
     default void rowVanished() {}
 
     /// Fails with 42501 unless the session's user has the privilege now.

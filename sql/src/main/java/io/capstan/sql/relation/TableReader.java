@@ -20,6 +20,11 @@ public interface TableReader {
     /// For each key of a unique index, its row or null.
     List<@Nullable Object @Nullable []> lookup(Index index, List<Object[]> keys, BitSet columns);
 
+    /// Whether an update can give a row another primary key.
+    default boolean keysCanChange() {
+        return true;
+    }
+
     /// Announces [#lock] before the rows are searched, which saves a round trip.
     default void prepareToLock() {}
 

@@ -23,7 +23,7 @@ final class AdvisoryLockFunctions {
         registry.scalar(
                 "pg_advisory_unlock_all() void",
                 call -> {
-                    locks(call, Scope.SESSION).unlockAll(Scope.SESSION);
+                    toUnlock(call).unlockAll(Scope.SESSION);
                     return "";
                 });
     }
@@ -34,12 +34,14 @@ final class AdvisoryLockFunctions {
     }
 
     private static boolean lock(Arguments call, Scope scope, boolean waits) {
-        return locks(call, scope)
-                .lock(name(call), scope, waits, SessionFunctions.context(call).transaction());
+        SessionContext context = SessionFunctions.context(call);
+        return context.state()
+                .advisoryLocks()
+                .lock(name(call), scope, waits, context.transaction());
     }
 
     private static boolean unlock(Arguments call) {
-        if (locks(call, Scope.SESSION).unlock(name(call))) return true;
+        if (toUnlock(call).unlock(name(call))) return true;
         SessionFunctions.context(call)
                 .settings()
                 .notice(
@@ -48,13 +50,11 @@ final class AdvisoryLockFunctions {
         return false;
     }
 
-    /// Locks of the session's scope are counted, so their statement must not run twice.
-    private static AdvisoryLocks locks(Arguments call, Scope scope) {
+    /// Nothing can take an unlock back, so its statement must not run twice.
+    private static AdvisoryLocks toUnlock(Arguments call) {
         SessionContext context = SessionFunctions.context(call);
-        if (scope == Scope.SESSION) {
-            context.transaction().verifyCatalog();
-            context.forbidRepetition();
-        }
+        context.transaction().verifyCatalog();
+        context.forbidRepetition();
         return context.state().advisoryLocks();
     }
 

@@ -160,6 +160,7 @@ final class SessionContext implements WriteContext {
     public void rowVanished() {
         if (repeatable && restartable && transaction().canRestartStatement())
             throw new StatementRestart();
+        throw StatementRestart.refusal();
     }
 
     /// For a function such as `nextval`, whose use of the catalog no plan shows.

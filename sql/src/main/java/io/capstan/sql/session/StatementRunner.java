@@ -22,8 +22,9 @@ final class StatementRunner {
 
     private static final int ATTEMPTS_WITHOUT_PAUSE = 3;
 
-    /// After this many attempts, a vanished row counts as deleted, so that deleters starve nobody.
-    private static final int MAX_RESTARTS = 10;
+    /// After this many restarts for vanished rows, the next one is a conflict. Each means that
+    /// another transaction has committed, so they need no pause and do not count as attempts.
+    private static final int MAX_RESTARTS = 100;
 
     /// How old the catalog may be from which parameter types are inferred. Verifying it every time
     /// would double the round trips of drivers that prepare each statement anew.
@@ -97,15 +98,21 @@ final class StatementRunner {
     private <T> T repeat(Mode mode, boolean first, Supplier<T> statement) {
         DeferredChecks.Savepoint checks = state.deferredChecks().savepoint();
         long cursors = state.cursors().savepoint();
-        for (int attempt = 1; ; attempt++) {
-            if (attempt > 1) state.cursors().rollbackTo(cursors);
+        state.advisoryLocks().beginStatement();
+        for (int attempt = 1, restarts = 0; ; ) {
+            if (attempt > 1 || restarts > 0) {
+                state.cursors().rollbackTo(cursors);
+                state.advisoryLocks().undoStatement();
+            }
             SqlTransaction transaction = state.start(mode);
             SqlTransaction.Savepoint before = transaction.beginStatement(state.isInBlock());
-            context.beginAttempt(attempt <= MAX_RESTARTS);
+            context.beginAttempt(restarts < MAX_RESTARTS);
             try {
                 return attempt(transaction, statement);
             } catch (StatementRestart _) {
                 transaction.rollbackTo(before);
+                restarts++;
+                continue;
             } catch (KvException failure) {
                 if (!failure.isConflict() || !context.isRepeatable() || attempt == MAX_ATTEMPTS)
                     throw failure;
@@ -124,6 +131,7 @@ final class StatementRunner {
             if (attempt >= ATTEMPTS_WITHOUT_PAUSE)
                 context.deadline()
                         .sleep(1L + Math.floorMod(context.functions().randomLong(), attempt));
+            attempt++;
         }
     }
 

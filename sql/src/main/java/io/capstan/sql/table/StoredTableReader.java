@@ -77,6 +77,11 @@ record StoredTableReader(StoredTable table, RowStore store) implements TableRead
     }
 
     @Override
+    public boolean keysCanChange() {
+        return !table.hasRowId() && table.definition().storage().keyspace().transactional();
+    }
+
+    @Override
     public void prepareToLock() {
         store.prepareToLock();
     }

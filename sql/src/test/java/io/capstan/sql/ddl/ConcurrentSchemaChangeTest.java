@@ -102,6 +102,13 @@ class ConcurrentSchemaChangeTest {
     }
 
     @Test
+    void anInsertFollowsAChangeThatCameAfterAnEarlierRead() {
+        app.execute("begin; table t");
+        admin.execute("alter table log add w int");
+        assertThat(app.outcome("insert into log values (1); commit")).isEqualTo("COMMIT");
+    }
+
+    @Test
     void aDeleteThatDidNotKnowOfAForeignKeyDoesNotCommit() {
         admin.execute("create unique index on t (v)");
         app.execute("begin; delete from t");

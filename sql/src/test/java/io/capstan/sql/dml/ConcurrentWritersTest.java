@@ -56,6 +56,48 @@ class ConcurrentWritersTest {
         assertThat(one.rows("select id from p where n = 5")).containsExactly("7");
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "update p set n = 5 where pg_try_advisory_lock(7)",
+                "create table x (); update p set n = 5"
+            })
+    void aStatementWithEffectsFollowsARowWhosePrimaryKeyChanged(String statement) {
+        one.execute("begin; update p set id = 7 where id = 2");
+        var update = two.blockedOutcome("begin; " + statement);
+        one.execute("commit");
+        assertThat(update.join()).isEqualTo("UPDATE 2");
+    }
+
+    @Test
+    void aRepeatedStatementCountsItsAdvisoryLocksOnce() {
+        one.execute("begin; update p set id = 7 where id = 2");
+        var update = two.blockedOutcome("update p set n = 5 where pg_try_advisory_lock(id)");
+        one.execute("commit");
+        assertThat(update.join()).isEqualTo("UPDATE 2");
+        assertThat(two.rows("select pg_advisory_unlock(k) from unnest(array[1, 1, 2, 7]) k"))
+                .containsExactly("t", "f", "f", "t");
+    }
+
+    @Test
+    void aStatementThatCannotStartAgainFailsInsteadOfSkippingARow() {
+        one.execute("begin; update p set id = 7 where id = 2");
+        var update = two.blockedOutcome("update p set n = 5 where not pg_advisory_unlock(id)");
+        one.execute("commit");
+        assertThat(update.join()).isEqualTo("40001");
+    }
+
+    @Test
+    void aCascadeFollowsAChildWhosePrimaryKeyChanged() {
+        one.execute("create table d (id int primary key, p int references p on delete cascade)");
+        one.execute("insert into d values (1, 1)");
+        one.execute("begin; update d set id = 2");
+        var delete = two.blockedOutcome("delete from p where id = 1");
+        one.execute("commit");
+        assertThat(delete.join()).isEqualTo("DELETE 1");
+        assertThat(one.rows("table d")).isEmpty();
+    }
+
     @Test
     void anUpsertThatWaitsForARowLetsItsHolderDeleteIt() {
         one.execute("begin; select from p where id = 1 for update");

@@ -40,6 +40,7 @@ public final class AdvisoryLocks {
     private static final class HeldLock {
         final KvTransaction holder;
         long sessionCount;
+        long countBeforeStatement;
         boolean inTransaction;
 
         HeldLock(KvTransaction holder) {
@@ -97,6 +98,16 @@ public final class AdvisoryLocks {
         } finally {
             if (!held.containsKey(name)) holder.rollback();
         }
+    }
+
+    public void beginStatement() {
+        for (HeldLock lock : held.values()) lock.countBeforeStatement = lock.sessionCount;
+    }
+
+    /// Takes back what a statement has locked, before it is repeated. It has unlocked nothing.
+    public void undoStatement() {
+        for (HeldLock lock : held.values()) lock.sessionCount = lock.countBeforeStatement;
+        releaseUnused();
     }
 
     /// Undoes one lock of the session's scope, and returns whether there was one.

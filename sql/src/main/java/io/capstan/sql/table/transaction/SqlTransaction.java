@@ -57,6 +57,7 @@ public final class SqlTransaction {
     private boolean verifiedAtAnyReplica;
     private boolean holdsLocks;
     private boolean inBlock;
+    private boolean loadsInStatement;
 
     public SqlTransaction(
             Database database,
@@ -85,6 +86,7 @@ public final class SqlTransaction {
     /// Starts a statement, and returns the state before it.
     public Savepoint beginStatement(boolean insideBlock) {
         inBlock = insideBlock;
+        loadsInStatement = false;
         verifiedAtAnyReplica = false;
         checks.beginStatement();
         quorumRows.clear();
@@ -139,6 +141,7 @@ public final class SqlTransaction {
         useRows(table);
         if (large && schemaChange.canLoad(storageIds)) {
             schemaChange.recordAsGarbage(storageIds);
+            loadsInStatement = true;
             return new BulkLoad(database, table.storage().keyspace().name());
         }
         schemaChange.forbidLoading(storageIds);
@@ -227,7 +230,7 @@ public final class SqlTransaction {
 
     /// Whether a statement would get a newer snapshot by starting again, and can undo its writes.
     public boolean canRestartStatement() {
-        return isolation == Isolation.READ_COMMITTED && schemaChange == null;
+        return isolation == Isolation.READ_COMMITTED && !loadsInStatement;
     }
 
     boolean writesOrLocks() {
@@ -249,9 +252,17 @@ public final class SqlTransaction {
         var _ = read(reader -> reader.getAll(database.keyspace(), List.of(StorageKeys.prefix(0))));
     }
 
-    /// Enough for a statement that only writes, because the commit verifies its tables.
+    /// Verifies the catalog unless the transaction has already done so.
     public void verifyCatalogOnce() {
         if (!checks.wasEverVerified()) verifyCatalog();
+    }
+
+    /// For a statement that may have written without a read. It follows a change of its table now,
+    /// where the commit could only fail; and the commit then needs no read of its own.
+    public void verifyWrittenTables() {
+        if (isolation == Isolation.READ_COMMITTED && !checks.unverified().isEmpty())
+            verifyCatalog();
+        else verifyCatalogOnce();
     }
 
     /// Quorum tables must stay available while the catalog's shard has no leader.

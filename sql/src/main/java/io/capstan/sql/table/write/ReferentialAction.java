@@ -36,7 +36,8 @@ record ReferentialAction(
         new KvCursor(rows::scan, link.childEntries(oldKey, KvCursor.MAX_PAGE_ROWS))
                 .forEachPage(entries -> {
                     List<RowChange> changes = new ArrayList<>();
-                    for (@Nullable Object[] row : lockChildren(child.stored(), rows, entries))
+                    for (@Nullable Object[] row :
+                            lockChildren(child.stored(), rows, entries, context))
                         changes.add(change(row, writer.rules(), context.functions()));
                     writer.apply(changes);
                 });
@@ -44,12 +45,13 @@ record ReferentialAction(
     }
 
     private List<@Nullable Object[]> lockChildren(
-            StoredTable child, RowStore rows, List<KvPage.Entry> entries) {
+            StoredTable child, RowStore rows, List<KvPage.Entry> entries, WriteContext context) {
         List<Bytes> keys = entries.stream().map(entry -> child.rowKey(entry.value())).toList();
         Iterator<@Nullable Bytes> values = rows.lockForWrite(keys).iterator();
         List<@Nullable Object[]> children = new ArrayList<>();
         for (Bytes key : keys) {
             Bytes value = values.next();
+            if (value == null && !child.hasRowId()) context.rowVanished();
             if (value == null) continue;
             @Nullable Object[] row = child.decode(key, value);
             if (link.isSameKey(link.keyOfChild(row), oldKey)) children.add(row);
