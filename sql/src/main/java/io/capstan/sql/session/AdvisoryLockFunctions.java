@@ -2,6 +2,7 @@ package io.capstan.sql.session;
 
 import io.capstan.core.Bytes;
 import io.capstan.sql.error.Notice;
+import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.function.Arguments;
 import io.capstan.sql.function.FunctionRegistry;
@@ -23,7 +24,9 @@ final class AdvisoryLockFunctions {
         registry.scalar(
                 "pg_advisory_unlock_all() void",
                 call -> {
-                    toUnlock(call).unlockAll(Scope.SESSION);
+                    AdvisoryLocks locks = toUnlock(call);
+                    if (locks.giveUpAllLost()) warnOfLoss(call);
+                    locks.unlockAll(Scope.SESSION);
                     return "";
                 });
     }
@@ -35,18 +38,38 @@ final class AdvisoryLockFunctions {
 
     private static boolean lock(Arguments call, Scope scope, boolean waits) {
         SessionContext context = SessionFunctions.context(call);
-        return context.state()
-                .advisoryLocks()
-                .lock(name(call), scope, waits, context.transaction());
+        AdvisoryLocks locks = context.state().advisoryLocks();
+        if (!locks.discoverLoss(name(call)))
+            return locks.lock(name(call), scope, waits, context.transaction());
+        context.forbidRepetition(); // or it would take the lock anew without telling
+        if (waits) throw AdvisoryLocks.loss();
+        return warnOfLoss(call);
     }
 
     private static boolean unlock(Arguments call) {
-        if (toUnlock(call).unlock(name(call))) return true;
+        AdvisoryLocks locks = toUnlock(call);
+        if (locks.giveUpIfLost(name(call))) return warnOfLoss(call);
+        if (locks.unlock(name(call))) return true;
         SessionFunctions.context(call)
                 .settings()
                 .notice(
                         Notice.warning(
                                 SqlState.WARNING, "you don't own a lock of type ExclusiveLock"));
+        return false;
+    }
+
+    /// Returns the function's result.
+    private static boolean warnOfLoss(Arguments call) {
+        SqlException loss = AdvisoryLocks.loss();
+        SessionFunctions.context(call)
+                .settings()
+                .notice(
+                        new Notice(
+                                Notice.Severity.WARNING,
+                                SqlState.WARNING,
+                                loss.getMessage(),
+                                loss.detail(),
+                                null));
         return false;
     }
 

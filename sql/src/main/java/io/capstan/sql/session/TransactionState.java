@@ -144,10 +144,8 @@ final class TransactionState {
     /// After a failure the transaction is still to be rolled back, or its statement repeated.
     void commit() {
         tableLocks.verify();
-        if (started != null) {
-            advisoryLocks.verifyFor(started);
-            started.commit();
-        }
+        advisoryLocks.verifyFor(started, isInBlock());
+        if (started != null) started.commit();
         started = null;
         end(true);
     }

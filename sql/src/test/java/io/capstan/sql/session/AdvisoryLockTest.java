@@ -46,4 +46,43 @@ class AdvisoryLockTest {
         assertThat(one.outcome("insert into t values (2)")).isEqualTo("40001");
         assertThat(one.outcome("drop table t")).isEqualTo("40001");
     }
+
+    @Test
+    void aHolderIsToldOfALossWhenItLocksAgain() {
+        loseLockToOtherSession();
+        assertThat(one.outcome("select pg_advisory_lock(1)")).isEqualTo("40001");
+        loseLockToOtherSession();
+        assertThat(one.rows("select pg_try_advisory_lock(1)")).containsExactly("f");
+        assertThat(one.notices()).hasSize(1);
+        assertThat(one.outcome("create table t ()")).isEqualTo("40001");
+    }
+
+    @Test
+    void aHolderIsToldOfALossWhenItUnlocks() {
+        loseLockToOtherSession();
+        assertThat(one.rows("select pg_advisory_unlock(1)")).containsExactly("f");
+        assertThat(one.outcome("create table t ()")).isEqualTo("CREATE TABLE");
+    }
+
+    @Test
+    void aBlockWithoutWritesIsToldOfALossWhenItCommits() {
+        one.execute("begin; " + TRY);
+        one.store().loseLocks();
+        two.execute(TRY);
+        assertThat(one.error("commit").detail()).contains("lease");
+    }
+
+    @Test
+    void lockingAgainRestoresALockThatNobodyTook() {
+        one.execute("select pg_advisory_lock(1)");
+        one.store().loseLocks();
+        assertThat(one.rows("select pg_try_advisory_lock(1)")).containsExactly("t");
+        assertThat(two.rows(TRY)).containsExactly("f");
+    }
+
+    private void loseLockToOtherSession() {
+        one.execute("select pg_advisory_lock(1)");
+        one.store().loseLocks();
+        two.execute(TRY);
+    }
 }

@@ -70,6 +70,7 @@ final class LockRequests {
 
     private final ParticipantContext context;
     private final LockTable table = new LockTable();
+    private final LeaseClock leaseClock = new LeaseClock();
     private final Map<TransactionId, LockOwner> owners = new LinkedHashMap<>();
     private long plainWrites;
 
@@ -155,10 +156,11 @@ final class LockRequests {
     /// Answers requests that have waited long enough, and ends leases.
     void tick() {
         long now = context.now().monotonicNanos();
+        long leaseNow = leaseClock.nanosAt(now);
         for (LockOwner owner : List.copyOf(owners.values())) {
             OpenRequest open = owner.open;
             boolean isDue = open != null && open.answerAtNanos() <= now;
-            if (owner.leaseEndNanos <= now || (isDue && open != null && open.isPlainWrite()))
+            if (owner.leaseEndNanos <= leaseNow || (isDue && open != null && open.isPlainWrite()))
                 remove(owner);
             else if (isDue) answerPending(owner);
             continueGranted();
@@ -228,7 +230,9 @@ final class LockRequests {
         LockOwner owner =
                 owners.computeIfAbsent(attempt.transaction(), _ -> new LockOwner(attempt));
         if (attempt.number() > owner.attempt.number()) owner.attempt = attempt;
-        owner.leaseEndNanos = inMillis(TransactionLimits.LOCK_LEASE.toMillis());
+        owner.leaseEndNanos =
+                leaseClock.nanosAt(context.now().monotonicNanos())
+                        + TransactionLimits.LOCK_LEASE.toNanos();
         context.requestTicks();
         return owner;
     }

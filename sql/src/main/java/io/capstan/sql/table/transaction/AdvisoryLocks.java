@@ -1,6 +1,8 @@
 package io.capstan.sql.table.transaction;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.consistency.Durations;
+import io.capstan.core.transaction.TransactionLimits;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
@@ -14,15 +16,16 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// The exclusive advisory locks of one session.
 ///
 /// Each is a row lock of a transaction of its own, so it outlasts the session's transactions. The
-/// store can lose such a lock. So a holder also writes its token into an owner row, and its commits
-/// verify that row.
+/// store can lose such a lock. So a holder also writes its token into an owner row, and verifies
+/// that row when it locks again, unlocks or commits.
 ///
 /// Invariant: once another session has taken a lock, the former holder commits no write until it
-/// has given the lock up.
+/// has given the lock up or taken it anew.
 public final class AdvisoryLocks {
     /// With more locks, a session gets 54000.
     private static final int MAX_LOCKS = 1000;
@@ -38,10 +41,14 @@ public final class AdvisoryLocks {
     }
 
     private static final class HeldLock {
-        final KvTransaction holder;
+        KvTransaction holder;
         long sessionCount;
         long countBeforeStatement;
         boolean inTransaction;
+        boolean confirmedInStatement = true;
+
+        /// The session has been told. Its next request takes the lock anew.
+        boolean lost;
 
         HeldLock(KvTransaction holder) {
             this.holder = holder;
@@ -62,9 +69,49 @@ public final class AdvisoryLocks {
         return token.longAt(0);
     }
 
+    /// Before a lock is taken again: whether another session has taken it meanwhile, and this one
+    /// has not been told yet. A lock that became free and that nobody took is restored.
+    public boolean discoverLoss(Bytes name) {
+        HeldLock lock = held.get(name);
+        if (lock == null || lock.lost || lock.confirmedInStatement) return false;
+        KvTransaction restored = newHolder(name, false, database.waitLimit());
+        try {
+            lock.lost = isTaken(name);
+            lock.confirmedInStatement = true;
+            if (restored == null || lock.lost) return lock.lost;
+            lock.holder.rollback();
+            lock.holder = restored;
+            restored = null;
+            return false;
+        } finally {
+            if (restored != null) restored.rollback();
+        }
+    }
+
+    private boolean isTaken(Bytes name) {
+        return database.computeSeparately(separate -> !owns(name, separate));
+    }
+
+    private boolean owns(Bytes name, KvTransaction reader) {
+        return Objects.equals(
+                token, reader.get(database.keyspace(), StorageKeys.advisoryOwner(name)));
+    }
+
+    public static SqlException loss() {
+        return new SqlException(
+                        SqlState.SERIALIZATION_FAILURE,
+                        "another session has taken an advisory lock that this session held")
+                .withDetail(
+                        "A lock becomes free when a leader changes, when this node does not renew its lease for "
+                                + Durations.format(TransactionLimits.LOCK_LEASE)
+                                + ", and after an hour.")
+                .withHint("Unlock, lock again, and repeat the work.");
+    }
+
     /// Returns false if another session has the lock and `waits` is false.
     public boolean lock(Bytes name, Scope scope, boolean waits, SqlTransaction transaction) {
-        if (!held.containsKey(name)
+        HeldLock before = held.get(name);
+        if ((before == null || before.lost)
                 && !acquire(name, waits, transaction.blocksOthers() || !held.isEmpty()))
             return false;
         HeldLock lock = Objects.requireNonNull(held.get(name));
@@ -83,31 +130,68 @@ public final class AdvisoryLocks {
                 holdsLocks
                         ? new DeadlockLimit(database, database.unixMicros())
                         : database.waitLimit();
+        KvTransaction holder = newHolder(name, waits, limit);
+        if (holder == null) return false;
+        try {
+            database.runSeparately(separate ->
+                    separate.put(database.keyspace(), StorageKeys.advisoryOwner(name), token));
+        } catch (RuntimeException failure) {
+            holder.rollback();
+            throw failure;
+        }
+        HeldLock lost = held.put(name, new HeldLock(holder));
+        if (lost != null) lost.holder.rollback();
+        return true;
+    }
+
+    /// A transaction that has the lock; null if another has it and `waits` is false.
+    private @Nullable KvTransaction newHolder(Bytes name, boolean waits, WaitLimit limit) {
         KvTransaction holder = database.store().begin(Isolation.READ_COMMITTED, false, null, limit);
         try {
             Bytes key = StorageKeys.advisoryLock(name);
             if (waits) holder.lock(database.keyspace(), key, LockMode.EXCLUSIVE);
             else holder.lockNoWait(database.keyspace(), key, LockMode.EXCLUSIVE);
-            database.runSeparately(separate ->
-                    separate.put(database.keyspace(), StorageKeys.advisoryOwner(name), token));
-            held.put(name, new HeldLock(holder));
-            return true;
-        } catch (KvException failure) {
-            if (waits || failure.kind() != KvException.Kind.LOCK_NOT_AVAILABLE) throw failure;
-            return false;
-        } finally {
-            if (!held.containsKey(name)) holder.rollback();
+            return holder;
+        } catch (RuntimeException failure) {
+            holder.rollback();
+            if (!waits
+                    && failure instanceof KvException refusal
+                    && refusal.kind() == KvException.Kind.LOCK_NOT_AVAILABLE) return null;
+            throw failure;
         }
     }
 
     public void beginStatement() {
-        for (HeldLock lock : held.values()) lock.countBeforeStatement = lock.sessionCount;
+        for (HeldLock lock : held.values()) {
+            lock.countBeforeStatement = lock.sessionCount;
+            lock.confirmedInStatement = false;
+        }
     }
 
     /// Takes back what a statement has locked, before it is repeated. It has unlocked nothing.
     public void undoStatement() {
         for (HeldLock lock : held.values()) lock.sessionCount = lock.countBeforeStatement;
         releaseUnused();
+    }
+
+    /// Before an unlock: gives the lock up if another session has taken it, and returns whether it
+    /// did.
+    public boolean giveUpIfLost(Bytes name) {
+        HeldLock lock = held.get(name);
+        if (lock == null || lock.sessionCount == 0) return false;
+        // An unlock must also work while the store cannot answer.
+        database.trySeparately(1, separate -> lock.lost |= !owns(name, separate));
+        if (!lock.lost) return false;
+        lock.sessionCount = 0;
+        releaseUnused();
+        return true;
+    }
+
+    /// The same for all locks.
+    public boolean giveUpAllLost() {
+        boolean any = false;
+        for (Bytes name : List.copyOf(held.keySet())) any |= giveUpIfLost(name);
+        return any;
     }
 
     /// Undoes one lock of the session's scope, and returns whether there was one.
@@ -129,19 +213,20 @@ public final class AdvisoryLocks {
     }
 
     /// Makes the commit of a transaction that writes depend on every lock still being this
-    /// session's.
-    public void verifyFor(SqlTransaction transaction) {
-        if (held.isEmpty() || !transaction.writesOrLocks()) return;
-        List<Bytes> owners = held.keySet().stream().map(StorageKeys::advisoryOwner).toList();
-        if (Collections.frequency(
-                        transaction.store().lockAll(database.keyspace(), owners, LockMode.SHARED),
-                        token)
-                == owners.size()) return;
-        throw new SqlException(
-                        SqlState.SERIALIZATION_FAILURE,
-                        "another session has taken an advisory lock that this session held")
-                .withDetail("A lock becomes free when a leader changes, and after an hour.")
-                .withHint("Unlock, lock again, and repeat the work.");
+    /// session's. A block that does not write is checked too, because the locks may have guarded
+    /// other work.
+    public void verifyFor(@Nullable SqlTransaction transaction, boolean inBlock) {
+        if (held.isEmpty()) return;
+        List<Bytes> keys = held.keySet().stream().map(StorageKeys::advisoryOwner).toList();
+        List<@Nullable Bytes> owners;
+        if (transaction != null && transaction.writesOrLocks())
+            owners = transaction.store().lockAll(database.keyspace(), keys, LockMode.SHARED);
+        else if (inBlock)
+            owners =
+                    database.computeSeparately(
+                            separate -> separate.getAll(database.keyspace(), keys));
+        else return;
+        if (Collections.frequency(owners, token) < keys.size()) throw loss();
     }
 
     private void releaseUnused() {
@@ -149,18 +234,18 @@ public final class AdvisoryLocks {
                 .forEach((name, lock) -> {
                     if (lock.sessionCount > 0 || lock.inTransaction) return;
                     held.remove(name);
-                    removeOwner(StorageKeys.advisoryOwner(name));
+                    removeOwner(name);
                     lock.holder.rollback();
                 });
     }
 
     /// If this fails, the next holder overwrites the row.
-    private void removeOwner(Bytes key) {
+    private void removeOwner(Bytes name) {
         database.trySeparately(
                 1,
                 separate -> {
-                    if (Objects.equals(token, separate.get(database.keyspace(), key)))
-                        separate.delete(database.keyspace(), key);
+                    if (owns(name, separate))
+                        separate.delete(database.keyspace(), StorageKeys.advisoryOwner(name));
                 });
     }
 
