@@ -274,15 +274,16 @@ final class SqlLoad implements ClientLoad {
     }
 
     /// Finishes what is half done and audits everything. Before that each program commits once
-    /// more, which shows that nothing stays locked.
+    /// more, which shows that nothing stays locked, and the cleaner must reach its end.
     @Override
     public void readAllKeys(Runnable done) {
         repeatUntilTrue(
                 process -> {
                     restores.restoreIfNeeded(process);
                     while (!nodes.stopCleaners()) process.sleep(100);
-                    for (Program program : programs)
-                        while (!commits(process, DATABASE, program::run)) process.sleep(10);
+                    for (Program program : programs) while (!commits(process, DATABASE, program::run)) process.sleep(10);
+for (String database : List.of(DATABASE, Restores.DATABASE))
+ while (!commits(process, database, attempt -> attempt.execute("VACUUM"))) process.sleep(10);
                     return commits(
                                     process,
                                     DATABASE,
