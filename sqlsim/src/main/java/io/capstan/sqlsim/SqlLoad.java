@@ -281,9 +281,11 @@ final class SqlLoad implements ClientLoad {
                 process -> {
                     restores.restoreIfNeeded(process);
                     while (!nodes.stopCleaners()) process.sleep(100);
-                    for (Program program : programs) while (!commits(process, DATABASE, program::run)) process.sleep(10);
-for (String database : List.of(DATABASE, Restores.DATABASE))
- while (!commits(process, database, attempt -> attempt.execute("VACUUM"))) process.sleep(10);
+                    for (Program program : programs)
+                        while (!commits(process, DATABASE, program::run)) process.sleep(10);
+                    for (String database : List.of(DATABASE, Restores.DATABASE))
+                        while (!commits(process, database, attempt -> attempt.execute("VACUUM")))
+                            process.sleep(10);
                     return commits(
                                     process,
                                     DATABASE,

@@ -9,11 +9,13 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /// Moves money between accounts, and records each transfer in a second table. The application
-/// computes the new balances, so under READ COMMITTED only its row locks prevent lost updates.
+/// computes the new balances, so under READ COMMITTED only its row or table locks prevent lost
+/// updates.
 ///
 /// Law: every balance is the sum of the recorded transfers.
 public final class Bank implements Program {
     private static final int ACCOUNT_COUNT = 5;
+    private static final double TRANSFERS_WITH_TABLE_LOCK = 0.15;
     private static final MigratedTable ACCOUNTS = new MigratedTable("accounts", "bigint");
     private static final MigratedTable TRANSFERS = new MigratedTable("transfers", "text");
 
@@ -41,8 +43,11 @@ public final class Bank implements Program {
         long to = random.between(from + 1, ACCOUNT_COUNT);
         long amount = random.between(-9, 9);
         attempt.begin();
-        long fromBalance = balance(attempt, from);
-        long toBalance = balance(attempt, to);
+        boolean locksTable = random.chance(TRANSFERS_WITH_TABLE_LOCK);
+        if (locksTable) lockTable(attempt);
+        String lock = attempt.run.isReadCommitted() && !locksTable ? " FOR UPDATE" : "";
+        long fromBalance = balance(attempt, from, lock);
+        long toBalance = balance(attempt, to, lock);
         attempt.pause();
         attempt.executeOnOneRow(
                 "UPDATE accounts SET value = $1 WHERE id = $2", fromBalance - amount, from);
@@ -55,8 +60,21 @@ public final class Bank implements Program {
         attempt.markOnCommit(SqlMark.TRANSFER);
     }
 
-    private static long balance(SqlAttempt attempt, long account) {
-        String lock = attempt.run.isReadCommitted() ? " FOR UPDATE" : "";
+    private static void lockTable(SqlAttempt attempt) {
+        String mode =
+                attempt.run
+                        .random()
+                        .pick(
+                                List.of(
+                                        "SHARE",
+                                        "SHARE ROW EXCLUSIVE",
+                                        "EXCLUSIVE",
+                                        "ACCESS EXCLUSIVE"));
+        attempt.execute("LOCK TABLE accounts IN " + mode + " MODE");
+        attempt.markOnCommit(SqlMark.TRANSFER_UNDER_TABLE_LOCK);
+    }
+
+    private static long balance(SqlAttempt attempt, long account, String lock) {
         return attempt.executeOnOneRow("SELECT value FROM accounts WHERE id = $1" + lock, account)
                 .numbers()
                 .getFirst();

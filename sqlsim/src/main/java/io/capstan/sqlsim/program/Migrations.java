@@ -72,7 +72,11 @@ public final class Migrations {
     private static List<String> reload(SqlAttempt attempt) {
         attempt.markOnCommit(SqlMark.TABLE_RELOADED);
         return List.of(
-                "ALTER TABLE {t} ALTER value DROP DEFAULT",
+                "LOCK TABLE {t} IN "
+                        + attempt.run
+                                .random()
+                                .pick(List.of("SHARE", "EXCLUSIVE", "ACCESS EXCLUSIVE"))
+                        + " MODE",
                 "CREATE TABLE saved AS SELECT id, value FROM {t}",
                 "TRUNCATE {t}",
                 "INSERT INTO {t} (id, value) SELECT id, value FROM saved",

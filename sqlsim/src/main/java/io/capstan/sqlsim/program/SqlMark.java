@@ -5,6 +5,7 @@ import io.capstan.core.trace.CoverageMark;
 /// What a campaign of the SQL workload must have committed at least once.
 public enum SqlMark implements CoverageMark {
     TRANSFER,
+    TRANSFER_UNDER_TABLE_LOCK,
     APPEND,
     APPEND_UNDER_ADVISORY_LOCK,
     KEY_MOVED,
