@@ -87,7 +87,7 @@ final class Routes implements AutoCloseable {
                 "card",
                 STATUS,
                 TableGuarantees.Request.class,
-                (_, body) -> TableGuarantees.of(sampler.current().table(body.table())));
+                (_, body) -> TableGuarantees.of(sampler.current(), body));
         post(
                 "trace",
                 STATUS,

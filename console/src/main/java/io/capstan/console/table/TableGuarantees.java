@@ -1,6 +1,8 @@
 package io.capstan.console.table;
 
+import io.capstan.console.cluster.ClusterSample;
 import io.capstan.console.http.RequestRefusedException;
+import io.capstan.core.catalog.SystemGroupSize;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.Durations;
@@ -45,10 +47,11 @@ public record TableGuarantees(String card, List<Level> levels) {
             Map<String, String> options,
             Map<String, String> changes) {}
 
-    public static TableGuarantees of(TableEntry table) {
+    public static TableGuarantees of(ClusterSample sample, Request request) {
+        TableEntry table = sample.table(request.table());
         Guarantees guarantees = guarantees(table);
         return new TableGuarantees(
-                GuaranteeCard.format(table.name(), guarantees),
+                GuaranteeCard.format(table.name(), guarantees, SystemGroupSize.of(sample.shards())),
                 levels(table).stream()
                         .map(level ->
                                 new Level(

@@ -6,7 +6,7 @@ import { addLoad } from './overview/load.js';
 import { Badge, Button, Failure, html } from './ui.js';
 
 /**
- * @typedef {{name: string, address: string, alive: boolean, replicas: number, leads: number, unheard: string[],
+ * @typedef {{name: string, address: string, alive: boolean, cutOff: boolean, replicas: number, leads: number, unheard: string[],
  *   figures: ?{requests: object, events: object[], roundTrips: {to: string, micros: number}[], faults: ?object}}} Node
  * @typedef {{name: string, label: string, replication: string, shards: number, level: string}} Table
  * @typedef {{self: string, timeMillis: number, summary: object, nodes: Node[], tables: Table[],

@@ -1,5 +1,6 @@
 package io.capstan.sql.session;
 
+import io.capstan.core.consistency.Consistency;
 import io.capstan.sql.api.TransactionStatus;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
@@ -113,8 +114,13 @@ final class TransactionState {
     SqlTransaction start(StatementRunner.Mode mode) {
         if (started != null) return started;
         if (mode == StatementRunner.Mode.PLANNING) {
+            // At eventual, names must resolve without a majority too. The transaction is then not
+            // called read-only, because that would give it the schema of a second ago.
+            Consistency level =
+                    settings.parsed().level() instanceof Consistency.Eventual weak ? weak : null;
             started =
-                    new SqlTransaction(database, tableLocks, Isolation.READ_COMMITTED, true, null);
+                    new SqlTransaction(
+                            database, tableLocks, Isolation.READ_COMMITTED, level == null, level);
             return started;
         }
         settings.fixTransactionModes();

@@ -17,6 +17,7 @@ const MAX_LABELLED_NODES = 5;
 export function nodeState(node) {
   const fault = node.figures?.faults?.state ?? 'running';
   if (fault !== 'running') return { tone: fault === 'paused' ? 'warn' : 'bad', label: fault };
+  if (node.alive && node.cutOff) return { tone: 'bad', label: 'cut off' };
   return node.alive ? { tone: 'ok', label: 'alive' } : { tone: 'bad', label: 'silent' };
 }
 
