@@ -64,18 +64,25 @@ for n in 1 2; do becomes '*"root"*' grep 'done: terminate session' "$work/n$n/au
 
 open holder 1 root 'begin; delete from stock where id = 2;'
 holder=$client
-becomes 'idle in transaction' about holder state
+becomes 'idle in transaction|delete*' about holder 'state, query'
 seq 2 2000000 | sed 's/$/,text/' >"$work/rows.csv"
 count=0
 for statement in 'select pg_sleep(600);' 'select count(*) from generate_series(1, 1e12::int8);' \
     'delete from stock where id = 2;' "\\copy stock from '$work/rows.csv' csv"; do
     name=killed$((count += 1))
     open "$name" 2 ann "begin; update stock set note = 'mine' where id = 1;" "$statement"
-    becomes 'active|t' about "$name" "state, now() - query_start > '1s'"
+    becomes 'active|t' about "$name" "state, now() - query_start > '1s' and query !~ '^(begin|update)'"
     kill -9 "$client"
     becomes 1 sql 3 bob "set lock_timeout = '5s'; select id from stock where id = 1 for update"
 done
 kill -9 "$holder"
+
+open migration 2 root 'begin; lock stock;'
+becomes AccessExclusiveLock sql 1 bob "select mode from pg_locks where relation = 'stock'::regclass"
+open writer 3 bob 'insert into stock values (3);'
+becomes "relation|{$(about migration pid)}" about writer 'wait_event, pg_blocking_pids(pid)'
+becomes t about migration 'pg_terminate_backend(pid)'
+becomes 3 sql 1 bob 'select max(id) from stock'
 
 sql 1 root 'create database shop'
 sql 1 root "alter database shop set lock_timeout = '1s'; alter role ann in database shop set work_mem = '2MB'"

@@ -9,6 +9,8 @@ import io.capstan.sql.activity.SessionReport;
 import io.capstan.sql.activity.SessionReport.Origin;
 import io.capstan.sql.activity.SessionReport.Progress;
 import io.capstan.sql.activity.Signal;
+import io.capstan.sql.syntax.TableLockMode;
+import io.capstan.sql.table.transaction.TableLocks;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -66,6 +68,9 @@ final class SessionMessages {
             out.text(group.keyspace()).bytes(group.target()).bool(group.exclusive());
             out.text(group.status().name()).bytes(group.keyHashes());
         }
+        out.varint(session.tableLocks().size());
+        for (TableLocks.Entry lock : session.tableLocks())
+            out.i32(lock.oid()).text(lock.mode().name()).bool(lock.granted());
     }
 
     private static SessionReport readSession(WireReader in) {
@@ -84,7 +89,12 @@ final class SessionMessages {
                         in.i64()),
                 SessionReport.Wait.valueOf(in.text()),
                 in.i64(),
-                list(in, SessionMessages::readLocks));
+                list(in, SessionMessages::readLocks),
+                list(in, SessionMessages::readTableLock));
+    }
+
+    private static TableLocks.Entry readTableLock(WireReader in) {
+        return new TableLocks.Entry(in.i32(), TableLockMode.valueOf(in.text()), in.bool());
     }
 
     private static LockGroup readLocks(WireReader in) {

@@ -1,6 +1,7 @@
 package io.capstan.sql.activity;
 
 import io.capstan.sql.activity.LockGroup.Status;
+import io.capstan.sql.table.transaction.TableLocks;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,6 +29,7 @@ public final class LockConflicts {
             for (LockGroup group : session.locks())
                 if (group.status() == Status.AWAITED) addRequests(requests, session, group);
         if (requests.isEmpty()) return;
+        for (SessionReport waiter : sessions) addHoldersOfTable(waiter, sessions);
         for (SessionReport session : sessions)
             for (LockGroup group : session.locks())
                 group.keys()
@@ -44,6 +46,29 @@ public final class LockConflicts {
                 .forEach(key -> requests.computeIfAbsent(key, _ -> new ArrayList<>()).add(request));
     }
 
+    /// A table lock takes its keys one by one, so these show only the first of its blockers.
+    private void addHoldersOfTable(SessionReport waiter, List<SessionReport> sessions) {
+        for (TableLocks.Entry wanted : waiter.tableLocks()) {
+            if (wanted.granted()) continue;
+            for (SessionReport other : sessions) {
+                if (other.processId() != waiter.processId()
+                        && other.database().equals(waiter.database())
+                        && other.tableLocks().stream().anyMatch(held -> excludes(held, wanted)))
+                    addBlocker(waiter.processId(), other);
+            }
+        }
+    }
+
+    private static boolean excludes(TableLocks.Entry held, TableLocks.Entry wanted) {
+        return held.granted()
+                && held.oid() == wanted.oid()
+                && held.mode().conflictsWith(wanted.mode());
+    }
+
+    private void addBlocker(int waiter, SessionReport blocker) {
+        blockers.computeIfAbsent(waiter, _ -> new TreeSet<>()).add(blocker.processId());
+    }
+
     private static boolean blocks(SessionReport other, LockGroup its, Request request) {
         SessionReport waiter = request.session();
         if (other.processId() == waiter.processId()) return false;
@@ -57,7 +82,7 @@ public final class LockConflicts {
 
     private void add(SessionReport blocker, Request request, long key) {
         int waiter = request.session().processId();
-        blockers.computeIfAbsent(waiter, _ -> new TreeSet<>()).add(blocker.processId());
+        addBlocker(waiter, blocker);
         blockedAt.computeIfAbsent(waiter, _ -> new TreeSet<>()).add(key);
         contended.add(key);
     }

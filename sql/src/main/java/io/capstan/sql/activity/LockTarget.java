@@ -9,7 +9,7 @@ public sealed interface LockTarget {
     /// Rows or index entries. A key-value table has the storage id 0.
     record Rows(int storageId) implements LockTarget {}
 
-    /// A table as a whole.
+    /// A table as a whole: its version row, or one of the keys that make up its table locks.
     record Table(int oid) implements LockTarget {}
 
     /// PostgreSQL's columns for the one `int8` (`form` 1) or the two `int4` (2) that name the lock.
@@ -28,7 +28,7 @@ public sealed interface LockTarget {
         if (target.equals(StorageKeys.CATALOG_VERSION)) return new Catalog();
         Bytes name = target.slice(StorageKeys.PREFIX_BYTES + 1, target.length());
         return switch (target.at(StorageKeys.PREFIX_BYTES)) {
-            case 't' -> new Table(name.intAt(0));
+            case 't', 'k' -> new Table(name.intAt(0));
             case 'l' ->
                     name.length() == Long.BYTES
                             ? new Advisory(name.intAt(0), name.intAt(Integer.BYTES), 1)

@@ -7,6 +7,7 @@ import io.capstan.sql.api.OpenSessionRequest;
 import io.capstan.sql.api.TransactionStatus;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.table.transaction.TableLocks;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
@@ -33,6 +34,7 @@ public final class SessionActivity {
     private volatile String application = "";
     private volatile @Nullable Call call;
     private volatile List<TrackedTransaction> transactions = List.of();
+    private volatile Supplier<List<TableLocks.Entry>> tableLocks = List::of;
     private volatile boolean cancelled;
     private volatile boolean terminated;
 
@@ -63,6 +65,10 @@ public final class SessionActivity {
     /// The running query as it is shown, or else the last one.
     public String query() {
         return progress.query();
+    }
+
+    public void follow(TableLocks locks) {
+        tableLocks = locks::entries;
     }
 
     public void setApplication(String name) {
@@ -185,7 +191,8 @@ public final class SessionActivity {
                 withoutPassword(now),
                 running.kind(),
                 running.startMicros(),
-                locks);
+                locks,
+                tableLocks.get());
     }
 
     private static Progress withoutPassword(Progress progress) {

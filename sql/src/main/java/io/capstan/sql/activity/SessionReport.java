@@ -1,10 +1,11 @@
 package io.capstan.sql.activity;
 
+import io.capstan.sql.table.transaction.TableLocks;
 import java.util.List;
 
 /// One session at one moment. Times are Unix microseconds by its node's clock, or 0 for none.
 ///
-/// @param locks empty unless they were asked for
+/// @param locks the keys of the store; empty unless they were asked for
 public record SessionReport(
         int processId,
         Origin origin,
@@ -15,7 +16,8 @@ public record SessionReport(
         Progress progress,
         Wait waitsFor,
         long waitStartMicros,
-        List<LockGroup> locks) {
+        List<LockGroup> locks,
+        List<TableLocks.Entry> tableLocks) {
 
     /// The session's node, and its client. An unknown address is empty, an unknown port 0.
     public record Origin(String node, String clientAddress, int clientPort) {
@@ -62,6 +64,7 @@ public record SessionReport(
                 progress,
                 waitsFor,
                 waitStartMicros,
-                List.of());
+                List.of(),
+                tableLocks);
     }
 }

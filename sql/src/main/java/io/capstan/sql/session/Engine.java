@@ -69,6 +69,7 @@ public final class Engine {
                         directory);
         var defaults = new ConnectionDefaults(context);
         StoreErrors.run(() -> defaults.load(store.keyspaces()));
+        activity.follow(context.state().tableLocks());
         directory.register(activity);
         return new Session(context, client, defaults);
     }

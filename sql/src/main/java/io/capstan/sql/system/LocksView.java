@@ -16,6 +16,7 @@ import io.capstan.sql.activity.SessionReport;
 import io.capstan.sql.activity.SessionReport.Wait;
 import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.table.transaction.TableLocks;
 import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
@@ -81,17 +82,41 @@ final class LocksView {
     }
 
     private Stream<Row> rows() {
+        session.tableLocks().forEach(this::add);
         session.locks().forEach(this::add);
         return locks.stream().map(lock -> new Row(session, lock));
     }
 
+    private void add(TableLocks.Entry entry) {
+        String mode =
+                switch (entry.mode()) {
+                    case ACCESS_SHARE -> "AccessShareLock";
+                    case ROW_SHARE -> "RowShareLock";
+                    case ROW_EXCLUSIVE -> "RowExclusiveLock";
+                    case SHARE_UPDATE_EXCLUSIVE -> "ShareUpdateExclusiveLock";
+                    case SHARE -> "ShareLock";
+                    case SHARE_ROW_EXCLUSIVE -> "ShareRowExclusiveLock";
+                    case EXCLUSIVE -> "ExclusiveLock";
+                    case ACCESS_EXCLUSIVE -> "AccessExclusiveLock";
+                };
+        var tag = new Tag(Wait.RELATION_LOCK, entry.oid(), null, null);
+        locks.add(new Lock(tag, mode, entry.granted()));
+    }
+
     private void add(LockGroup group) {
         LockTarget target = LockTarget.of(group.target());
+        if (target instanceof LockTarget.Table(int oid) && isShownAsTableLock(oid, group)) return;
         if (target instanceof LockTarget.Rows(int storageId)) addUseOfTable(group, storageId);
         String mode = group.exclusive() ? "ExclusiveLock" : "ShareLock";
         boolean granted = group.status() == Status.HELD;
         shownKeys(group, target)
                 .forEach(key -> locks.add(new Lock(tag(group, target, key), mode, granted)));
+    }
+
+    private boolean isShownAsTableLock(int oid, LockGroup group) {
+        return session.tableLocks().stream()
+                .anyMatch(entry ->
+                        entry.oid() == oid && (group.status() == Status.HELD || !entry.granted()));
     }
 
     /// PostgreSQL's locks on a table whose rows a transaction locks or writes.
@@ -105,7 +130,9 @@ final class LocksView {
     private LongStream shownKeys(LockGroup group, LockTarget target) {
         int pid = session.processId();
         if (group.status() != Status.AWAITED) {
-            int uncontended = target instanceof LockTarget.Internal ? 0 : MAX_UNCONTENDED_ROWS;
+            boolean isInternal =
+                    target instanceof LockTarget.Internal || target instanceof LockTarget.Table;
+            int uncontended = isInternal ? 0 : MAX_UNCONTENDED_ROWS;
             return LongStream.concat(
                     group.keys().limit(uncontended), group.keys().filter(conflicts::isContended));
         }

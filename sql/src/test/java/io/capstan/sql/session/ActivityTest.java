@@ -101,6 +101,28 @@ class ActivityTest {
     }
 
     @Test
+    void aWriterShowsTheTableLockThatItWaitsFor() {
+        a.execute("begin; lock t");
+        CompletableFuture<String> insert = b.blockedOutcome("insert into t values (2)");
+        assertThat(of(3, "wait_event, pg_blocking_pids(pid)")).isEqualTo("relation|{2}");
+        assertThat(admin.rows("select pid, relation::regclass, mode, granted from pg_locks"))
+                .containsExactly("2|t|AccessExclusiveLock|t", "3|t|RowExclusiveLock|f");
+        a.execute("commit");
+        assertThat(insert.join()).isEqualTo("INSERT 0 1");
+    }
+
+    @Test
+    void everyHolderOfAConflictingModeIsABlocker() {
+        a.execute("begin; lock t in share mode");
+        admin.execute("begin; lock t in access share mode");
+        CompletableFuture<String> lock = b.blockedOutcome("begin; lock t");
+        assertThat(of(3, "pg_blocking_pids(pid)")).isEqualTo("{1,2}");
+        a.execute("commit");
+        admin.execute("commit");
+        assertThat(lock.join()).isEqualTo("LOCK TABLE");
+    }
+
+    @Test
     void anOpenSchemaChangeBlocksTheNextOne() {
         a.execute("begin; create table u (id int)");
         CompletableFuture<String> create = b.blockedOutcome("create table v (id int)");
