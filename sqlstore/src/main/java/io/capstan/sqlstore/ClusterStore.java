@@ -27,10 +27,12 @@ import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvScan;
 import io.capstan.sql.store.KvTransaction;
+import io.capstan.sql.store.PinnedKeyspace;
 import io.capstan.sql.store.WaitLimit;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -115,6 +117,11 @@ public final class ClusterStore implements KvDatabase {
     @Override
     public void dropKeyspace(String name) {
         keyspaces.run(() -> keyspaces.drop(name));
+    }
+
+    @Override
+    public Optional<PinnedKeyspace> pin(String name) {
+        return PinnedTable.find(client, keyspaces, name);
     }
 
     @Override

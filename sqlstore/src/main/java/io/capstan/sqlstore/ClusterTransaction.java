@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class ClusterTransaction implements KvTransaction {
     private final Transaction transaction;
     private final Keyspaces keyspaces;
+    private final TransactionTables tables;
     private final StepWaiter waiter;
     private final ExpectedRowChecks expectations;
     private final List<Savepoint> savepoints = new ArrayList<>();
@@ -42,8 +43,9 @@ final class ClusterTransaction implements KvTransaction {
         this.onWrite = onWrite;
         this.transaction = transaction;
         this.keyspaces = keyspaces;
+        tables = new TransactionTables(keyspaces);
         waiter = new StepWaiter(transaction, limit);
-        expectations = new ExpectedRowChecks(transaction, isolation, keyspaces, waiter);
+        expectations = new ExpectedRowChecks(transaction, isolation, tables, waiter);
         // Otherwise each read under READ COMMITTED would have a snapshot of its own.
         transaction.beginStatement();
     }
@@ -120,7 +122,7 @@ final class ClusterTransaction implements KvTransaction {
     private <T> T read(String keyspace, Function<Table, T> step) {
         return keyspaces.call(() -> {
             expectations.verify();
-            return step.apply(keyspaces.table(keyspace));
+            return step.apply(tables.get(keyspace));
         });
     }
 
@@ -137,14 +139,14 @@ final class ClusterTransaction implements KvTransaction {
     public void put(String keyspace, Bytes key, Bytes value) {
         needsNewSavepoint = true;
         hasWritten = true;
-        keyspaces.run(() -> transaction.put(keyspaces.table(keyspace), key, value));
+        keyspaces.run(() -> transaction.put(tables.get(keyspace), key, value));
     }
 
     @Override
     public void delete(String keyspace, Bytes key) {
         needsNewSavepoint = true;
         hasWritten = true;
-        keyspaces.run(() -> transaction.delete(keyspaces.table(keyspace), key));
+        keyspaces.run(() -> transaction.delete(tables.get(keyspace), key));
     }
 
     @Override

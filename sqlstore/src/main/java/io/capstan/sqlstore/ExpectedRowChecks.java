@@ -23,16 +23,19 @@ final class ExpectedRowChecks {
     private record Expected(String keyspace, Bytes key, @Nullable Bytes value) {}
 
     private final Transaction transaction;
-    private final Keyspaces keyspaces;
+    private final TransactionTables tables;
     private final StepWaiter waiter;
     private final boolean hasOneSnapshot;
     private final Map<Expected, HybridTime> verifiedVersions = new LinkedHashMap<>();
     private List<Expected> pending = new ArrayList<>();
 
     ExpectedRowChecks(
-            Transaction transaction, Isolation isolation, Keyspaces keyspaces, StepWaiter waiter) {
+            Transaction transaction,
+            Isolation isolation,
+            TransactionTables tables,
+            StepWaiter waiter) {
         this.transaction = transaction;
-        this.keyspaces = keyspaces;
+        this.tables = tables;
         this.waiter = waiter;
         hasOneSnapshot = isolation != Isolation.READ_COMMITTED;
     }
@@ -62,12 +65,12 @@ final class ExpectedRowChecks {
         verify();
         for (Expected expected : all)
             transaction.requireVersion(
-                    keyspaces.table(expected.keyspace()),
+                    tables.get(expected.keyspace()),
                     expected.key(),
                     requireNonNull(verifiedVersions.get(expected)));
         if (!hasOneSnapshot || all.isEmpty()) return;
         for (Expected earlier : verifiedVersions.keySet())
-            transaction.forgetRead(keyspaces.table(earlier.keyspace()), earlier.key());
+            transaction.forgetRead(tables.get(earlier.keyspace()), earlier.key());
     }
 
     private List<Expected> takeUnverified() {
@@ -94,8 +97,7 @@ final class ExpectedRowChecks {
     private Map<Bytes, Row> read(String keyspace, List<Expected> toVerify, List<Bytes> otherKeys) {
         List<Bytes> keys = new ArrayList<>(otherKeys);
         for (Expected expected : toVerify) keys.add(expected.key());
-        Map<Bytes, Row> rows =
-                waiter.await(transaction.getAllAsync(keyspaces.table(keyspace), keys));
+        Map<Bytes, Row> rows = waiter.await(transaction.getAllAsync(tables.get(keyspace), keys));
         for (Expected expected : toVerify) {
             Row row = rows.get(expected.key());
             if (!Objects.equals(row == null ? null : row.value(), expected.value()))

@@ -5,6 +5,7 @@ import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
 import io.capstan.client.net.Table;
 import io.capstan.core.Bytes;
+import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.consistency.TablePolicy;
@@ -19,6 +20,7 @@ import io.capstan.core.request.Row;
 import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.WaitLimit;
+import io.capstan.sql.table.transaction.KeyspaceNames;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +34,9 @@ import org.jspecify.annotations.Nullable;
 /// Finds, creates and drops the cluster's tables for all SQL sessions of a node.
 ///
 /// Tables are cached by name. Their ids are never reused, so the cluster refuses an entry that is
-/// out of date, and the cache is then emptied.
+/// out of date, and the cache is then emptied. A renamed database keeps its ids; the engine notices
+/// that in its catalog. So the other tables of a database are cached only together with the main
+/// table to which they belong.
 public final class Keyspaces {
     /// A node without a majority must still find its quorum tables, and soon.
     private static final ReadOptions NEWEST_AT_HAND =
@@ -45,23 +49,58 @@ public final class Keyspaces {
     private static final Duration SECOND_ATTEMPT = Duration.ofSeconds(3);
 
     private final CapstanClient client;
-    private final Map<String, Table> tables = new ConcurrentHashMap<>();
+    private volatile Map<String, Table> tables = new ConcurrentHashMap<>();
 
     public Keyspaces(CapstanClient client) {
         this.client = client;
     }
 
     Table table(String name) {
-        Table table = tables.get(name);
-        if (table == null) {
-            table = readCatalog(options -> client.table(name, options));
-            tables.put(name, table);
+        Map<String, Table> known = tables;
+        Table table = known.get(name);
+        if (table != null) return table;
+        String main = mainOf(name);
+        Table database = main.equals(name) ? null : table(main);
+        table = lookUp(name);
+        if (database != null && !lookUp(main).id().equals(database.id())) {
+            forget();
+            throw replaced(main);
         }
+        known.put(name, table);
         return table;
     }
 
+    private Table lookUp(String name) {
+        return readCatalog(options -> client.table(name, options));
+    }
+
+    /// The main table of the database that has this table, or else the table itself.
+    static String mainOf(String name) {
+        return KeyspaceNames.databaseOf(name).map(KeyspaceNames::ofDatabase).orElse(name);
+    }
+
+    static KvException replaced(String main) {
+        return new KvException(
+                KvException.Kind.SERIALIZATION, main + " was replaced by another of that name");
+    }
+
+    /// A new map, so that a lookup that began earlier cannot add to it.
+    void forget() {
+        tables = new ConcurrentHashMap<>();
+    }
+
+    void forgetUnlessIn(List<TableEntry> all) {
+        Map<String, Table> cached = new TreeMap<>(tables);
+        for (TableEntry table : all)
+            cached.computeIfPresent(
+                    table.name(), (_, known) -> known.id().equals(table.id()) ? null : known);
+        if (!cached.isEmpty()) forget();
+    }
+
     List<Keyspace> all() {
-        return readCatalog(options -> client.catalog(options).tables()).stream()
+        List<TableEntry> all = readCatalog(options -> client.catalog(options).tables());
+        forgetUnlessIn(all);
+        return all.stream()
                 .filter(table -> !table.id().equals(TableId.SYSTEM))
                 .map(table -> Keyspace.of(table.name(), table.policy()))
                 .toList();
@@ -96,7 +135,7 @@ public final class Keyspaces {
             if (!failure.isUnknown() && !has(failure, ErrorCode.TABLE_EXISTS)) throw failure;
         }
         Table table = client.table(name);
-        tables.put(name, table);
+        forgetUnlessIn(client.tables());
         table.scan(Bytes.EMPTY, Bytes.wrap(new byte[1]), _ -> {});
         return switch (Guarantees.of(table.policy())) {
             case ParseResult.Value<Guarantees>(Guarantees guarantees) ->
@@ -132,7 +171,8 @@ public final class Keyspaces {
     }
 
     void alter(String name, Map<String, String> options, WaitLimit limit) {
-        tables.put(name, client.alterTable(name, options, _ -> limit.check()));
+        var _ = client.alterTable(name, options, _ -> limit.check());
+        forget();
     }
 
     void drop(String name) {
@@ -141,7 +181,7 @@ public final class Keyspaces {
         } catch (CapstanException failure) {
             if (!has(failure, ErrorCode.UNKNOWN_TABLE)) throw failure;
         } finally {
-            tables.remove(name);
+            forget();
         }
     }
 
@@ -150,7 +190,7 @@ public final class Keyspaces {
         try {
             return requests.get();
         } catch (CapstanException failure) {
-            if (has(failure, ErrorCode.UNKNOWN_TABLE)) tables.clear();
+            if (has(failure, ErrorCode.UNKNOWN_TABLE)) forget();
             throw StoreFailures.translate(failure);
         }
     }

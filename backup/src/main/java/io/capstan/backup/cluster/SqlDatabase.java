@@ -3,6 +3,7 @@ package io.capstan.backup.cluster;
 import io.capstan.backup.BackupException;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.Table;
+import io.capstan.client.net.TablesById;
 import io.capstan.client.net.Transaction;
 import io.capstan.client.transaction.TransactionOptions;
 import io.capstan.core.Bytes;
@@ -73,7 +74,7 @@ public final class SqlDatabase {
     /// Drops one of the database's other tables, unless another restore has taken over.
     public void drop(TableEntry table) {
         var _ = step(_ -> mark);
-        client.dropTable(table.name());
+        new TablesById(client).drop(table);
     }
 
     /// The tables that `saved` does not need stay for their `version_age`, for an undo.

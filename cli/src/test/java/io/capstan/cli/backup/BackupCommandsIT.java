@@ -285,6 +285,29 @@ class BackupCommandsIT {
         assertThat(cluster.run(0, "sql check " + cluster.url(0, "live"))).contains("no problems");
     }
 
+    @Test
+    void aRestoredCopyIsSwappedInUnderTheSessionsOfOtherNodes() throws SQLException {
+        cluster.sql("capstan", "create database app");
+        cluster.sql("app", "create table t (a int) with (shards = 1); insert into t values (1)");
+        backup(0, "create --table sql.app");
+        backup(0, "restore --rename sql.app=sql.app_copy");
+        try (Connection idle = cluster.connect(1, "app");
+                Connection writer = cluster.connect(2, "app")) {
+            sql(idle, "insert into t values (10)");
+            sql(writer, "begin; insert into t values (100)");
+            cluster.sql("capstan", "alter database app rename to app_old");
+            cluster.sql("capstan", "alter database app_copy rename to app");
+            assertThatThrownBy(() -> sql(writer, "commit")).isInstanceOf(SQLException.class);
+            assertThat(sql(idle, "select sum(a) from t")).isEqualTo("1");
+            sql(writer, "insert into t values (1000)");
+        }
+        assertThat(cluster.sql("app", "select sum(a) from t")).isEqualTo("1001");
+        assertThat(cluster.sql("app_old", "select sum(a) from t")).isEqualTo("11");
+        backup(0, "create --table sql.app_old");
+        backup(0, "restore --replace --rename sql.app_old=sql.app");
+        assertThat(cluster.sql("app", "select sum(a) from t")).isEqualTo("11");
+    }
+
     private RestoreJob prepareRestore() {
         var target = new DirectoryLocation(folder);
         return RestoreJob.prepare(

@@ -169,6 +169,8 @@ class AccessIT {
                 new AdminOperation.RemoveNode(NodeId.NONE),
                 new AdminOperation.ReplaceNode(NodeId.NONE, NodeId.NONE),
                 new AdminOperation.RaiseVersion(1),
+                new AdminOperation.DropTableWithId(TableId.SYSTEM, "events"),
+                new AdminOperation.RenameTables(List.of()),
                 new AdminOperation.ChangeRoles(
                         List.of(new RoleChange.AddGrant("nobody", Grant.EVERYTHING))),
                 new AdminOperation.ChangeRoles(

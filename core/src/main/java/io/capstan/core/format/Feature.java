@@ -33,6 +33,10 @@ public enum Feature {
     /// Records in the store and in snapshots that hold the commits of several transactions.
     GROUPED_COMMITS(6),
 
+    /// Requests that rename tables or drop one by its id, and SQL databases that were renamed. An
+    /// older node would go on using a name that it has cached.
+    TABLES_BY_ID(7),
+
     /// A shard's state and its snapshots record since when it has all versions of its rows. An
     /// older program would remove versions without updating the record.
     GC_HORIZON(7);

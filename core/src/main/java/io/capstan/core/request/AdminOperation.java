@@ -4,6 +4,7 @@ import io.capstan.core.access.RoleChange;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
+import io.capstan.core.id.TableId;
 import io.capstan.core.shard.Member;
 import java.util.List;
 
@@ -48,6 +49,21 @@ public sealed interface AdminOperation extends Operation {
     /// Drops a table by deleting its row and those of its shards. Every node then closes its
     /// replicas and frees their storage. The answer is [Result.Rows] with the deleted row.
     record DropTable(String name) implements ClusterAdminOperation {}
+
+    /// Like [DropTable], if the name still belongs to this id.
+    record DropTableWithId(TableId id, String name) implements ClusterAdminOperation {}
+
+    /// Renames the tables of a SQL database, all or none, if they still have these ids.
+    record RenameTables(List<Table> tables) implements ClusterAdminOperation {
+        /// More do not fit into one write to the system table, and are refused.
+        public static final int MAX_TABLES = 128;
+
+        public record Table(TableId id, String from, String to) {}
+
+        public RenameTables {
+            tables = List.copyOf(tables);
+        }
+    }
 
     /// Moves everything that `node` holds to `replacement`, then removes `node` from the cluster
     /// permanently. This is a job that continues after the answer. The node may be alive or lost;

@@ -3,8 +3,10 @@ package io.capstan.core.wire;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
+import io.capstan.core.id.TableId;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.AdminOperation.MemberChange;
+import io.capstan.core.request.AdminOperation.RenameTables;
 
 /// Encodes administrative operations.
 public enum AdminOperationCodec implements Codec<AdminOperation> {
@@ -19,6 +21,8 @@ public enum AdminOperationCodec implements Codec<AdminOperation> {
     private static final int RAISE_VERSION = 7;
     private static final int CHANGE_ROLES = 9;
     private static final int ALTER_TABLE = 10;
+    private static final int DROP_TABLE_WITH_ID = 11;
+    private static final int RENAME_TABLES = 12;
 
     @Override
     public void write(AdminOperation value, WireWriter out) {
@@ -41,6 +45,10 @@ public enum AdminOperationCodec implements Codec<AdminOperation> {
                 TablePolicyCodec.INSTANCE.write(to, out);
             }
             case AdminOperation.DropTable(String name) -> out.u8(DROP_TABLE).text(name);
+            case AdminOperation.DropTableWithId(TableId id, String name) ->
+                    out.u8(DROP_TABLE_WITH_ID).i64(id.value()).text(name);
+            case RenameTables rename ->
+                    ListCodec.write(rename.tables(), RenameCodec.INSTANCE, out.u8(RENAME_TABLES));
             case AdminOperation.ReplaceNode(NodeId node, NodeId replacement) ->
                     out.u8(REPLACE_NODE).i64(node.value()).i64(replacement.value());
             case AdminOperation.RemoveNode(NodeId node) -> out.u8(REMOVE_NODE).i64(node.value());
@@ -69,6 +77,9 @@ public enum AdminOperationCodec implements Codec<AdminOperation> {
                             TablePolicyCodec.INSTANCE.read(in),
                             TablePolicyCodec.INSTANCE.read(in));
             case DROP_TABLE -> new AdminOperation.DropTable(in.text());
+            case DROP_TABLE_WITH_ID ->
+                    new AdminOperation.DropTableWithId(new TableId(in.i64()), in.text());
+            case RENAME_TABLES -> new RenameTables(ListCodec.read(in, RenameCodec.INSTANCE));
             case REPLACE_NODE ->
                     new AdminOperation.ReplaceNode(new NodeId(in.i64()), new NodeId(in.i64()));
             case REMOVE_NODE -> new AdminOperation.RemoveNode(new NodeId(in.i64()));
@@ -79,6 +90,20 @@ public enum AdminOperationCodec implements Codec<AdminOperation> {
                     throw new MalformedDataException(
                             "unknown kind of administrative operation: " + kind);
         };
+    }
+
+    private enum RenameCodec implements Codec<RenameTables.Table> {
+        INSTANCE;
+
+        @Override
+        public void write(RenameTables.Table value, WireWriter out) {
+            out.i64(value.id().value()).text(value.from()).text(value.to());
+        }
+
+        @Override
+        public RenameTables.Table read(WireReader in) {
+            return new RenameTables.Table(new TableId(in.i64()), in.text(), in.text());
+        }
     }
 
     /// Encodes the change of one member.

@@ -375,6 +375,11 @@ public final class Catalog {
             if (gone != null) {
                 tablesById.remove(gone.id());
                 guarantees.remove(gone.id());
+                // A renamed table lives on under its other row.
+                tables.values().stream()
+                        .filter(table -> table.id().equals(gone.id()))
+                        .findFirst()
+                        .ifPresent(this::putTable);
             }
         }
         if (CatalogKeys.isNode(key))

@@ -13,6 +13,7 @@ sealed interface ClusterOperation
         permits TableCreation,
                 TableAlteration,
                 TableRemoval,
+                TableRenaming,
                 JobCreation,
                 VersionRaise,
                 RoleUpdate {

@@ -120,6 +120,9 @@ public final class ClusterOperations implements CatalogActor {
                     case AdminOperation.AlterTable alter ->
                             TableAlteration.of(catalog, alter, placementTargets().size(), alive);
                     case AdminOperation.DropTable(String name) -> TableRemoval.of(catalog, name);
+                    case AdminOperation.DropTableWithId drop ->
+                            TableRemoval.of(catalog, drop.name());
+                    case AdminOperation.RenameTables rename -> TableRenaming.of(catalog, rename);
                     case AdminOperation.ReplaceNode(NodeId node, NodeId replacement) ->
                             JobCreation.of(
                                     catalog,
@@ -151,6 +154,11 @@ public final class ClusterOperations implements CatalogActor {
                             catalog.versionRefusal(Feature.POLICY_CHANGES, "altering a table");
                     case AdminOperation.DropTable(String name) ->
                             TableRemoval.refusal(catalog, name);
+                    case AdminOperation.DropTableWithId drop ->
+                            TableRenaming.refusalUnlessNamed(catalog, drop.id(), drop.name())
+                                    .or(() -> TableRemoval.refusal(catalog, drop.name()));
+                    case AdminOperation.RenameTables rename ->
+                            TableRenaming.refusal(catalog, rename);
                     case AdminOperation.ReplaceNode(NodeId node, NodeId replacement) ->
                             jobAnswer(new Work.Replace(node, replacement));
                     case AdminOperation.RemoveNode(NodeId node) -> jobAnswer(new Work.Remove(node));

@@ -29,6 +29,11 @@ record ChangeDescriptions(Catalog catalog, ShardId shard) {
             case AdminOperation.AlterTable alter ->
                     List.of("alter table " + alter.name() + " to " + options(alter.to()));
             case AdminOperation.DropTable drop -> List.of("drop table " + drop.name());
+            case AdminOperation.DropTableWithId drop -> List.of("drop table " + drop.name());
+            case AdminOperation.RenameTables rename ->
+                    rename.tables().stream()
+                            .map(table -> "rename table " + table.from() + " to " + table.to())
+                            .toList();
             case AdminOperation.TransferLeadership transfer ->
                     List.of(
                             "transfer the leadership of "

@@ -172,6 +172,8 @@ final class RequestRules {
             case AdminOperation.ChangeRoles roles when setsOwnPassword(roles.changes()) -> {}
             case AdminOperation.ChangeRoles _,
                     AdminOperation.ChangeMembers _,
+                    AdminOperation.DropTableWithId _,
+                    AdminOperation.RenameTables _,
                     AdminOperation.TransferLeadership _,
                     AdminOperation.ReplaceNode _,
                     AdminOperation.RemoveNode _,

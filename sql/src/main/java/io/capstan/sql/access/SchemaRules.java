@@ -38,6 +38,10 @@ record SchemaRules(GrantNames before) {
             case Ddl.CommentOnColumn comment -> administer(comment.table());
             case Ddl.CommentOnConstraint comment -> administer(comment.table());
             case Ddl.Comment comment -> administer(comment.kind(), List.of(comment.name()));
+            case Ddl.Rename rename when rename.kind() == Ddl.ObjectKind.DATABASE ->
+                    List.of(
+                            Grant.on(ADMINISTER, GrantNames.allIn(rename.name().name())),
+                            Grant.on(CREATE, GrantNames.allIn(rename.newName())));
             case Ddl.Rename rename -> administer(rename.kind(), List.of(rename.name()));
             case Ddl.Drop drop -> administer(drop.kind(), drop.names());
             case Ddl.Reindex reindex when reindex.kind() == Ddl.ObjectKind.DATABASE ->

@@ -9,9 +9,11 @@ import io.capstan.sql.store.KvDatabase;
 import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvScan;
 import io.capstan.sql.store.KvTransaction;
+import io.capstan.sql.store.PinnedKeyspace;
 import io.capstan.sql.store.WaitLimit;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +44,11 @@ public record TrackedStore(KvDatabase store, SessionActivity session) implements
     @Override
     public void dropKeyspace(String name) {
         store.dropKeyspace(name);
+    }
+
+    @Override
+    public Optional<PinnedKeyspace> pin(String name) {
+        return store.pin(name);
     }
 
     @Override

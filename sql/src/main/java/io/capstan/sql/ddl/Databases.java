@@ -7,27 +7,43 @@ import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.store.KvDatabase;
 import io.capstan.sql.syntax.Ddl;
 import io.capstan.sql.table.transaction.Database;
+import io.capstan.sql.table.transaction.DatabaseRename;
 import io.capstan.sql.table.transaction.KeyspaceNames;
 
-/// CREATE DATABASE and DROP DATABASE. They create and drop keyspaces, so no rollback undoes them.
+/// CREATE, DROP and ALTER DATABASE ... RENAME. They change keyspaces, so no rollback undoes them.
 record Databases(SchemaEdit edit) {
     void create(Ddl.CreateDatabase create) {
         String name = create.name();
         DatabaseOptions.check(create.options(), edit::notice);
+        requireValid(name);
+        if (exists(name)) throw DatabaseRename.duplicate(name);
+        Database.create(edit.database().store(), name);
+    }
+
+    void rename(String name, String newName) {
+        if (!exists(name)) throw DatabaseRename.undefined(name);
+        if (name.equals(newName)) throw DatabaseRename.duplicate(name);
+        if (name.equals(edit.database().name()))
+            throw new SqlException(
+                            SqlState.FEATURE_NOT_SUPPORTED, "current database cannot be renamed")
+                    .withHint("Connect to another one, such as \"postgres\".");
+        // The statement holds the lock on this database's catalog.
+        if (newName.equals(edit.database().name())) throw DatabaseRename.duplicate(newName);
+        requireValid(newName);
+        if (KeyspaceNames.BUILT_IN_DATABASES.contains(name))
+            Database.create(edit.database().store(), name);
+        DatabaseRename.run(edit.database(), name, newName);
+    }
+
+    private static void requireValid(String name) {
         if (!KeyspaceNames.isValidDatabaseName(name))
             throw SqlErrors.of(SqlState.INVALID_NAME, "invalid database name \"%s\"", name)
                     .withHint("Use at most 40 ASCII letters, digits, '_' and '-'.");
-        if (exists(name))
-            throw SqlErrors.of(SqlState.DUPLICATE_DATABASE, "database \"%s\" already exists", name);
-        Database.create(edit.database().store(), name);
     }
 
     void drop(String name, boolean ifExists) {
         if (!exists(name)) {
-            edit.failUnless(
-                    ifExists,
-                    SqlErrors.of(
-                            SqlState.INVALID_CATALOG_NAME, "database \"%s\" does not exist", name));
+            edit.failUnless(ifExists, DatabaseRename.undefined(name));
             return;
         }
         if (name.equals(edit.database().name()))

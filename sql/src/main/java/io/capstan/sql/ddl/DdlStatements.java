@@ -34,6 +34,8 @@ public final class DdlStatements {
     /// Whether a rollback undoes the statement. It does not for whole databases and policies.
     public static boolean isTransactional(Ddl statement) {
         return !(statement instanceof Ddl.CreateDatabase
+                || (statement instanceof Ddl.Rename rename
+                        && rename.kind() == Ddl.ObjectKind.DATABASE)
                 || (statement instanceof Ddl.AlterTable alter
                         && PolicyAlteration.optionsOf(alter).isPresent())
                 || (statement instanceof Ddl.Drop drop && drop.kind() == Ddl.ObjectKind.DATABASE));

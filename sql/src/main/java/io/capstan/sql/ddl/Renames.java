@@ -25,7 +25,7 @@ import java.util.function.UnaryOperator;
 record Renames(SchemaEdit edit) {
     void rename(Ddl.Rename rename) {
         switch (rename.kind()) {
-            case DATABASE -> throw SqlException.unsupported("ALTER DATABASE");
+            case DATABASE -> new Databases(edit).rename(rename.name().name(), rename.newName());
             case SCHEMA -> renameSchema(rename.name().name(), rename.newName());
             case TABLE, INDEX, VIEW, SEQUENCE -> renameRelation(rename);
         }

@@ -5,6 +5,7 @@ import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.TablePolicy;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +32,10 @@ public interface KvDatabase {
 
     /// Removes the keyspace with its rows, if it exists. Not transactional.
     void dropKeyspace(String name);
+
+    /// The keyspace that has this name now, if any. Later calls of the other methods no longer use
+    /// an earlier one.
+    Optional<PinnedKeyspace> pin(String name);
 
     /// All keyspaces that users may access.
     List<Keyspace> keyspaces();

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -39,6 +40,7 @@ public final class MemoryKvDatabase implements KvDatabase {
     private final Map<String, TablePolicy> policies = new TreeMap<>();
     private final Deque<Runnable> beforeCommits = new ArrayDeque<>();
     private volatile boolean replicasAnswer = true;
+    private final Deque<Runnable> beforePinnedChanges = new ArrayDeque<>();
     long time;
     long roundTrips;
     int maxRows = KvTransaction.MAX_ROWS;
@@ -96,6 +98,67 @@ public final class MemoryKvDatabase implements KvDatabase {
     @Override
     public synchronized void dropKeyspace(String name) {
         keyspaces.remove(name);
+    }
+
+    /// Runs the action, which may throw, before the next delete, drop or rename of a pinned
+    /// keyspace.
+    public synchronized void beforeNextPinnedChange(Runnable action) {
+        beforePinnedChanges.add(action);
+    }
+
+    @Override
+    public synchronized Optional<PinnedKeyspace> pin(String name) {
+        return Optional.ofNullable(keyspaces.get(name)).map(content -> new Pinned(name, content));
+    }
+
+    private final class Pinned implements PinnedKeyspace {
+        private final String name;
+        private final Content content;
+
+        Pinned(String name, Content content) {
+            this.name = name;
+            this.content = content;
+        }
+
+        @Override
+        public @Nullable Bytes get(Bytes key) {
+            return asOf(content.rows().get(key), time).value();
+        }
+
+        @Override
+        public void delete(Bytes key) {
+            if (!beginChange()) throw new KvException(KvException.Kind.SERIALIZATION, "gone");
+            MemoryKvDatabase.this.delete(name, key, null);
+        }
+
+        @Override
+        public void drop() {
+            if (beginChange()) dropKeyspace(name);
+        }
+
+        @Override
+        public void requireRenamable() {}
+
+        @Override
+        public boolean rename(String newName) {
+            if (!beginChange()) return true;
+            if (keyspaces.containsKey(newName)) return false;
+            for (String old : List.copyOf(keyspaces.keySet())) {
+                if (!(old + ".").startsWith(name + ".")) continue;
+                String moved = newName + old.substring(name.length());
+                policies.put(moved, policy(old));
+                var rows = Objects.requireNonNull(keyspaces.remove(old)).rows();
+                keyspaces.put(moved, new Content(Keyspace.of(moved, policy(moved)), rows));
+            }
+            return true;
+        }
+
+        /// Returns whether the name still means this keyspace.
+        @SuppressWarnings("ReferenceEquality")
+        private boolean beginChange() {
+            if (!beforePinnedChanges.isEmpty()) beforePinnedChanges.removeFirst().run();
+            return keyspaces.get(name) == content;
+        }
     }
 
     @Override

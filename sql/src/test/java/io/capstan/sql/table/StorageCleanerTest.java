@@ -8,7 +8,9 @@ import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvScan;
 import io.capstan.sql.store.MemoryKvDatabase;
 import io.capstan.sql.table.transaction.StorageCleaner;
+import io.capstan.sql.table.transaction.StorageKeys;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -38,6 +40,28 @@ class StorageCleanerTest {
         restoreAfter(2, rows());
         db.execute("vacuum");
         assertThat(rows()).allMatch(row -> row.key().intAt(0) == 0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"drop table q", "truncate q"})
+    void aDelayedCleanerDoesNotReachALaterKeyspaceOfTheSameName(String mistake) {
+        db.execute(
+                "create table q (a int primary key) with (replication = quorum, conflict = lww)");
+        db.execute("insert into q values (1)");
+        String name = store.keyspaces().getLast().name();
+        var all = new KvScan(name, Bytes.EMPTY, Bytes.EMPTY, 100, null);
+        KvPage.Entry row = store.scan(all, null).entries().getFirst();
+        db.execute(mistake);
+        store.beforeNextPinnedChange(() -> {
+            store.dropKeyspace(name);
+            store.createKeyspace(name, Map.of("replication", "quorum", "conflict", "lww"));
+            store.put(name, row.key(), row.value(), null);
+            rows().stream()
+                    .filter(found -> found.key().startsWith(StorageKeys.GARBAGE))
+                    .forEach(found -> store.delete(KEYSPACE, found.key(), null));
+        });
+        db.execute("vacuum");
+        assertThat(store.scan(all, null).entries()).containsExactly(row);
     }
 
     private void restoreAfter(int commits, List<KvPage.Entry> saved) {

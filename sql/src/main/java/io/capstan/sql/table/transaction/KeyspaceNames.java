@@ -3,6 +3,7 @@ package io.capstan.sql.table.transaction;
 import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.store.KvDatabase;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /// The names of the keyspaces that SQL creates. A database exists if its keyspace `sql.NAME` does.
@@ -39,6 +40,14 @@ public final class KeyspaceNames {
     public static String suffix(String keyspace) {
         int dot = keyspace.indexOf('.', PREFIX.length());
         return dot < 0 ? "" : keyspace.substring(dot);
+    }
+
+    /// The database that has this keyspace, as its main one or for some of its tables.
+    public static Optional<String> databaseOf(String keyspace) {
+        if (!belongsToSql(keyspace)) return Optional.empty();
+        int end = keyspace.length() - suffix(keyspace).length();
+        return Optional.of(keyspace.substring(PREFIX.length(), end))
+                .filter(name -> !name.isEmpty());
     }
 
     public static boolean belongsToSql(String keyspace) {

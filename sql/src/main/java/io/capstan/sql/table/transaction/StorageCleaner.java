@@ -11,8 +11,11 @@ import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvScan;
 import io.capstan.sql.store.KvTransaction;
+import io.capstan.sql.store.PinnedKeyspace;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 
 /// Removes the rows that DROP, TRUNCATE, table rewrites and aborted loads leave behind. It can stop
 /// at any point, and several can run at once.
@@ -62,7 +65,7 @@ public final class StorageCleaner {
     }
 
     /// Returns whether all is removed. It stops while a schema change runs, because that may be
-    /// loading recorded storage, and during a restore.
+    /// loading recorded storage, and during a restore or rename.
     public boolean removeGarbage() {
         try {
             while (!database.computeSeparately(this::records).isEmpty())
@@ -72,7 +75,8 @@ public final class StorageCleaner {
             if (failure.kind() == KvException.Kind.LOCK_NOT_AVAILABLE) return false;
             throw failure;
         } catch (SqlException error) {
-            if (error.state() == SqlState.CANNOT_CONNECT_NOW) return false;
+            if (error.state() == SqlState.CANNOT_CONNECT_NOW
+                    || error.state() == SqlState.INVALID_CATALOG_NAME) return false;
             throw error;
         }
     }
@@ -136,7 +140,7 @@ public final class StorageCleaner {
     }
 
     private void dropKeyspace(Claim claim) {
-        if (isHeld(claim)) database.store().dropKeyspace(claim.keyspace());
+        pinIfHeld(claim).ifPresent(PinnedKeyspace::drop);
     }
 
     private void removeRows(Claim claim) {
@@ -145,6 +149,8 @@ public final class StorageCleaner {
         boolean quorum =
                 store.keyspaces().stream()
                         .anyMatch(found -> found.name().equals(keyspace) && !found.transactional());
+        Optional<PinnedKeyspace> pinned = quorum ? pinIfHeld(claim) : Optional.empty();
+        if (quorum && pinned.isEmpty()) return;
         KvScan all =
                 KvScan.ofPrefix(
                         keyspace, StorageKeys.prefix(claim.storageId()), KvCursor.MAX_PAGE_ROWS);
@@ -153,9 +159,20 @@ public final class StorageCleaner {
                         scan -> store.scan(scan, quorum ? null : Consistency.LINEARIZABLE), all);
         for (var page = rows.nextPage(); !page.isEmpty(); page = rows.nextPage()) {
             database.waitLimit().check();
-            if (!(quorum ? isHeld(claim) : deleteIfHeld(claim, keyspace, page))) return;
-            if (quorum) page.forEach(row -> store.delete(keyspace, row.key(), null));
+            if (quorum) page.forEach(row -> pinned.orElseThrow().delete(row.key()));
+            else if (!deleteIfHeld(claim, keyspace, page)) return;
         }
+    }
+
+    /// For deletes that no transaction can guard. The claim holds after the keyspace is pinned, so
+    /// any restore comes later; and if it needs what was claimed, it creates the keyspace anew.
+    private Optional<PinnedKeyspace> pinIfHeld(Claim claim) {
+        KvDatabase store = database.store();
+        return store.pin(claim.keyspace())
+                .filter(_ ->
+                        Objects.equals(
+                                store.get(database.keyspace(), EPOCH, Consistency.LINEARIZABLE),
+                                claim.epoch()));
     }
 
     private boolean deleteIfHeld(Claim claim, String keyspace, List<KvPage.Entry> rows) {
@@ -164,10 +181,6 @@ public final class StorageCleaner {
             rows.forEach(row -> separate.delete(keyspace, row.key()));
             return true;
         });
-    }
-
-    private boolean isHeld(Claim claim) {
-        return deleteIfHeld(claim, database.keyspace(), List.of());
     }
 
     /// Returns whether the claim holds, and lets the transaction commit only in the same epoch.

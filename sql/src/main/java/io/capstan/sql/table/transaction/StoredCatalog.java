@@ -110,6 +110,7 @@ public final class StoredCatalog {
         for (KvPage.Entry row : rows) {
             if (row.key().equals(RESTORE_MARK)) throw beingRestored(database.name());
             if (isEntry(row.key())) entries.add(CatalogCodec.decode(row.value()));
+            else DatabaseRename.requireOwnName(database, row.value());
         }
         return entries;
     }
