@@ -57,8 +57,8 @@ final class BindingState {
     private final BitSet namedSlots = new BitSet();
     private final List<FieldRead> fieldReads = new ArrayList<>();
     private @Nullable ExplicitViewText viewText;
-    private boolean widensRows = true;
-    private int widenedRows;
+    private boolean rowsFollowRelations = true;
+    private int followingFields;
     private int volatileCalls;
     private int subqueries;
     private int tables;
@@ -249,31 +249,32 @@ final class BindingState {
         return false;
     }
 
-    /// Binds the query of a view, whose whole rows show the columns that were added since. If those
-    /// make it invalid, as in `SELECT to_json(p) FROM pets p GROUP BY id, name`, it does without.
+    /// Binds the query of a view, whose whole rows follow their relations: they have their column
+    /// names, and the columns that were added since. A stored view that this makes invalid, such as
+    /// `SELECT to_json(p) FROM pets p GROUP BY id, name`, keeps the rows with which it was created.
     <T> T bindView(Supplier<T> query) {
-        int widenedBefore = widenedRows;
+        int followingBefore = followingFields;
         int depthBefore = depth;
         int tablesBefore = tables;
         try {
             return query.get();
         } catch (SqlException e) {
-            if (widenedRows == widenedBefore) {
+            if (followingFields == followingBefore) {
                 throw e;
             }
         }
         depth = depthBefore;
         tables = tablesBefore;
-        widensRows = false;
+        rowsFollowRelations = false;
         T bound = query.get();
-        widensRows = true;
+        rowsFollowRelations = true;
         return bound;
     }
 
-    /// Whether to give a whole row a column that is younger than the view being bound.
-    boolean widenRow() {
-        widenedRows += widensRows ? 1 : 0;
-        return widensRows;
+    /// Asked where a whole row differs from the columns that the query sees. See [#bindView].
+    boolean followsRelation() {
+        followingFields += rowsFollowRelations ? 1 : 0;
+        return rowsFollowRelations;
     }
 
     void collect(ExplicitViewText text) {

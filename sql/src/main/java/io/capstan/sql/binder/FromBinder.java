@@ -9,6 +9,7 @@ import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.SlotList;
 import io.capstan.sql.expression.SlotValue;
 import io.capstan.sql.plan.Source;
+import io.capstan.sql.relation.Column;
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.relation.Table;
 import io.capstan.sql.relation.View;
@@ -168,10 +169,11 @@ final class FromBinder {
             List<? extends Expression> values,
             FromItem.Alias alias,
             Place place) {
-        List<Expression> added = new ArrayList<>();
+        List<NamedValue> added = new ArrayList<>();
         for (int i = 0; i < relation.columns().size(); i++) {
-            if (relation.columns().get(i).isAddedLater() && state.widenRow()) {
-                added.add(values.get(i));
+            Column column = relation.columns().get(i);
+            if (column.isAddedLater() && state.followsRelation()) {
+                added.add(new NamedValue(column.name(), values.get(i), SqlException.NO_POSITION));
             }
         }
         var names =
@@ -264,7 +266,7 @@ final class FromBinder {
             BoundFrom rows,
             FromItem.Alias alias,
             @Nullable Relation relation,
-            List<Expression> addedValues,
+            List<NamedValue> addedFields,
             ScopeTable.WholeRow wholeRow) {
         List<NamedValue> columns = new ArrayList<>();
         for (NamedValue column :
@@ -283,6 +285,13 @@ final class FromBinder {
                                             SqlException.NO_POSITION))
                             : column);
         }
+        List<NamedValue> rowFields = new ArrayList<>(columns);
+        if (relation != null && !alias.columns().isEmpty() && state.followsRelation()) {
+            for (int i = 0; i < columns.size(); i++) {
+                rowFields.set(i, columns.get(i).named(rows.names().columns().get(i).name()));
+            }
+        }
+        rowFields.addAll(addedFields);
         Source source = rows.source();
         Expression presence = null;
         if (source instanceof Source.Stored stored) {
@@ -294,7 +303,7 @@ final class FromBinder {
             presence = marker;
         }
         tablesSoFar.add(
-                new ScopeTable(alias.name(), relation, columns, addedValues, wholeRow, presence));
+                new ScopeTable(alias.name(), relation, columns, rowFields, wholeRow, presence));
         return new BoundFrom(source, VisibleNames.of(tablesSoFar.getLast()));
     }
 }

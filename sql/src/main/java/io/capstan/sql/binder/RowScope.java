@@ -38,14 +38,10 @@ public final class RowScope {
 
     RowScope and(String alias, @Nullable Table table, List<Column> columns) {
         List<SlotValue> values = state.newColumns(alias, columns);
+        List<NamedValue> visible =
+                ScopeTable.visible(columns, values, table == null ? 0 : table.oid());
         var added =
-                new ScopeTable(
-                        alias,
-                        table,
-                        ScopeTable.visible(columns, values, table == null ? 0 : table.oid()),
-                        List.of(),
-                        ScopeTable.WholeRow.RECORD,
-                        null);
+                new ScopeTable(alias, table, visible, visible, ScopeTable.WholeRow.RECORD, null);
         BitSet all = slots.toSet();
         values.forEach(value -> all.set(value.slot()));
         return new RowScope(state, outer, names.concat(VisibleNames.of(added)), SlotList.of(all));

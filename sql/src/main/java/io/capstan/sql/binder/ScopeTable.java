@@ -6,7 +6,6 @@ import io.capstan.sql.expression.Conditional;
 import io.capstan.sql.expression.Constant;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.LogicalExpression;
-import io.capstan.sql.expression.SlotValue;
 import io.capstan.sql.relation.Column;
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.relation.Table;
@@ -16,20 +15,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// An item of FROM, under the name by which the query refers to it.
 ///
-/// @param addedValues the relation's columns that are younger than the view that reads it
+/// @param rowFields those of the whole row. For a table or view they have its own names, not
+///   aliases, and include columns that are younger than the view that reads it.
 /// @param presence null exactly where an outer join found no row; without it, a row of nulls counts
 ///   as none
 record ScopeTable(
         String name,
         @Nullable Relation relation,
         List<NamedValue> columns,
-        List<Expression> addedValues,
+        List<NamedValue> rowFields,
         WholeRow wholeRow,
         @Nullable Expression presence) {
     /// What the name alone means in an expression.
@@ -93,10 +91,13 @@ record ScopeTable(
 
     Expression wholeRowAt(int position) {
         List<Expression> values =
-                Stream.concat(NamedValue.values(columns).stream(), addedValues.stream())
-                        .map(value -> value instanceof SlotValue slot ? slot.at(position) : value)
-                        .toList();
-        SqlType type = rowType(values);
+                rowFields.stream().map(field -> field.at(position).value()).toList();
+        SqlType type =
+                SqlType.rowOf(
+                        relation == null ? 0 : relation.oid(),
+                        rowFields.stream()
+                                .map(field -> new SqlType.Field(field.name(), field.type()))
+                                .toList());
         var row = new Composite.NewRow(values, type);
         return switch (wholeRow) {
             case RECORD -> row;
@@ -110,21 +111,5 @@ record ScopeTable(
                             type);
             case SCALAR -> values.getFirst();
         };
-    }
-
-    /// The fields of a relation's row keep their names, whatever aliases the query gives them.
-    private SqlType rowType(List<Expression> values) {
-        List<String> names =
-                relation == null
-                        ? columns.stream().map(NamedValue::name).toList()
-                        : relation.columns().stream()
-                                .filter(column -> !column.hidden() || column.isAddedLater())
-                                .map(Column::name)
-                                .toList();
-        return SqlType.rowOf(
-                relation == null ? 0 : relation.oid(),
-                IntStream.range(0, values.size())
-                        .mapToObj(i -> new SqlType.Field(names.get(i), values.get(i).type()))
-                        .toList());
     }
 }

@@ -38,11 +38,11 @@ public final class TypeResolver {
     }
 
     /// Also recognizes the name of a table or view, which is the type of its rows.
-    static SqlType resolve(TypeName type, Namespace names) {
+    public static SqlType resolve(TypeName type, Namespace names) {
         QualifiedName name = type.name();
         if (TypeNames.find(name.name()).isEmpty()
                 && names.relation(name.schema(), name.name()).isPresent()) {
-            throw SqlException.unsupported("a cast to the row type of \"" + name + "\"")
+            throw SqlException.unsupported("naming the row type of \"" + name + "\"")
                     .at(type.position());
         }
         return resolve(type);

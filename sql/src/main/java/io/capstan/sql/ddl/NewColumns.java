@@ -27,7 +27,8 @@ record NewColumns(SchemaEdit edit, int tableOid) {
         for (ColumnDefinition written : columns) {
             SqlType type =
                     serialType(written.type())
-                            .orElseGet(() -> TypeResolver.resolve(written.type()));
+                            .orElseGet(() ->
+                                    TypeResolver.resolve(written.type(), edit.context().names()));
             if (written.collation() != null) TypeResolver.checkCollation(written.collation());
             table =
                     table.with(

@@ -3,6 +3,7 @@ package io.capstan.sql.ddl;
 import io.capstan.sql.binder.Clause;
 import io.capstan.sql.binder.RowExpression;
 import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.relation.Column;
 import io.capstan.sql.schema.ColumnDefault;
@@ -23,6 +24,7 @@ record ViewAlteration(SchemaEdit edit, int viewOid) {
         switch (action) {
             case AlterAction.SetDefault set -> setDefault(view, set);
             case AlterAction.RenameColumn rename -> rename(view, rename);
+            case AlterAction.SetOptions _ -> throw SqlException.unsupported("a view with options");
             default ->
                     throw SqlErrors.of(
                             SqlState.WRONG_OBJECT_TYPE, "\"%s\" is not a table", view.name());

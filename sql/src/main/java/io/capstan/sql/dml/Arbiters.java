@@ -1,5 +1,7 @@
 package io.capstan.sql.dml;
 
+import static java.util.stream.Collectors.toCollection;
+
 import io.capstan.sql.binder.Clause;
 import io.capstan.sql.binder.RowScope;
 import io.capstan.sql.error.SqlErrors;
@@ -19,10 +21,15 @@ import io.capstan.sql.syntax.IndexElement;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 
 /// Finds the unique indexes that an ON CONFLICT clause means. Expressions are compared by their
 /// canonical text.
 final class Arbiters {
+    private static final Pattern JSON_SUBSCRIPT =
+            Pattern.compile(
+                    " #> ARRAY\\[(?:\\((\\d++|'-\\d++'::integer)\\)::text|('-?\\d++'::text))]\\)");
+
     private Arbiters() {}
 
     static List<IndexDefinition> of(Dml.OnConflict clause, TableDefinition table, RowScope scope) {
@@ -37,17 +44,35 @@ final class Arbiters {
                 clause.targetWhere() == null
                         ? Constant.TRUE
                         : predicate(clause.targetWhere(), scope);
-        List<IndexDefinition> matching =
-                unique.stream()
-                        .filter(index ->
-                                keysOf(index, table, scope).equals(keys)
-                                        && covers(index, condition, scope))
-                        .toList();
+        List<IndexDefinition> matching = matching(table, keys, condition, scope);
+        if (matching.isEmpty())
+            matching =
+                    matching(
+                            table,
+                            keys.stream()
+                                    .map(Arbiters::withArrows)
+                                    .collect(toCollection(TreeSet::new)),
+                            predicate(Parser.parseExpression(withArrows(condition.sql())), scope),
+                            scope);
         if (!matching.isEmpty()) return matching;
         throw new SqlException(
                 SqlState.INVALID_COLUMN_REFERENCE,
                 "there is no unique or exclusion constraint matching the ON CONFLICT"
                         + " specification");
+    }
+
+    private static List<IndexDefinition> matching(
+            TableDefinition table, Set<String> keys, Expression condition, RowScope scope) {
+        return table.indexes().stream()
+                .filter(IndexDefinition::isUnique)
+                .filter(index ->
+                        keysOf(index, table, scope).equals(keys) && covers(index, condition, scope))
+                .toList();
+    }
+
+    /// Earlier releases stored an index on `j[0]` as one on `j -> 0`.
+    private static String withArrows(String sql) {
+        return JSON_SUBSCRIPT.matcher(sql).replaceAll(" -> $1$2)");
     }
 
     private static IndexDefinition named(String constraint, TableDefinition table) {

@@ -85,7 +85,7 @@ public final class Implication {
         }
         if (given instanceof Other other
                 && other.expected == expected
-                && isSame(other.condition, condition)) {
+                && (isSame(other.condition, condition) || isMirrored(other.condition, condition))) {
             return true;
         }
         return condition instanceof LogicalExpression.Is test
@@ -98,6 +98,16 @@ public final class Implication {
                     case Other other -> isNullWith(other.condition, test.operand());
                     case All _, Any _ -> false;
                 };
+    }
+
+    /// Whether they are `a < b` and `b > a`, or the like.
+    private static boolean isMirrored(Expression one, Expression other) {
+        return one instanceof Call a
+                && other instanceof Call b
+                && IntStream.range(0, OPERATORS.size())
+                        .anyMatch(i -> a.isInfix(OPERATORS.get(i)) && b.isInfix(SWAPPED.get(i)))
+                && isSame(a.operands().getFirst(), b.operands().getLast())
+                && isSame(a.operands().getLast(), b.operands().getFirst());
     }
 
     /// Two constants cut the values into five stretches. With the constants at 0 and 2 or -2, the

@@ -102,7 +102,8 @@ public final class Casts {
         return new Conversion(
                 ASSIGNMENT,
                 false,
-                hasImmutableText(from) && from.kind() != TypeKind.INTERVAL,
+                (hasImmutableText(from) && from.kind() != TypeKind.INTERVAL)
+                        || from.is(SqlType.TIME),
                 (value, session) -> asText(to, TextFormat.format(from, value, session)));
     }
 

@@ -314,3 +314,9 @@ SELECT regexp_match('abc', '(a|ab)(c|bc)'), regexp_match('abb', '((a?)(ab)?)(b*)
 SELECT regexp_match('ab', '(?:(a)|(b))*'), regexp_match('aaa', '(a*)+'), regexp_match('b', '(a*)*')
 SELECT regexp_match('b', '(a*?)*'), regexp_match('a,b,c,', '^(.*?,)*$'), regexp_match('aaab', '^(a{1,2}){0,2}(.*)$')
 SELECT regexp_match('😀é😀', '(.)(?=é)(.+?)(?<=é)(.)')
+SELECT 'a.' ~ '***=a.', 'ab' ~ '***=a.', 'a' ~ '***:(?i)A', 'ab' ~ 'a(?#x)b', 'A' ~ '[\101]', 'aA' ~ '(a)\101', 'b a' ~ '[[:<:]]a[[:>:]]', 'ab' ~ E'(?x) a #c\n b'
+
+-- Stored forms of subscripts and of times as text
+CREATE TABLE docs (j jsonb, t time, a int, b int, c jsonb GENERATED ALWAYS AS (j['a']['0']) STORED, d text GENERATED ALWAYS AS (t || '') STORED); CREATE UNIQUE INDEX ON docs ((j['a'][1])); CREATE UNIQUE INDEX ON docs (a) WHERE a < b
+INSERT INTO docs (j, t) VALUES ('{"a": [1, 2]}', '10:00'), ('{"a": [3, 2]}', '11:00') ON CONFLICT ((j['a'][1])) DO NOTHING RETURNING c, d
+INSERT INTO docs DEFAULT VALUES ON CONFLICT (a) WHERE b > a DO NOTHING

@@ -55,6 +55,9 @@ SELECT '-2562047788:00:54.775808'::interval -- [[-2562047788:00:54.775808]]
 SELECT quote_literal('a'::"char") -- [['a']]
 SELECT to_json('a') -- 42804
 
+-- An index that an earlier release made on a subscript has the operator instead.
+CREATE TABLE d (j jsonb); CREATE UNIQUE INDEX ON d ((j -> 0 -> '1' -> -1)); INSERT INTO d VALUES ('1') ON CONFLICT ((j[0]['1'][-1])) DO NOTHING RETURNING j -- [[1]]
+
 -- Corners that no known client uses.
 SELECT '\303'::"char" > 'a'::"char" -- [[f]]
 SELECT '1 '::regtype -- 42704

@@ -24,12 +24,19 @@ final class RegexParser {
     private int groupCount;
     private int openLookarounds;
 
-    RegexParser(String pattern, RegexFlags given) {
-        if (pattern.length() > MAX_LENGTH) throw tooComplex();
+    RegexParser(String written, RegexFlags given) {
+        if (written.length() > MAX_LENGTH) throw tooComplex();
+        String pattern = given.isLiteral() ? written : withoutDirector(written);
         Matcher options = OPTIONS.matcher(pattern);
         boolean hasOptions = !given.isLiteral() && options.lookingAt();
         this.pattern = hasOptions ? pattern.substring(options.end()) : pattern;
         this.flags = hasOptions ? new RegexFlags(given.letters() + options.group(1)) : given;
+    }
+
+    /// `***:` announces an advanced expression, which all are here, and `***=` a literal one.
+    private static String withoutDirector(String pattern) {
+        if (pattern.startsWith("***=")) return "(?q)" + pattern.substring(4);
+        return pattern.startsWith("***:") ? pattern.substring(4) : pattern;
     }
 
     RegexNode parse() {
@@ -96,7 +103,10 @@ final class RegexParser {
         boolean lines = flags.anchorsMatchLines();
         return switch (first) {
             case '(' -> parenthesized(depth + 1);
-            case '[' -> brackets();
+            case '[' -> {
+                if (accept("[:<:]]")) yield escape('m');
+                yield accept("[:>:]]") ? escape('M') : brackets();
+            }
             case '.' -> anyExcept(_ -> false);
             case '^' ->
                     new RegexNode.Anchor((before, _) -> before < 0 || (lines && before == '\n'));
@@ -158,7 +168,7 @@ final class RegexParser {
     }
 
     private RegexNode escape(int letter) {
-        if (letter >= '1' && letter <= '9' && letter - '0' <= groupCount)
+        if (letter >= '1' && letter <= '9' && letter - '0' <= groupCount && !atOctal(letter))
             throw SqlException.unsupported("a back reference in a regular expression");
         RegexNode.Boundary boundary = CharacterClasses.boundary(letter);
         if (boundary != null) return new RegexNode.Anchor(boundary);
@@ -168,6 +178,7 @@ final class RegexParser {
 
     private int escapedCharacter(int letter) {
         if (letter >= 0x80 || !Character.isLetterOrDigit(letter)) return letter;
+        if (atOctal(letter)) return (letter - '0') * 64 + code(8, 2, 2);
         int simple = "abBefnrtv".indexOf(letter);
         if (simple >= 0) return "\007\b\\\033\f\n\r\t\013".charAt(simple);
         return switch (letter) {
@@ -178,6 +189,14 @@ final class RegexParser {
             case 'c' -> next() & 0x1f;
             default -> throw invalid("invalid escape \\ sequence");
         };
+    }
+
+    /// Whether the escape that starts with this letter has three octal digits, as `\101` has.
+    private boolean atOctal(int letter) {
+        return letter >= '1'
+                && letter <= '3'
+                && Character.digit(peek(0), 8) >= 0
+                && Character.digit(peek(1), 8) >= 0;
     }
 
     private int code(int radix, int minDigits, int maxDigits) {
@@ -207,10 +226,17 @@ final class RegexParser {
     }
 
     private void skipSpaces() {
-        while (flags.ignoresSpaces() && (Character.isWhitespace(peek(0)) || peek(0) == '#')) {
-            if (next() != '#') continue;
-            while (at < pattern.length() && peek(0) != '\n') at++;
+        while (true) {
+            if (accept("(?#")) skipBeyond(')');
+            else if (flags.ignoresSpaces() && accept("#")) skipBeyond('\n');
+            else if (flags.ignoresSpaces() && Character.isWhitespace(peek(0))) at++;
+            else return;
         }
+    }
+
+    private void skipBeyond(char end) {
+        int found = pattern.indexOf(end, at);
+        at = found < 0 ? pattern.length() : found + 1;
     }
 
     private char peek(int ahead) {
