@@ -326,6 +326,20 @@ class AccessIT {
     }
 
     @Test
+    void readingAllTablesIsEnoughForABackup(@TempDir Path folder) throws IOException {
+        cluster.user("archivist", Grant.on(READ, "*"));
+        Path password = Files.writeString(folder.resolve("password"), SecureCluster.PASSWORD);
+        assertThat(
+                        cluster.run(
+                                        "backup create "
+                                                + folder.resolve("backups")
+                                                + " --user archivist --password-file "
+                                                + password)
+                                .text())
+                .contains("created", "users and grants are not saved");
+    }
+
+    @Test
     void onlyAdministratorsReadVerifiers() {
         try (CapstanClient client = cluster.client(cluster.user("analyst", Grant.on(READ, "*")))) {
             assertThat(client.tables()).isNotEmpty();
