@@ -197,10 +197,12 @@ public final class NodeRunner implements AutoCloseable {
                             new ClusterSessions(
                                     sockets.listenLocally(advertised, inbox),
                                     security,
+                                    settings.sql(),
                                     openSessions,
                                     new PeerSessions(this::status, new PeerHttp(security))));
             admin.mountSessions(new SessionPages(openSessions, security.isPresent())::handle);
             telemetry.names().readSqlNamesWith(sqlSessions::tableNames);
+            metrics.registerSqlMemory(sqlSessions.memory());
             joinVerifier.ifPresent(JoinVerifier::verify);
             loop.start(
                     host,

@@ -171,6 +171,11 @@ final class ClusterTransaction implements KvTransaction {
     }
 
     @Override
+    public long heapBytes() {
+        return transaction.heapBytes();
+    }
+
+    @Override
     public void commit() {
         if (hasWritten) onWrite.run();
         try {

@@ -216,6 +216,11 @@ final class EventualTransaction implements KvTransaction {
     }
 
     @Override
+    public long heapBytes() {
+        return ordinary.heapBytes();
+    }
+
+    @Override
     public void commit() {
         if (fallback == null || !expected.isEmpty()) forWriting().commit();
     }

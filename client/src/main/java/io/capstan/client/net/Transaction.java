@@ -139,6 +139,11 @@ public final class Transaction implements AutoCloseable {
         port.run(() -> core.write(table.entry(), table.addExpiry(write)));
     }
 
+    /// An estimate of the memory for its writes, locks and remembered reads.
+    public long heapBytes() {
+        return port.call(core::heapBytes);
+    }
+
     public Savepoint savepoint() {
         return port.call(core::savepoint);
     }

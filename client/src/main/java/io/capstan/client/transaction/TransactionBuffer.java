@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 final class TransactionBuffer {
     private record UndoRecord(TableBuffer table, Bytes routingKey, @Nullable Mutation before) {}
 
+    /// An entry of a map, and the objects around its key and value.
+    private static final int ENTRY_BYTES = 128;
+
     private final Map<TableId, TableBuffer> tables = new LinkedHashMap<>();
     private final List<UndoRecord> undoLog = new ArrayList<>();
     private boolean hasSavepoint;
@@ -56,6 +59,11 @@ final class TransactionBuffer {
 
     boolean writesOrLocks() {
         return writtenRows + lockedRows > 0;
+    }
+
+    long heapBytes() {
+        long entries = (long) writtenRows + lockedRows + reads + undoLog.size();
+        return writtenBytes + lockedBytes + entries * ENTRY_BYTES;
     }
 
     boolean hasReads() {

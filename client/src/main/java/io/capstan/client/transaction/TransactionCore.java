@@ -227,6 +227,10 @@ public final class TransactionCore {
         if (!table.knows(key)) table.versions.remove(key);
     }
 
+    public long heapBytes() {
+        return buffer.heapBytes();
+    }
+
     public Savepoint savepoint() {
         requireReady();
         return new Savepoint(buffer);

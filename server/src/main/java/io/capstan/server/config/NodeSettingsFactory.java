@@ -70,7 +70,9 @@ public final class NodeSettingsFactory {
                         : Addresses.loopback(0),
                 given.source(SqlSchema.LISTEN) instanceof ConfigSource.Default,
                 number(given, SqlSchema.MAX_CONNECTIONS),
-                given.of(SqlSchema.WRITE_TIMEOUT));
+                given.of(SqlSchema.WRITE_TIMEOUT),
+                given.of(SqlSchema.MEMORY),
+                given.of(SqlSchema.MAX_SNAPSHOT_AGE));
     }
 
     private static InetSocketAddress resolveListenAddress(

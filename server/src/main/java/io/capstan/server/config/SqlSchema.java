@@ -36,7 +36,25 @@ final class SqlSchema {
                     PostgresSettings.DEFAULT_WRITE_TIMEOUT,
                     "A SQL client that reads none of its answers for this long is disconnected.");
 
-    static final List<Setting<?>> ALL = List.of(LISTEN, MAX_CONNECTIONS, WRITE_TIMEOUT);
+    static final Setting<Long> MEMORY =
+            Setting.of(
+                    "sql.memory",
+                    "",
+                    RangeType.size(1L << 20, 1L << 40),
+                    new DefaultValue.Derived<>(
+                            "a third of the heap",
+                            _ -> Optional.of(PostgresSettings.defaultMemoryBytes())),
+                    "What all SQL sessions on this node may hold together. Beyond it, a statement fails with SQLSTATE 53200.");
+
+    static final Setting<Duration> MAX_SNAPSHOT_AGE =
+            Setting.of(
+                    "sql.max_snapshot_age",
+                    RangeType.time(Duration.ofSeconds(1), Duration.ofHours(1)),
+                    PostgresSettings.DEFAULT_MAX_SNAPSHOT_AGE,
+                    "For so long, the statements and transactions of this node keep the old versions that they read, whatever version_age is. Beyond it, they fail with SQLSTATE 72000.");
+
+    static final List<Setting<?>> ALL =
+            List.of(LISTEN, MAX_CONNECTIONS, WRITE_TIMEOUT, MEMORY, MAX_SNAPSHOT_AGE);
 
     private SqlSchema() {}
 

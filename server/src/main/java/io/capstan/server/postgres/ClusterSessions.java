@@ -9,6 +9,7 @@ import io.capstan.server.security.NodeSecurity;
 import io.capstan.sql.api.OpenSessionRequest;
 import io.capstan.sql.api.SqlClient;
 import io.capstan.sql.api.SqlSession;
+import io.capstan.sql.memory.NodeMemory;
 import io.capstan.sql.session.Engine;
 import io.capstan.sqlstore.ClusterStore;
 import io.capstan.sqlstore.Keyspaces;
@@ -16,6 +17,7 @@ import io.capstan.sqlstore.SqlTableNames;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /// Opens SQL sessions on the data of the node's cluster.
@@ -27,7 +29,8 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
     private static final ThreadLocal<Supplier<TraceContext>> SESSION_TRACE =
             ThreadLocal.withInitial(() -> () -> TraceContext.NONE);
 
-    private final Engine engine = new Engine(new SystemEnvironment());
+    private final NodeMemory memory;
+    private final Engine engine;
     private final LocalNode node;
     private final Optional<NodeSecurity> security;
     private final NodeSessions local;
@@ -39,10 +42,13 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
     public ClusterSessions(
             LocalNode node,
             Optional<NodeSecurity> security,
+            PostgresSettings limits,
             NodeSessions local,
             PeerSessions peers) {
         this.local = local;
         this.peers = peers;
+        memory = new NodeMemory(limits.memoryBytes(), new AtomicLong()::addAndGet);
+        engine = new Engine(new SystemEnvironment(memory));
         this.node = node;
         this.security = security;
         LocalNode trusted =
@@ -77,6 +83,10 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
 
     public Map<String, String> tableNames(List<TableEntry> tables) {
         return SqlTableNames.read(client, tables);
+    }
+
+    public NodeMemory memory() {
+        return memory;
     }
 
     @Override

@@ -10,13 +10,39 @@ import java.time.Duration;
 ///   free loopback port instead of failing.
 /// @param maxConnections one more client is refused with 53300
 /// @param writeTimeout a client that takes none of its answers for this long is disconnected
+/// @param memoryBytes what all sessions together may hold; beyond it, 53200
+/// @param maxSnapshotAge for so long a snapshot keeps the versions that it reads; beyond it, 72000
 public record PostgresSettings(
         InetSocketAddress listen,
         boolean isDefaultAddress,
         int maxConnections,
-        Duration writeTimeout) {
+        Duration writeTimeout,
+        long memoryBytes,
+        Duration maxSnapshotAge) {
     public static final int DEFAULT_MAX_CONNECTIONS = 500;
     public static final Duration DEFAULT_WRITE_TIMEOUT = Duration.ofMinutes(1);
+
+    public static final Duration DEFAULT_MAX_SNAPSHOT_AGE = Duration.ofHours(1);
+
+    /// With the default limits for memory and snapshots.
+    public PostgresSettings(
+            InetSocketAddress listen,
+            boolean isDefaultAddress,
+            int maxConnections,
+            Duration writeTimeout) {
+        this(
+                listen,
+                isDefaultAddress,
+                maxConnections,
+                writeTimeout,
+                defaultMemoryBytes(),
+                DEFAULT_MAX_SNAPSHOT_AGE);
+    }
+
+    /// A third of the heap, in whole mebibytes. The rest is for replicas, messages and garbage.
+    public static long defaultMemoryBytes() {
+        return (Runtime.getRuntime().maxMemory() / 3) >> 20 << 20;
+    }
 
     /// The default limits, on this loopback port if it is free. 0 stands for any port.
     public static PostgresSettings onLoopback(int port) {

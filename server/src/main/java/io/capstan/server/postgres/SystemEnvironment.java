@@ -1,5 +1,6 @@
 package io.capstan.server.postgres;
 
+import io.capstan.sql.memory.NodeMemory;
 import io.capstan.sql.session.Environment;
 import java.security.SecureRandom;
 import java.time.Instant;
@@ -8,6 +9,16 @@ import java.time.temporal.ChronoUnit;
 /// The machine's clock and unpredictable random numbers, for SQL functions.
 final class SystemEnvironment implements Environment {
     private final SecureRandom random = new SecureRandom();
+    private final NodeMemory memory;
+
+    SystemEnvironment(NodeMemory memory) {
+        this.memory = memory;
+    }
+
+    @Override
+    public NodeMemory memory() {
+        return memory;
+    }
 
     @Override
     public long unixMicros() {

@@ -84,6 +84,16 @@ enum Metric {
             "capstan_network_connections",
             "open accepted connections",
             "port"),
+    SQL_MEMORY(
+            Kind.GAUGE,
+            "capstan.sql.memory",
+            "capstan_sql_memory_bytes",
+            "estimated heap that the SQL sessions of this node hold"),
+    SQL_MEMORY_LIMIT(
+            Kind.GAUGE,
+            "capstan.sql.memory.limit",
+            "capstan_sql_memory_limit_bytes",
+            "the setting sql.memory; near it, large statements fail with 53200"),
     CONNECTIONS_REFUSED(
             Kind.COUNTER,
             "capstan.network.connections.refused",

@@ -6,6 +6,7 @@ import io.capstan.core.request.Request;
 import io.capstan.node.host.HostMetrics;
 import io.capstan.node.host.NodeStatus;
 import io.capstan.server.port.RefusalReason;
+import io.capstan.sql.memory.NodeMemory;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
@@ -208,6 +209,17 @@ public final class NodeMetrics implements AutoCloseable {
         Gauge.builder(Metric.CONNECTIONS.key(), owner, open::applyAsLong)
                 .description(Metric.CONNECTIONS.doc())
                 .tag("port", port)
+                .register(registry);
+    }
+
+    public void registerSqlMemory(NodeMemory memory) {
+        Gauge.builder(Metric.SQL_MEMORY.key(), memory, NodeMemory::usedBytes)
+                .description(Metric.SQL_MEMORY.doc())
+                .baseUnit("bytes")
+                .register(registry);
+        Gauge.builder(Metric.SQL_MEMORY_LIMIT.key(), memory, NodeMemory::limitBytes)
+                .description(Metric.SQL_MEMORY_LIMIT.doc())
+                .baseUnit("bytes")
                 .register(registry);
     }
 

@@ -86,6 +86,11 @@ final class TrackedTransaction implements KvTransaction {
     }
 
     @Override
+    public long heapBytes() {
+        return store.heapBytes();
+    }
+
+    @Override
     public void commit() {
         session.beginWait(Wait.COMMIT, this::neededByCommit);
         try {

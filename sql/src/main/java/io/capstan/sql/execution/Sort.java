@@ -4,10 +4,11 @@ import io.capstan.sql.expression.Execution;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.MemoryBudget;
 import io.capstan.sql.expression.SlotList;
-import io.capstan.sql.relation.RowCursor;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.ListIterator;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Sorts in memory. Equal rows keep their order.
@@ -19,10 +20,23 @@ public record Sort(
     /// A sort for few rows collects this many more before it drops the surplus.
     private static final int MIN_SURPLUS_ROWS = 64;
 
+    private static final @Nullable Object[] TAKEN = {};
+
     @Override
     public Cursor newCursor(Execution execution, int demand) {
-        return Cursor.over(
-                RowCursor.of(sortedRows(execution, topOnly ? demand : ALL_ROWS)), slots, execution);
+        ListIterator<@Nullable Object[]> rows =
+                sortedRows(execution, topOnly ? demand : ALL_ROWS).listIterator();
+        var memory = (MemoryBudget) Objects.requireNonNull(execution.get(memorySlot));
+        return Cursor.over(() -> rows.hasNext() ? takeNext(rows, memory) : null, slots, execution);
+    }
+
+    /// Whoever keeps the row counts it from now on.
+    private static @Nullable Object[] takeNext(
+            ListIterator<@Nullable Object[]> rows, MemoryBudget memory) {
+        @Nullable Object[] row = rows.next();
+        rows.set(TAKEN);
+        memory.release(row);
+        return row;
     }
 
     /// At least the first `wanted` rows, each with the values of `slots` and then those of the

@@ -1,6 +1,7 @@
 package io.capstan.sql.expression;
 
 import io.capstan.sql.function.FunctionContext;
+import io.capstan.sql.memory.StatementMemory;
 import io.capstan.sql.relation.StatementContext;
 import org.jspecify.annotations.Nullable;
 
@@ -13,13 +14,16 @@ public final class Execution {
     private final FunctionContext functions;
     private final @Nullable Object[] parameters;
     private final @Nullable Object[] slots;
+    private final StatementMemory sharedMemory;
     private @Nullable MemoryBudget memory;
+    private long operandBytes;
     private @Nullable ExecutionStatistics statistics;
     private int steps;
 
     public Execution(StatementContext context, @Nullable Object[] parameters, int slotCount) {
         this.context = context;
         this.functions = context.functions();
+        this.sharedMemory = context.memory();
         this.parameters = parameters;
         this.slots = new @Nullable Object[slotCount];
     }
@@ -48,15 +52,23 @@ public final class Execution {
     public void step() {
         if (++steps % STEPS_PER_INTERRUPT_CHECK == 0) {
             functions.checkInterrupt();
+            sharedMemory.chargeTransaction();
         }
     }
 
     /// The budget of the whole statement.
     public MemoryBudget memory() {
         if (memory == null) {
-            memory = new MemoryBudget(context.memoryLimitBytes());
+            memory = new MemoryBudget(sharedMemory, context.memoryLimitBytes());
         }
         return memory;
+    }
+
+    /// Charges the node for a computed operand, which waits for the other operands of its call, or
+    /// ends that wait if the number is negative.
+    void adjustOperands(long bytes) {
+        operandBytes += bytes;
+        sharedMemory.chargePeak(2 * operandBytes);
     }
 
     /// An empty share of the budget for the operator that owns `slot`. What the operator reserved

@@ -2,6 +2,7 @@ package io.capstan.sql.expression;
 
 import static java.util.stream.Collectors.joining;
 
+import io.capstan.core.Bytes;
 import io.capstan.sql.function.Volatility;
 import io.capstan.sql.type.Values;
 import java.util.ArrayList;
@@ -94,12 +95,16 @@ public final class Expressions {
         for (int i = 0; i < values.length; i++) {
             Expression expression = expressions.get(i);
             values[i] = expression.evaluate(execution);
-            // A single value has a size limit of its own, so operators need no check.
-            if (values.length > 2 && !(expression instanceof SlotValue)) {
-                computedBytes += Values.sizeBytes(values[i]);
-                execution.memory().requireFree(computedBytes);
+            if (expression instanceof SlotValue) continue;
+            // A single value has a size limit of its own, so only the node can refuse an operator.
+            if (values.length > 2 || values[i] instanceof String || values[i] instanceof Bytes) {
+                long bytes = Values.sizeBytes(values[i]);
+                computedBytes += bytes;
+                execution.adjustOperands(bytes);
             }
+            if (values.length > 2) execution.memory().requireFree(computedBytes);
         }
+        if (computedBytes > 0) execution.adjustOperands(-computedBytes);
         return values;
     }
 

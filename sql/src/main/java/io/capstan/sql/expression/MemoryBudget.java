@@ -2,11 +2,12 @@ package io.capstan.sql.expression;
 
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.memory.StatementMemory;
 import io.capstan.sql.type.Values;
 import org.jspecify.annotations.Nullable;
 
 /// Counts the estimated size of the rows that a statement, or one of its operators, holds. Nothing
-/// spills to disk: at the limit, the statement fails with 53200.
+/// spills to disk: at its own limit or that of its node, the statement fails with 53200.
 public final class MemoryBudget {
     /// The array of a row and its entry in a list.
     private static final int ROW_OVERHEAD_BYTES = 24;
@@ -15,20 +16,23 @@ public final class MemoryBudget {
     private static final int HASH_ENTRY_BYTES = 104;
 
     private final @Nullable MemoryBudget statement;
+    private final StatementMemory shared;
     private final long limitBytes;
     private long reservedBytes;
 
-    MemoryBudget(long limitBytes) {
-        this(null, limitBytes);
+    MemoryBudget(StatementMemory shared, long limitBytes) {
+        this(null, shared, limitBytes);
     }
 
-    private MemoryBudget(@Nullable MemoryBudget statement, long limitBytes) {
+    private MemoryBudget(
+            @Nullable MemoryBudget statement, StatementMemory shared, long limitBytes) {
         this.statement = statement;
+        this.shared = shared;
         this.limitBytes = limitBytes;
     }
 
     MemoryBudget newShare() {
-        return new MemoryBudget(this, limitBytes);
+        return new MemoryBudget(this, shared, limitBytes);
     }
 
     public long reservedBytes() {
@@ -37,7 +41,9 @@ public final class MemoryBudget {
 
     /// What the whole statement can still reserve.
     public long freeBytes() {
-        return statement != null ? statement.freeBytes() : limitBytes - reservedBytes;
+        return statement != null
+                ? statement.freeBytes()
+                : Math.min(limitBytes - reservedBytes, shared.freeBytes());
     }
 
     public void reserve(@Nullable Object[] row) {
@@ -56,25 +62,36 @@ public final class MemoryBudget {
         adjust(-reservedBytes);
     }
 
-    /// Checks that there is room for values that live only while one row is computed.
+    /// Checks that there is room for values that live only while one row is computed. The node must
+    /// also have room for the copies that converting and sending them makes.
     public void requireFree(long bytes) {
-        adjust(bytes);
-        adjust(-bytes);
+        if (statement != null) {
+            statement.requireFree(bytes);
+        } else {
+            requireWithinLimit(bytes);
+            shared.chargePeak(2 * bytes);
+        }
     }
 
     /// Reserves bytes, or releases them if the number is negative.
     public void adjust(long bytes) {
-        reservedBytes += bytes;
         if (statement != null) {
             statement.adjust(bytes);
-        } else if (reservedBytes > limitBytes) {
-            throw new SqlException(SqlState.OUT_OF_MEMORY, "out of memory")
-                    .withDetail(
-                            "The statement needs more than its limit of "
-                                    + limitBytes / 1024
-                                    + " kB.")
-                    .withHint("Sort, group or join fewer rows, or add an index.");
+        } else {
+            requireWithinLimit(bytes);
+            shared.adjust(bytes);
         }
+        reservedBytes += bytes;
+    }
+
+    private void requireWithinLimit(long moreBytes) {
+        if (reservedBytes + moreBytes <= limitBytes) return;
+        throw new SqlException(SqlState.OUT_OF_MEMORY, "out of memory")
+                .withDetail(
+                        "The statement needs more than its limit of " + limitBytes / 1024 + " kB.")
+                .withHint(
+                        "Sort, group or join fewer rows, add an index, or raise"
+                                + " capstan.statement_memory.");
     }
 
     private static long sizeBytes(@Nullable Object[] row) {

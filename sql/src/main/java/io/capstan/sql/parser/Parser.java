@@ -1,6 +1,7 @@
 package io.capstan.sql.parser;
 
 import io.capstan.sql.error.Notice;
+import io.capstan.sql.error.SqlException;
 import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.syntax.QualifiedName;
 import io.capstan.sql.syntax.Query;
@@ -41,6 +42,18 @@ public final class Parser {
             }
         }
         return Collections.unmodifiableList(statements);
+    }
+
+    /// How many tokens [#parse] will read at most.
+    public static int countTokens(String text) {
+        var lexer = new Lexer(text, _ -> {});
+        int count = 0;
+        try {
+            while (count < MAX_TOKENS && lexer.next().kind() != Token.Kind.END) count++;
+        } catch (SqlException _) {
+            // Parsing stops here too, and reports the error.
+        }
+        return count;
     }
 
     public static Expr parseExpression(String text) {

@@ -2,6 +2,7 @@ package io.capstan.sql.relation;
 
 import io.capstan.core.access.Privilege;
 import io.capstan.sql.function.FunctionContext;
+import io.capstan.sql.memory.StatementMemory;
 
 /// What a running statement needs of its session.
 public interface StatementContext {
@@ -11,6 +12,9 @@ public interface StatementContext {
 
     /// How much memory the statement may hold in rows. Beyond it, the statement fails with 53200.
     long memoryLimitBytes();
+
+    /// What the statement holds of the memory that all sessions share.
+    StatementMemory memory();
 
     /// Reports that a row of the snapshot was gone once it was locked. It may have got another
     /// primary key, so the session throws, and starts the statement again if it can.

@@ -66,6 +66,13 @@ final class Cursors {
         }
     }
 
+    /// The size of the computed rows that wait in declared cursors.
+    long declaredBytes() {
+        long bytes = 0;
+        for (Declared cursor : declared.values()) bytes += cursor.rows().bufferedBytes();
+        return bytes;
+    }
+
     void abandonRunning() {
         if (running != null) running.failRest(Cursors::ended);
         running = null;
@@ -102,11 +109,7 @@ final class Cursors {
 
     /// Computes all rows of a cursor WITH HOLD. All cursors together stay within the limit.
     void hold(StatementResult rows, long limitBytes) {
-        rows.bufferAll(
-                limitBytes
-                        - declared.values().stream()
-                                .mapToLong(cursor -> cursor.rows().bufferedBytes())
-                                .sum());
+        rows.bufferAll(limitBytes - declaredBytes());
     }
 
     void declare(SystemSession.Cursor cursor, List<ResultColumn> columns, StatementResult rows) {

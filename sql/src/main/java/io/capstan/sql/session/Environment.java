@@ -1,5 +1,7 @@
 package io.capstan.sql.session;
 
+import io.capstan.sql.memory.NodeMemory;
+
 /// Time and randomness for sessions. Many threads call it at once.
 public interface Environment {
     long unixMicros();
@@ -8,4 +10,9 @@ public interface Environment {
     long randomLong();
 
     void sleep(long millis);
+
+    /// The budget that all sessions share.
+    default NodeMemory memory() {
+        return NodeMemory.UNLIMITED;
+    }
 }

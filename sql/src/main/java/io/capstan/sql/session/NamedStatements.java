@@ -42,7 +42,9 @@ record NamedStatements(Session session) {
                         .toList();
         PlannedStatement prepared = PlannedStatement.of(session, prepare.statement(), types);
         var _ = prepared.columns(); // fixes the result type
-        statements.put(prepare.name(), prepared);
+        statements.put(
+                prepare.name(),
+                session.context().accounting().prepared(prepare.statement(), prepared));
     }
 
     /// Removes one statement, or all if `name` is null.

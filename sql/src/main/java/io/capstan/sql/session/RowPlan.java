@@ -111,6 +111,7 @@ final class RowPlan implements Plan {
         LockedRows locked = bound.locksRows() ? LockedRows.of(plan) : LockedRows.NONE;
         StatementResult result =
                 StatementResult.counting("SELECT", locked.track(plan.open(execution), execution));
+        context.accounting().computes(result);
         if (!onlyReads()) {
             result.skipChanged(locked);
             result.bufferAll(context.memoryLimitBytes());

@@ -6,14 +6,12 @@ import io.capstan.sql.api.SqlClient;
 import io.capstan.sql.api.SqlSession;
 import io.capstan.sql.api.TransactionStatus;
 import io.capstan.sql.error.SqlException;
-import io.capstan.sql.parser.Parser;
 import io.capstan.sql.session.setting.ParsedSettings;
 import io.capstan.sql.syntax.Command;
 import io.capstan.sql.syntax.Statement;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TypeContext;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,7 +22,6 @@ final class Session implements SqlSession {
     private final SqlClient client;
     private final StatementRunner runner;
     private final ConnectionDefaults defaults;
-    private final Map<String, PreparedStatement> preparedStatements = new LinkedHashMap<>();
 
     Session(SessionContext context, SqlClient client, ConnectionDefaults defaults) {
         this.defaults = defaults;
@@ -50,14 +47,14 @@ final class Session implements SqlSession {
         context.activity().begin(text);
         defaults.beforeStatement();
         List<ParsedStatement> parsed = new ArrayList<>();
-        for (Statement statement : Parser.parse(text, context.settings()::notice))
+        for (Statement statement : context.accounting().parse(text, context.settings()::notice))
             parsed.add(new Parsed(this, statement));
         return parsed;
     }
 
     @Override
     public Map<String, PreparedStatement> preparedStatements() {
-        return preparedStatements;
+        return context.accounting().namedStatements();
     }
 
     @Override
@@ -92,6 +89,7 @@ final class Session implements SqlSession {
         TransactionState state = context.state();
         context.forgetClusterActivity();
         context.activity().end(state.status(), state.isInBlock() ? state.startMicros() : 0);
+        context.accounting().endText();
     }
 
     @Override
@@ -114,6 +112,7 @@ final class Session implements SqlSession {
 
     @Override
     public void close() {
+        context.accounting().close();
         try {
             context.state().close();
         } finally {
@@ -124,12 +123,15 @@ final class Session implements SqlSession {
     private record Parsed(Session session, Statement statement) implements ParsedStatement {
         @Override
         public PreparedStatement prepare(List<Integer> parameterOids) {
-            return PlannedStatement.of(
-                    session, statement, parameterOids.stream().map(Parsed::type).toList());
+            List<SqlType> types = parameterOids.stream().map(Parsed::type).toList();
+            return session.context
+                    .accounting()
+                    .prepared(statement, PlannedStatement.of(session, statement, types));
         }
 
         @Override
         public PreparedStatement prepareOnce() {
+            session.context.accounting().dropUnnamed();
             return PlannedStatement.of(session, statement, null);
         }
 

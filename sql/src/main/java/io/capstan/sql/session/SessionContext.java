@@ -13,6 +13,7 @@ import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.function.FunctionCatalog;
 import io.capstan.sql.function.FunctionContext;
+import io.capstan.sql.memory.StatementMemory;
 import io.capstan.sql.relation.Namespace;
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.schema.Catalog;
@@ -51,6 +52,7 @@ final class SessionContext implements WriteContext {
     private final SessionActivity activity;
     private final SessionDirectory directory;
     private final Optional<AccessPolicy> policy;
+    private final MemoryAccounting accounting;
     private final Map<TableDefinition, WritableTable> writableTables = new LinkedHashMap<>();
     private @Nullable CatalogNamespace names;
     private @Nullable StatementWrites writes;
@@ -81,6 +83,7 @@ final class SessionContext implements WriteContext {
                 new TransactionState(
                         database, settings, deadline, new AdvisoryLocks(database, sessionBits));
         this.sequences = new Sequences(database);
+        this.accounting = new MemoryAccounting(environment.memory(), state);
         this.rowIds = new RowIds(sessionBits);
         this.values = new SessionValues(this, request, environment);
     }
@@ -140,6 +143,7 @@ final class SessionContext implements WriteContext {
 
     /// Forgets what an earlier statement or attempt has left.
     void beginAttempt(boolean mayRestart) {
+        accounting.beginAttempt();
         writes = null;
         shownCatalog = null;
         functionUsedCatalog = false;
@@ -246,6 +250,15 @@ final class SessionContext implements WriteContext {
     @Override
     public long memoryLimitBytes() {
         return settings.parsed().statementMemoryBytes();
+    }
+
+    @Override
+    public StatementMemory memory() {
+        return accounting.statement();
+    }
+
+    MemoryAccounting accounting() {
+        return accounting;
     }
 
     /// The functions and system tables that every database has.

@@ -3,6 +3,7 @@ package io.capstan.sql.session;
 import io.capstan.core.wire.MalformedDataException;
 import io.capstan.sql.api.Portal;
 import io.capstan.sql.store.KvException;
+import io.capstan.sql.type.Values;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -10,8 +11,10 @@ import org.jspecify.annotations.Nullable;
 final class StatementPortal implements Portal {
     private final PlannedStatement statement;
     private final String query;
-    private final @Nullable Object[] parameters;
     private final SessionContext context;
+    private @Nullable Object[] parameters;
+    private long parameterBytes;
+    private boolean ended;
     private @Nullable StatementResult result;
     private boolean lastBeforeSync;
 
@@ -24,6 +27,17 @@ final class StatementPortal implements Portal {
         this.query = query;
         this.parameters = parameters;
         this.context = context;
+        for (Object value : parameters) parameterBytes += Values.sizeBytes(value);
+        context.accounting().opened(this);
+    }
+
+    /// The size of its parameters and of the rows that wait for the client.
+    long heldBytes() {
+        return parameterBytes + (result == null ? 0 : result.bufferedBytes());
+    }
+
+    boolean hasEnded() {
+        return ended;
     }
 
     @Override
@@ -43,6 +57,7 @@ final class StatementPortal implements Portal {
             if (row == null) {
                 context.deadline().stop();
                 context.sequences().endStatement();
+                end();
             }
         }
     }
@@ -68,5 +83,12 @@ final class StatementPortal implements Portal {
     @Override
     public void close() {
         if (result != null) result.close();
+        if (!ended) end();
+    }
+
+    private void end() {
+        ended = true;
+        parameters = new Object[0];
+        context.accounting().recount();
     }
 }

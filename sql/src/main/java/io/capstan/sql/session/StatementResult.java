@@ -2,6 +2,7 @@ package io.capstan.sql.session;
 
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.memory.StatementMemory;
 import io.capstan.sql.relation.RowCursor;
 import io.capstan.sql.type.Values;
 import java.util.ArrayDeque;
@@ -20,6 +21,7 @@ final class StatementResult {
     private @Nullable RowCursor source;
     private @Nullable RuntimeException failure;
     private LockedRows lockedRows = LockedRows.NONE;
+    private @Nullable StatementMemory memory;
     private long bufferedBytes;
     private long rowCount;
 
@@ -34,23 +36,27 @@ final class StatementResult {
     }
 
     static StatementResult of(String tag, List<@Nullable Object[]> rows) {
-        return new StatementResult(tag, false, RowCursor.of(rows));
+        var result = new StatementResult(tag, false, null);
+        rows.forEach(result::buffer);
+        return result;
     }
 
     /// Computes the first row at once, so that most failures occur while a retry is still possible.
     static StatementResult counting(String command, RowCursor rows) {
         var result = new StatementResult(command, true, rows);
-        result.bufferOne();
+        var _ = result.bufferOne();
         return result;
     }
 
     @Nullable Object @Nullable [] next() {
         while (!buffered.isEmpty() && lockedRows.nextIsChanged()) {
-            buffered.removeFirst();
+            bufferedBytes -= sizeBytes(buffered.removeFirst());
             rowCount--;
         }
-        if (!buffered.isEmpty()) return buffered.removeFirst();
-        bufferedBytes = 0;
+        if (!buffered.isEmpty()) {
+            bufferedBytes -= sizeBytes(buffered.getFirst());
+            return buffered.removeFirst();
+        }
         if (failure != null) throw failure;
         return pull();
     }
@@ -82,10 +88,21 @@ final class StatementResult {
         return bufferedBytes;
     }
 
+    /// Whether rows are still to be computed.
+    boolean isComputing() {
+        return source != null;
+    }
+
+    /// Lets [#bufferAll] fail if the node has no room.
+    void chargeTo(StatementMemory statement) {
+        memory = statement;
+    }
+
     /// Computes all remaining rows now.
     void bufferAll(long limitBytes) {
         while (source != null) {
-            bufferOne();
+            long bytes = bufferOne();
+            if (memory != null) memory.adjust(bytes);
             if (bufferedBytes > limitBytes) {
                 throw new SqlException(SqlState.OUT_OF_MEMORY, "out of memory")
                         .withDetail(
@@ -116,12 +133,23 @@ final class StatementResult {
         bufferedBytes = 0;
     }
 
-    private void bufferOne() {
+    /// Returns the size of the row.
+    private long bufferOne() {
+        long before = bufferedBytes;
         @Nullable Object[] row = pull();
-        if (row == null) return;
+        if (row != null) buffer(row);
+        return bufferedBytes - before;
+    }
+
+    private void buffer(@Nullable Object[] row) {
         buffered.add(row);
-        bufferedBytes += ROW_OVERHEAD_BYTES;
-        for (Object value : row) bufferedBytes += Values.sizeBytes(value);
+        bufferedBytes += sizeBytes(row);
+    }
+
+    private static long sizeBytes(@Nullable Object[] row) {
+        long bytes = ROW_OVERHEAD_BYTES;
+        for (Object value : row) bytes += Values.sizeBytes(value);
+        return bytes;
     }
 
     private @Nullable Object @Nullable [] pull() {

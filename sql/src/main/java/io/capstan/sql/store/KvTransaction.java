@@ -66,6 +66,9 @@ public interface KvTransaction {
     /// without conditions of its own checks the earlier ones like reads.
     void expect(String keyspace, Bytes key, @Nullable Bytes value);
 
+    /// An estimate of the memory for its writes, locks and remembered reads. It must be cheap.
+    long heapBytes();
+
     /// Marks the writes so far. Called for every statement, so it must be cheap.
     int savepoint();
 

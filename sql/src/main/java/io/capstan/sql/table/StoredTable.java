@@ -29,6 +29,7 @@ public final class StoredTable implements Table {
     private static final Column ROW_ID = new Column("row id", SqlType.BYTEA, 0, true, true);
 
     private final String schema;
+    private final FetchSize fetchSize = new FetchSize();
     private final TableDefinition definition;
     private final RowFormat format;
     private final List<Column> columns = new ArrayList<>();
@@ -123,7 +124,11 @@ public final class StoredTable implements Table {
 
     @Override
     public TableReader reader(StatementContext context) {
-        return new StoredTableReader(this, ((TableContext) context).transaction().rows(definition));
+        return new StoredTableReader(
+                this,
+                ((TableContext) context).transaction().rows(definition),
+                fetchSize,
+                context.memory());
     }
 
     public TableDefinition definition() {

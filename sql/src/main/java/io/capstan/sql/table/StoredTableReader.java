@@ -4,6 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.request.RequestLimits;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.memory.StatementMemory;
 import io.capstan.sql.relation.Index;
 import io.capstan.sql.relation.KeyRange;
 import io.capstan.sql.relation.RowCursor;
@@ -27,7 +28,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads the rows of a stored table. A secondary index costs one more round trip per page, which
 /// fetches the rows that the entries point to.
-record StoredTableReader(StoredTable table, RowStore store) implements TableReader {
+record StoredTableReader(
+        StoredTable table, RowStore store, FetchSize fetchSize, StatementMemory memory)
+        implements TableReader {
     private static final KeyRange EVERYTHING = new KeyRange(new ArrayList<>(), null, null);
 
     @Override
@@ -45,21 +48,47 @@ record StoredTableReader(StoredTable table, RowStore store) implements TableRead
                         ? new BackwardCursor(store::scan, scan)::nextPage
                         : new KvCursor(store::scan, scan)::nextPage;
         Deque<KvPage.Entry> fetched = new ArrayDeque<>();
+        Deque<KvPage.Entry> page = index.primary() ? fetched : new ArrayDeque<>();
         return () -> {
             while (fetched.isEmpty()) {
-                List<KvPage.Entry> page = pages.get();
-                if (page.isEmpty()) return null;
-                fetched.addAll(index.primary() ? page : rowsOf(page));
+                if (page.isEmpty() && !page.addAll(charged(pages.get()))) return null;
+                if (!index.primary()) fetched.addAll(rowsOf(nextEntries(page)));
             }
             KvPage.Entry row = fetched.removeFirst();
             return table.format().decode(row.key(), row.value(), columns);
         };
     }
 
+    private List<KvPage.Entry> charged(List<KvPage.Entry> page) {
+        memory.chargePeak(FetchSize.sizeBytes(page));
+        return page;
+    }
+
+    private List<KvPage.Entry> nextEntries(Deque<KvPage.Entry> page) {
+        List<KvPage.Entry> entries = new ArrayList<>();
+        for (int left = Math.min(fetchSize.rows(), page.size()); left > 0; left--)
+            entries.add(page.removeFirst());
+        return entries;
+    }
+
+    /// Charges for the rows as they arrive.
+    private List<@Nullable Bytes> fetch(List<Bytes> keys) {
+        List<@Nullable Bytes> values = new ArrayList<>();
+        long bytes = 0;
+        while (values.size() < keys.size()) {
+            int end = Math.min(keys.size(), values.size() + fetchSize.rows());
+            List<@Nullable Bytes> part = store.getAll(keys.subList(values.size(), end));
+            bytes += fetchSize.measure(part);
+            memory.chargePeak(bytes);
+            values.addAll(part);
+        }
+        return values;
+    }
+
     /// A row can be gone if waiting for a lock has moved the snapshot since the entry was read.
     private List<KvPage.Entry> rowsOf(List<KvPage.Entry> entries) {
         List<Bytes> keys = entries.stream().map(entry -> table.rowKey(entry.value())).toList();
-        List<@Nullable Bytes> values = store.getAll(keys);
+        List<@Nullable Bytes> values = fetch(keys);
         List<KvPage.Entry> rows = new ArrayList<>();
         for (int i = 0; i < keys.size(); i++) {
             Bytes value = values.get(i);
@@ -73,7 +102,7 @@ record StoredTableReader(StoredTable table, RowStore store) implements TableRead
             Index index, List<Object[]> keys, BitSet columns) {
         List<Bytes> rowKeys =
                 index.primary() ? encode(keys) : findRowKeys(table.keyFormat(index), keys);
-        return decode(rowKeys, readPossible(rowKeys, store::getAll), columns);
+        return decode(rowKeys, readPossible(rowKeys, this::fetch), columns);
     }
 
     @Override

@@ -32,6 +32,7 @@ final class MemoryTransaction implements KvTransaction {
     private final List<ScannedPage> verified = new ArrayList<>();
     private final List<Runnable> undo = new ArrayList<>();
     private final Set<Address> expectedEarlier = new HashSet<>();
+    private long writtenBytes;
     private long snapshot;
 
     MemoryTransaction(
@@ -149,6 +150,9 @@ final class MemoryTransaction implements KvTransaction {
         boolean isNew = !rows.containsKey(key);
         Optional<Bytes> old = rows.getOrDefault(key, Optional.empty());
         rows.put(key, value);
+        int bytes = key.length() + value.map(Bytes::length).orElse(0);
+        writtenBytes += bytes;
+        undo.add(() -> writtenBytes -= bytes);
         undo.add(isNew ? () -> rows.remove(key) : () -> rows.put(key, old));
         if (rows.size() > database.maxRows)
             throw new KvException(
@@ -170,6 +174,11 @@ final class MemoryTransaction implements KvTransaction {
         synchronized (database) {
             while (undo.size() > savepoint) undo.removeLast().run();
         }
+    }
+
+    @Override
+    public long heapBytes() {
+        return writtenBytes;
     }
 
     @Override

@@ -78,6 +78,10 @@ public final class SqlTransaction {
         return database;
     }
 
+    public long heapBytes() {
+        return store.heapBytes();
+    }
+
     /// The catalog, with the transaction's own changes.
     public Catalog catalog() {
         return edited == null ? committed : edited;

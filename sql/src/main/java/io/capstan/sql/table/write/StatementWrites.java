@@ -35,6 +35,7 @@ public final class StatementWrites {
         context.transaction().dependOn(definition);
         var buffer =
                 new WriteBuffer(
+                        context.memory(),
                         context.transaction()
                                 .writeTarget(definition, definition.storageIds(), largeInsert));
         return new TableWriter(table, new RowRules(table, context), buffer, foreignKeys);

@@ -38,6 +38,7 @@ public final class TableBuilder {
                     batch,
                     storageIds,
                     new WriteBuffer(
+                            context.memory(),
                             context.transaction()
                                     .writeTarget(table.definition(), storageIds, large)));
         });
@@ -49,7 +50,8 @@ public final class TableBuilder {
     public void rebuildIndexes(List<Integer> storageIds) {
         var target = context.transaction().writeTarget(table.definition(), storageIds, true);
         new RowBatches(table.stored().scanAll(context), context.functions())
-                .forEach(batch -> write(batch, storageIds, new WriteBuffer(target)));
+                .forEach(batch ->
+                        write(batch, storageIds, new WriteBuffer(context.memory(), target)));
         context.transaction().advanceSnapshot();
     }
 

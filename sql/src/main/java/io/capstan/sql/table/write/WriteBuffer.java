@@ -3,6 +3,7 @@ package io.capstan.sql.table.write;
 import io.capstan.core.Bytes;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.memory.StatementMemory;
 import io.capstan.sql.store.KvTransaction;
 import io.capstan.sql.table.transaction.WriteTarget;
 import java.util.Collection;
@@ -16,12 +17,18 @@ import org.jspecify.annotations.Nullable;
 /// The writes of a statement to one table, over the values of the keys that it has locked. Null
 /// stands for an absent row.
 final class WriteBuffer {
+    /// An entry of a map, and the objects around its key and value.
+    private static final int ENTRY_BYTES = 128;
+
     private final WriteTarget target;
+    private final StatementMemory memory;
     private final Map<Bytes, @Nullable Bytes> locked = new LinkedHashMap<>();
     private final Map<Bytes, @Nullable Bytes> written = new LinkedHashMap<>();
     private long writtenBytes;
+    private long chargedBytes;
 
-    WriteBuffer(WriteTarget target) {
+    WriteBuffer(StatementMemory memory, WriteTarget target) {
+        this.memory = memory;
         this.target = target;
     }
 
@@ -35,6 +42,7 @@ final class WriteBuffer {
         if (missing.isEmpty()) return;
         Iterator<@Nullable Bytes> values = target.lockForWrite(List.copyOf(missing)).iterator();
         for (Bytes key : missing) locked.put(key, values.next());
+        memory.chargeTransaction();
     }
 
     /// The key's value after the writes so far. Locks the key if necessary.
@@ -50,7 +58,10 @@ final class WriteBuffer {
 
     void write(Bytes key, @Nullable Bytes value) {
         written.put(key, value);
-        writtenBytes += key.length() + (value == null ? 0 : value.length());
+        long bytes = (long) key.length() + (value == null ? 0 : value.length());
+        memory.adjust(ENTRY_BYTES + bytes);
+        chargedBytes += ENTRY_BYTES + bytes;
+        writtenBytes += bytes;
         if (written.size() <= KvTransaction.MAX_ROWS && writtenBytes <= KvTransaction.MAX_BYTES)
             return;
         throw SqlErrors.of(
@@ -74,5 +85,8 @@ final class WriteBuffer {
         written.clear();
         locked.clear();
         writtenBytes = 0;
+        memory.adjust(-chargedBytes);
+        chargedBytes = 0;
+        memory.chargeTransaction();
     }
 }

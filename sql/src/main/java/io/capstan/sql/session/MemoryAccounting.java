@@ -1,0 +1,161 @@
+package io.capstan.sql.session;
+
+import io.capstan.sql.api.PreparedStatement;
+import io.capstan.sql.error.Notice;
+import io.capstan.sql.memory.NodeMemory;
+import io.capstan.sql.memory.SessionMemory;
+import io.capstan.sql.memory.StatementMemory;
+import io.capstan.sql.parser.Parser;
+import io.capstan.sql.syntax.Dml;
+import io.capstan.sql.syntax.Query;
+import io.capstan.sql.syntax.Statement;
+import io.capstan.sql.table.transaction.SqlTransaction;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedMap;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Counts what a session keeps between statements: parsed text, prepared statements, portals and
+/// cursors. It also decides when a statement's own memory ends: not before its last row is
+/// computed.
+final class MemoryAccounting {
+    /// The syntax tree and the plan, as measured for long lists of values and conditions.
+    private static final int BYTES_PER_TOKEN = 160;
+
+    private static final int BYTES_PER_CHARACTER = 4;
+    private static final int BYTES_PER_STATEMENT = 1 << 10;
+
+    /// The tokens of a shorter text are guessed, not counted.
+    private static final int MIN_COUNTED_LENGTH = 4 << 10;
+
+    private static final int CHARACTERS_PER_TOKEN = 4;
+
+    private final SessionMemory memory;
+    private final Cursors cursors;
+    private final Set<StatementPortal> portals = new LinkedHashSet<>();
+    private final SequencedMap<String, PreparedStatement> named = new LinkedHashMap<>();
+    private final Map<PreparedStatement, Long> namedSizes = new LinkedHashMap<>();
+    private long namedBytes;
+    private long unnamedBytes;
+
+    /// The protocol may still give it a name.
+    private @Nullable PreparedStatement latest;
+
+    private long latestBytes;
+    private long textBytes;
+    private int statementsInText = 1;
+    private @Nullable StatementResult result;
+
+    MemoryAccounting(NodeMemory node, TransactionState state) {
+        cursors = state.cursors();
+        memory = new SessionMemory(node, () -> heapBytes(state.started()));
+    }
+
+    private static long heapBytes(@Nullable SqlTransaction transaction) {
+        return transaction == null ? 0 : transaction.heapBytes();
+    }
+
+    StatementMemory statement() {
+        return memory.statement();
+    }
+
+    /// The session's named statements. Whoever adds one has just reported it as [#prepared].
+    Map<String, PreparedStatement> namedStatements() {
+        return named;
+    }
+
+    /// Charges for the trees of a text before they exist.
+    List<Statement> parse(String text, Consumer<Notice> notices) {
+        textBytes = 0;
+        recount();
+        long tokens =
+                text.length() < MIN_COUNTED_LENGTH
+                        ? text.length() / CHARACTERS_PER_TOKEN
+                        : Parser.countTokens(text);
+        textBytes =
+                keepIfLarge(tokens * BYTES_PER_TOKEN + (long) text.length() * BYTES_PER_CHARACTER);
+        List<Statement> statements = Parser.parse(text, notices);
+        statementsInText = Math.max(1, statements.size());
+        return statements;
+    }
+
+    private long keepIfLarge(long bytes) {
+        if (bytes > StatementMemory.NEGLIGIBLE_BYTES) memory.keep(bytes);
+        return bytes;
+    }
+
+    /// A statement of the latest text is about to outlast it. Commands are never refused, because a
+    /// driver also prepares the ones that release memory.
+    PreparedStatement prepared(Statement syntax, PreparedStatement statement) {
+        long bytes = textBytes / statementsInText;
+        if (statementsInText == 1) textBytes = 0;
+        recount();
+        if (syntax instanceof Query || syntax instanceof Dml)
+            memory.keep(BYTES_PER_STATEMENT + bytes);
+        latest = statement;
+        latestBytes = BYTES_PER_STATEMENT + bytes;
+        return statement;
+    }
+
+    /// A simple query takes the place of the unnamed statement.
+    void dropUnnamed() {
+        unnamedBytes = 0;
+    }
+
+    void opened(StatementPortal portal) {
+        var _ = keepIfLarge(portal.heldBytes());
+        portals.add(portal);
+    }
+
+    /// The running statement computes these rows while they are read.
+    void computes(StatementResult rows) {
+        result = rows;
+        rows.chargeTo(memory.statement());
+    }
+
+    /// No earlier statement computes rows any more.
+    void beginAttempt() {
+        result = null;
+        recount();
+    }
+
+    /// The client has sent all statements that belong together, or one has failed.
+    void endText() {
+        textBytes = 0;
+        recount();
+    }
+
+    /// Call it whenever a statement stops, for now or for good.
+    void recount() {
+        if (result == null || !result.isComputing()) {
+            result = null;
+            memory.endStatement();
+        }
+        countNamed();
+        portals.removeIf(StatementPortal::hasEnded);
+        long bytes = textBytes + namedBytes + unnamedBytes + cursors.declaredBytes();
+        for (StatementPortal portal : portals) bytes += portal.heldBytes();
+        memory.recount(bytes);
+    }
+
+    private void countNamed() {
+        if (latest != null && !named.isEmpty() && latest.equals(named.lastEntry().getValue())) {
+            namedSizes.put(latest, latestBytes);
+            namedBytes += latestBytes;
+        } else if (latest != null) {
+            unnamedBytes = latestBytes;
+        }
+        latest = null;
+        if (namedSizes.size() <= named.size()) return;
+        namedSizes.keySet().retainAll(new LinkedHashSet<>(named.values()));
+        namedBytes = namedSizes.values().stream().mapToLong(Long::longValue).sum();
+    }
+
+    void close() {
+        memory.close();
+    }
+}

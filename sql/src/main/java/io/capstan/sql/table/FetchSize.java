@@ -1,0 +1,42 @@
+package io.capstan.sql.table;
+
+import io.capstan.core.Bytes;
+import io.capstan.sql.store.KvPage;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// How many rows of one table to fetch by key at once. The store limits a page of a scan in bytes,
+/// but returns every row whose key it is given: 4,096 rows of 1 MiB would fill the heap.
+final class FetchSize {
+    /// What one fetch should return at most, judged by the widest row so far.
+    private static final long TARGET_BYTES = 2 << 20;
+
+    /// The rows of the first fetch, when their width is still unknown.
+    private static final int FIRST_ROWS = 32;
+
+    private static final long ROW_OVERHEAD_BYTES = 128;
+
+    private long widestBytes;
+
+    int rows() {
+        return widestBytes == 0 ? FIRST_ROWS : (int) Math.max(1, TARGET_BYTES / widestBytes);
+    }
+
+    static long sizeBytes(List<KvPage.Entry> page) {
+        long bytes = 0;
+        for (KvPage.Entry entry : page)
+            bytes += ROW_OVERHEAD_BYTES + entry.key().length() + entry.value().length();
+        return bytes;
+    }
+
+    /// Learns from these rows, and returns their size in memory.
+    long measure(List<@Nullable Bytes> values) {
+        long totalBytes = 0;
+        for (Bytes value : values) {
+            long bytes = ROW_OVERHEAD_BYTES + (value == null ? 0 : value.length());
+            widestBytes = Math.max(widestBytes, bytes);
+            totalBytes += bytes;
+        }
+        return totalBytes;
+    }
+}

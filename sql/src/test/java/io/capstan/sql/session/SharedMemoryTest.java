@@ -1,0 +1,154 @@
+package io.capstan.sql.session;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.capstan.sql.api.Portal;
+import io.capstan.sql.api.PreparedStatement;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.memory.NodeMemory;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class SharedMemoryTest {
+    private static final long LIMIT_BYTES = 16 << 20;
+
+    /// About 8 MB of rows: one fits beside the reserve, two do not.
+    private static final String ROWS =
+            "select i, repeat('x', 1000) x from generate_series(1, 4000) i";
+
+    private static final String SORTED = "select i, x from (" + ROWS + " offset 0) r order by -i";
+
+    private record Limited(NodeMemory memory) implements Environment {
+        @Override
+        public long unixMicros() {
+            return 1;
+        }
+
+        @Override
+        public long randomLong() {
+            return 1;
+        }
+
+        @Override
+        public void sleep(long millis) {}
+    }
+
+    private final NodeMemory memory = new NodeMemory(LIMIT_BYTES, new AtomicLong()::addAndGet);
+    private final TestDatabase holder = new TestDatabase(new Limited(memory));
+    private final TestDatabase other = holder.connect();
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "begin; declare c cursor for SORTED | close c",
+                "begin; declare c cursor for SORTED | commit",
+                "begin; declare c cursor for SORTED | move all in c",
+                "begin; declare c cursor for SORTED; select 1 | rollback",
+                "begin; declare c cursor for ROWS; select 1 | select 1 / 0",
+                "declare c cursor with hold for ROWS | discard all",
+                "begin; insert into t select i, repeat(x, 2) from (ROWS) r | commit",
+                "begin; savepoint s; insert into t select i, repeat(x, 2) from (ROWS) r | rollback to s"
+            })
+    void whatOneSessionHoldsIsMissingForAnotherUntilItIsReleased(String hold, String release) {
+        holder.execute("create table t (i int primary key, x text)");
+        holder.execute(hold.replace("SORTED", SORTED).replace("ROWS", ROWS));
+        assertThat(other.outcome(SORTED)).isEqualTo("53200");
+        if (!holder.outcome(release).matches("[A-Z].*")) holder.execute("rollback");
+        assertThat(memory.usedBytes()).isZero();
+        assertThat(other.outcome(SORTED)).isEqualTo("SELECT 4000");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "select distinct x || i from (ROWS) r",
+                "select count(*) from (ROWS) r group by x || i",
+                "select length(string_agg(x, '')) from (ROWS) r",
+                "select rank() over (order by x) from (ROWS) r",
+                "select count(*) from (ROWS) a full join (ROWS) b on a.i = b.i and a.x = b.x",
+                "select count(*) from (ROWS intersect ROWS) r",
+                "with m as materialized (ROWS) select count(x) from m",
+                "select repeat('x', 4000000)",
+                "select length(repeat('x', 4000000))"
+            })
+    void everyKindOfWorkCountsAndARefusalLeavesNothingBehind(String work) {
+        holder.execute("begin; declare c cursor for " + SORTED);
+        long heldBytes = memory.usedBytes();
+        SqlException refusal = other.error(work.replace("ROWS", ROWS));
+        assertThat(refusal.state()).isEqualTo(SqlState.OUT_OF_MEMORY);
+        assertThat(refusal).hasMessageContaining("sql.memory");
+        assertThat(memory.usedBytes()).isEqualTo(heldBytes);
+    }
+
+    @Test
+    void aSuspendedPortalHoldsItsRowsUntilItIsClosed() {
+        holder.execute("begin");
+        Portal portal = holder.prepare(ROWS).bind(new Object[0]);
+        var _ = portal.next();
+        holder.execute("select 1");
+        assertThat(other.outcome(SORTED)).isEqualTo("53200");
+        portal.close();
+        assertThat(memory.usedBytes()).isZero();
+    }
+
+    @Test
+    void parametersCountWhileTheirPortalIsOpen() {
+        PreparedStatement echo = holder.prepare("select $1::text");
+        Object[] large = {"x".repeat(4_000_000)};
+        Portal first = echo.bind(large);
+        assertThatThrownBy(() -> echo.bind(large)).hasMessageContaining("sql.memory");
+        first.close();
+        assertThat(memory.usedBytes()).isZero();
+    }
+
+    @Test
+    void preparedStatementsFillTheBudgetAndTheSessionCanStillDropThem() {
+        String query = " as select '" + "x".repeat(500_000) + "'";
+        int count = 0;
+        while (count < 20 && holder.outcome("prepare p" + count + query).equals("PREPARE")) count++;
+        assertThat(count).isBetween(4, 8);
+        holder.execute(holder.prepare("deallocate all"));
+        assertThat(memory.usedBytes()).isZero();
+    }
+
+    @Test
+    void aTextIsRefusedBeforeItsTreeIsBuilt() {
+        assertThat(holder.outcome("select " + "1,".repeat(90_000) + "syntax error here"))
+                .isEqualTo("53200");
+    }
+
+    @Test
+    void smallStatementsRunWhileCursorsOfEverySizeHaveFilledTheBudget() {
+        for (int rows = 4000; rows > 200; rows /= 2) {
+            String cursor = "begin; declare c cursor for " + SORTED.replace("4000", "" + rows);
+            List<String> outcomes =
+                    Stream.generate(() -> holder.connect().outcome(cursor)).limit(4).toList();
+            assertThat(outcomes).endsWith("53200");
+        }
+        assertThat(other.outcome(SORTED.replace("4000", "100"))).isEqualTo("SELECT 100");
+    }
+
+    @Test
+    void aClosedSessionHoldsNothing() {
+        holder.execute("begin; declare c cursor with hold for " + SORTED);
+        holder.session().close();
+        assertThat(memory.usedBytes()).isZero();
+    }
+
+    @Test
+    void wideRowsAreFetchedThroughAnIndexAFewAtATime() {
+        holder.execute("create table t (i int primary key, k int, x text); create index on t (k)");
+        for (int i = 0; i < 400; i++)
+            holder.execute("insert into t values (" + i + ", 1, repeat('x', 50000))");
+        assertThat(holder.rows("select sum(length(x)) from t where k = 1"))
+                .containsExactly("20000000");
+    }
+}
