@@ -29,8 +29,8 @@ public final class PartialCatalog {
         lostTables.forEach(this::removeTable);
         if (lostTables.isEmpty()) return;
         catalog.tables().forEach(this::removeUnusedIndexes);
-        for (ObjectComment comment : catalog.comments())
-            if (removedOids.contains(comment.objectOid())) catalog = catalog.without(comment.oid());
+        catalog.comments().forEach(this::removeIfOrphan);
+        catalog.properties().forEach(this::removeIfOrphan);
     }
 
     public Catalog catalog() {
@@ -44,6 +44,10 @@ public final class PartialCatalog {
     /// One sentence for each object that is left out.
     public List<String> warnings() {
         return warnings;
+    }
+
+    private void removeIfOrphan(ObjectComment entry) {
+        if (removedOids.contains(entry.objectOid())) catalog = catalog.without(entry.oid());
     }
 
     private void removeTable(TableDefinition table) {

@@ -5,6 +5,7 @@ import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.relation.RowCursor;
+import io.capstan.sql.schema.Catalog;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.syntax.Command;
 import io.capstan.sql.system.SystemSession;
@@ -82,6 +83,13 @@ final class Cursors {
     void rowChanged(StoredTable table, @Nullable Object[] row) {
         for (Detached result : detached)
             result.rows().lockedRows().rowChanged(table, row, lastSavepoint);
+    }
+
+    /// Fails a schema change that has removed or rewritten the unread rows of a locking cursor.
+    void requireRowsInPlace(Catalog changed, String command) {
+        for (Detached result : detached)
+            if (result.rows().hasUnreadRows())
+                result.rows().lockedRows().requireInPlace(changed, command);
     }
 
     /// The running result must be detached first.

@@ -1,6 +1,8 @@
 package io.capstan.sql.session;
 
 import io.capstan.core.Bytes;
+import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.error.SqlState;
 import io.capstan.sql.execution.Compute;
 import io.capstan.sql.execution.KeyLookup;
 import io.capstan.sql.execution.Limit;
@@ -12,6 +14,8 @@ import io.capstan.sql.expression.Execution;
 import io.capstan.sql.plan.QueryPlan;
 import io.capstan.sql.relation.Index;
 import io.capstan.sql.relation.RowCursor;
+import io.capstan.sql.schema.Catalog;
+import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.table.StoredTable;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -88,6 +92,23 @@ final class LockedRows {
         if (unread.isEmpty()) return;
         changedAfter.computeIfPresent(
                 new RowId(table.oid(), table.keyOf(row)), (_, first) -> Math.min(first, savepoint));
+    }
+
+    /// The keys of the rows are only good for the storage that they were read from.
+    void requireInPlace(Catalog changed, String command) {
+        for (TableColumns use : tables) {
+            TableDefinition read = ((StoredTable) use.table()).definition();
+            if (read.storage().isKeyValueTable()
+                    || (changed.entry(read.oid()).orElse(null) instanceof TableDefinition now
+                            && now.storage().id() == read.storage().id())) continue;
+            throw SqlErrors.of(
+                            SqlState.OBJECT_IN_USE,
+                            "cannot %s \"%s\" because it is being used by active queries in this"
+                                    + " session",
+                            command.replace("TRUNCATE TABLE", "TRUNCATE"),
+                            read.name())
+                    .withHint("Close the cursor that locks its rows first.");
+        }
     }
 
     void rollbackTo(long savepoint) {

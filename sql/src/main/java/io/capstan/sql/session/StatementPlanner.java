@@ -125,8 +125,9 @@ record StatementPlanner(Session session, @Nullable List<SqlType> parameterTypes)
         context.requireReadWrite(DdlStatements.command(ddl));
         if (!DdlStatements.isTransactional(ddl))
             context.state().requireNoBlock(DdlStatements.command(ddl));
-        return StatementResult.of(
-                DdlStatements.run(ddl, context, context.access(), context.settings()::notice));
+        String tag = DdlStatements.run(ddl, context, context.access(), context.settings()::notice);
+        context.state().cursors().requireRowsInPlace(context.transaction().catalog(), tag);
+        return StatementResult.of(tag);
     }
 
     private void changeRoles(RoleStatement statement) {

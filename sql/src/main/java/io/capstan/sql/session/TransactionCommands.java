@@ -73,6 +73,7 @@ final class TransactionCommands {
                             SqlState.NO_ACTIVE_SQL_TRANSACTION,
                             "there is no transaction in progress"));
         }
+        if (!commit) state.forgetModesOfSavepoints();
         String isolation = settings.get(Setting.TRANSACTION_ISOLATION);
         String readOnly = settings.get(Setting.TRANSACTION_READ_ONLY);
         if (commit) session.runner().commit();

@@ -202,6 +202,11 @@ final class TransactionState {
         savepoints.subList(indexOf(name), savepoints.size()).clear();
     }
 
+    /// Returns to the modes that the transaction had outside all savepoints.
+    void forgetModesOfSavepoints() {
+        if (!savepoints.isEmpty()) settings.restoreReadOnly(savepoints.getFirst().settings());
+    }
+
     void rollbackTo(String name) {
         savepoints.subList(indexOf(name) + 1, savepoints.size()).clear();
         NamedSavepoint savepoint = savepoints.getLast();

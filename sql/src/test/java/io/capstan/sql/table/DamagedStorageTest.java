@@ -68,6 +68,12 @@ class DamagedStorageTest {
     }
 
     @Test
+    void disabledTriggersHideNoOrphanAndDamageNoIndex() {
+        db.execute("alter table c disable trigger all; insert into c values (4, 9, 10)");
+        assertThat(problems()).containsExactly("c_p_fkey|missing parent|1");
+    }
+
+    @Test
     void theAdviceRepairsEveryIndex() {
         damageAllIndexes();
         assertThat(db.rows("check table p"))

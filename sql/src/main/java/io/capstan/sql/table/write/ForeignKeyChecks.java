@@ -26,9 +26,10 @@ final class ForeignKeyChecks {
 
     void rowChanged(WritableTable table, RowChange change) {
         if (change.before() != null) context.rowChanged(table.stored(), change.before());
-        for (TableLink link : table.children())
+        for (TableLink link : table.enforcedChildren())
             parentChanged(link, change.before(), change.after());
-        for (TableLink link : table.parents()) childChanged(link, change.before(), change.after());
+        for (TableLink link : table.enforcedParents())
+            childChanged(link, change.before(), change.after());
     }
 
     void run() {

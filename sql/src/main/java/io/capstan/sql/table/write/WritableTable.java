@@ -32,7 +32,8 @@ public final class WritableTable {
     private final List<Check> checks;
     private final List<BoundIndex> indexes;
     private final List<TableLink> parents;
-    private final List<TableLink> children;
+    private final List<TableLink> enforcedParents;
+    private final List<TableLink> enforcedChildren;
     private final BoundStatement expressions;
 
     public WritableTable(CatalogNamespace names, TableDefinition table) {
@@ -64,10 +65,11 @@ public final class WritableTable {
         Catalog catalog = names.catalog();
         parents =
                 table.foreignKeys().stream()
-                        .filter(key -> catalog.enforces(table.oid(), key))
                         .map(key -> new TableLink(catalog, table, key))
                         .toList();
-        children =
+        enforcedParents =
+                parents.stream().filter(link -> catalog.enforces(table.oid(), link.key())).toList();
+        enforcedChildren =
                 catalog.referencesTo(table.oid()).stream()
                         .filter(found -> catalog.enforces(table.oid(), found.key()))
                         .map(found -> new TableLink(catalog, found.child(), found.key()))
@@ -127,13 +129,18 @@ public final class WritableTable {
         return indexes;
     }
 
-    /// The table's own foreign keys, unless its triggers are disabled.
+    /// The table's own foreign keys.
     List<TableLink> parents() {
         return parents;
     }
 
+    /// The table's own foreign keys, unless its triggers are disabled.
+    List<TableLink> enforcedParents() {
+        return enforcedParents;
+    }
+
     /// The foreign keys that refer to the table, unless its triggers are disabled.
-    List<TableLink> children() {
-        return children;
+    List<TableLink> enforcedChildren() {
+        return enforcedChildren;
     }
 }
