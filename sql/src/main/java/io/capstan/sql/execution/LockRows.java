@@ -6,6 +6,7 @@ import io.capstan.sql.expression.Execution;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.SlotList;
 import io.capstan.sql.relation.RowLock;
+import io.capstan.sql.relation.TableReader;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -73,16 +74,28 @@ public record LockRows(
                 missing.clear();
                 for (KeyLookup lock : locks) {
                     newest.add(batch.fetch(lock, missing));
+                    if (mayMissMovedRow(lock, newest.getLast())) execution.context().rowVanished();
                     for (int row = 0; row < batch.size(); row++) {
-                        if (missing.get(row) || newest.getLast().get(row) != null) continue;
-                        missing.set(row);
-                        if (requireNonNull(lock.lock()).waitPolicy()
-                                        != RowLock.WaitPolicy.SKIP_LOCKED
-                                && lock.table().reader(execution).keysCanChange())
-                            execution.context().rowVanished();
+                        if (newest.getLast().get(row) == null) missing.set(row);
                     }
                 }
                 return true;
+            }
+
+            private boolean mayMissMovedRow(
+                    KeyLookup lock, List<@Nullable Object @Nullable []> locked) {
+                TableReader reader = lock.table().reader(execution);
+                if (requireNonNull(lock.lock()).waitPolicy() == RowLock.WaitPolicy.SKIP_LOCKED
+                        || !reader.keysCanChange()) return false;
+                List<@Nullable Object[]> changed = new ArrayList<>();
+                for (int row = 0; row < batch.size(); row++) {
+                    if (missing.get(row)) continue;
+                    @Nullable Object[] values = locked.get(row);
+                    if (values == null) return true;
+                    batch.load(row);
+                    if (differs(lock.table(), values, execution)) changed.add(values);
+                }
+                return !changed.isEmpty() && reader.mayReplaceMovedRow(changed);
             }
 
             // Returns whether a value has changed.

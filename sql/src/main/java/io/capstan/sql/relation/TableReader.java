@@ -25,6 +25,12 @@ public interface TableReader {
         return true;
     }
 
+    /// For locked rows that have changed since the snapshot: whether one may be another row, which
+    /// has taken over the primary key of one that moved.
+    default boolean mayReplaceMovedRow(List<@Nullable Object[]> rows) {
+        return false;
+    }
+
     /// Announces [#lock] before the rows are searched, which saves a round trip.
     default void prepareToLock() {}
 

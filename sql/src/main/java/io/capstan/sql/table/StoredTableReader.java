@@ -111,6 +111,11 @@ record StoredTableReader(
     }
 
     @Override
+    public boolean mayReplaceMovedRow(List<@Nullable Object[]> rows) {
+        return store.anyMoved(rows.stream().map(table::keyOf).toList());
+    }
+
+    @Override
     public void prepareToLock() {
         store.prepareToLock();
     }

@@ -70,6 +70,15 @@ class ConcurrentWritersTest {
     }
 
     @Test
+    void anUpdateFollowsARowWhosePrimaryKeyAnotherRowHasTakenOver() {
+        one.execute("begin; update p set id = 7 where id = 1; insert into p values (1, 9, 0)");
+        var update = two.blockedOutcome("update p set n = 5 where u = 1");
+        one.execute("commit");
+        assertThat(update.join()).isEqualTo("UPDATE 1");
+        assertThat(one.rows("select id from p where n = 5")).containsExactly("7");
+    }
+
+    @Test
     void aRepeatedStatementCountsItsAdvisoryLocksOnce() {
         one.execute("begin; update p set id = 7 where id = 2");
         var update = two.blockedOutcome("update p set n = 5 where pg_try_advisory_lock(id)");

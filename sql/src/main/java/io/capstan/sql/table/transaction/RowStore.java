@@ -19,6 +19,11 @@ public interface RowStore extends WriteTarget {
     /// Announces locks, so that the read that finds their rows also verifies the table's version.
     default void prepareToLock() {}
 
+    /// Whether a row may have moved away from one of these locked keys since the snapshot.
+    default boolean anyMoved(List<Bytes> keys) {
+        return false;
+    }
+
     /// The newest values; null also for a row that was skipped because it is locked.
     List<@Nullable Bytes> lock(List<Bytes> keys, RowLock lock);
 

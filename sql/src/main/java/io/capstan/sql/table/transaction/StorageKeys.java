@@ -37,6 +37,11 @@ public final class StorageKeys {
         return TABLE_VERSIONS.concat(prefix(oid));
     }
 
+    /// See [KeyMoves]. It is in the keyspace of the rows.
+    static Bytes keyMoves(int number) {
+        return internal('m').concat(prefix(number));
+    }
+
     static Bytes sequenceCounter(int counterId) {
         return SEQUENCE_COUNTERS.concat(prefix(counterId));
     }

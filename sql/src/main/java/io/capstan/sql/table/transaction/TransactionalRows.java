@@ -75,6 +75,17 @@ record TransactionalRows(SqlTransaction transaction, TableDefinition table) impl
         });
     }
 
+    @Override
+    public void recordMove(Bytes key) {
+        if (TableVersionRow.existsFor(table)) new KeyMoves(transaction, keyspace()).record(key);
+    }
+
+    @Override
+    public boolean anyMoved(List<Bytes> keys) {
+        return TableVersionRow.existsFor(table)
+                && new KeyMoves(transaction, keyspace()).anySinceSnapshot(keys);
+    }
+
     private String keyspace() {
         return table.storage().keyspace().name();
     }

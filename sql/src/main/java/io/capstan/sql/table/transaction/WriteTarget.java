@@ -12,6 +12,9 @@ public interface WriteTarget {
 
     void write(Map<Bytes, @Nullable Bytes> values);
 
+    /// Notes that the row with this key gets another one.
+    default void recordMove(Bytes key) {}
+
     /// Whether it takes writes batch by batch, without showing them to the running statement.
     default boolean isBulkLoad() {
         return false;

@@ -166,6 +166,7 @@ public final class TableWriter {
 
     private void remove(KeyedRow row, @Nullable KeyedRow successor) {
         buffer.write(row.key(), null);
+        if (successor != null && !successor.key().equals(row.key())) buffer.recordMove(row.key());
         for (BoundIndex.Entry entry : row.entriesNotIn(successor)) buffer.write(entry.key(), null);
     }
 

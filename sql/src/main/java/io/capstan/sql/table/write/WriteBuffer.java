@@ -75,6 +75,10 @@ final class WriteBuffer {
                                 + " table.");
     }
 
+    void recordMove(Bytes key) {
+        target.recordMove(key);
+    }
+
     /// A bulk load takes every batch at once; other targets wait for [#flush].
     void endBatch() {
         if (target.isBulkLoad()) flush();
