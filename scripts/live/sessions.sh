@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # In a secure cluster, sessions on one node are found and ended from another, and only by those who may. Killed clients
-# lose their locks. Stored settings survive a backup, vanish with their role, and apply on a node without a majority.
+# lose their locks. Stored settings survive a backup and a rename, vanish with their role, and need no majority.
 set -eu
 . "$(dirname "${BASH_SOURCE[0]}")/cluster.sh"
 command -v psql >/dev/null || skip "psql is not installed"
@@ -101,6 +101,13 @@ on 1 backup restore "$work/backups" --users >/dev/null
 becomes '0|4MB|0' settings 3 capstan
 on 1 backup restore "$work/backups" --replace >/dev/null
 becomes '1s|2MB|3min' settings 3
+sql 1 root "alter database shop set lock_timeout = '2s'"
+becomes '2s|2MB|3min' settings 3
+on 1 backup restore "$work/backups" --table sql.shop --rename sql.shop=sql.copy >/dev/null
+sql 1 root 'alter database shop rename to old'
+sql 1 root 'alter database copy rename to shop'
+becomes '1s|2MB|3min' settings 3
+becomes '2s|2MB|3min' settings 3 old
 
 pause_node 3
 becomes 'WARNING:  node n3 does not answer*' sql 1 root 'select count(*) from pg_stat_activity'

@@ -12,7 +12,9 @@ import io.capstan.sql.api.SqlSession;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.session.setting.Settings;
+import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.store.KvDatabase;
+import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.WaitLimit;
 import io.capstan.sql.table.transaction.CatalogCache;
 import io.capstan.sql.table.transaction.Database;
@@ -44,7 +46,7 @@ public final class Engine {
             SqlClient client,
             Optional<AccessPolicy> policy,
             SessionDirectory directory) {
-        StoreErrors.run(() -> requireDatabase(store, request.database()));
+        List<Keyspace> keyspaces = keyspacesWith(request.database(), store);
         var activity = new SessionActivity(request, environment::unixMicros);
         var settings =
                 new Settings(
@@ -68,7 +70,7 @@ public final class Engine {
                         activity,
                         directory);
         var defaults = new ConnectionDefaults(context);
-        StoreErrors.run(() -> defaults.load(store.keyspaces()));
+        StoreErrors.run(() -> defaults.load(keyspaces));
         activity.follow(context.state().tableLocks());
         directory.register(activity);
         return new Session(context, client, defaults);
@@ -105,8 +107,21 @@ public final class Engine {
         return policy.isEmpty() || policy.get().roles().permissions(user).include(Grant.EVERYTHING);
     }
 
-    private static void requireDatabase(KvDatabase store, String name) {
-        if (KeyspaceNames.databases(store).contains(name)) return;
+    /// All keyspaces, read once for a connection. Throws unless the database exists or is built in.
+    private static List<Keyspace> keyspacesWith(String database, KvDatabase store) {
+        try {
+            List<Keyspace> keyspaces = store.keyspaces();
+            String main = KeyspaceNames.ofDatabase(database);
+            if (!KeyspaceNames.isValidDatabaseName(database)
+                    || keyspaces.stream().map(Keyspace::name).noneMatch(main::equals))
+                createBuiltIn(store, database);
+            return keyspaces;
+        } catch (KvException failure) {
+            throw StoreErrors.translate(failure);
+        }
+    }
+
+    private static void createBuiltIn(KvDatabase store, String name) {
         if (!KeyspaceNames.BUILT_IN_DATABASES.contains(name)) {
             throw SqlErrors.of(
                             SqlState.INVALID_CATALOG_NAME, "database \"%s\" does not exist", name)

@@ -122,6 +122,16 @@ class StoredSettingsTest {
     }
 
     @Test
+    void theyFollowTheirDatabaseToANewName() {
+        db.execute("create database shop");
+        db.execute("alter database shop set jit = on");
+        db.execute("alter database shop rename to store");
+        db.execute("create database shop");
+        assertThat(db.connect("store").rows("show jit")).containsExactly("on");
+        assertThat(db.connect("shop").rows("show jit")).containsExactly("off");
+    }
+
+    @Test
     void theyVanishWithTheirDatabase() {
         db.execute("create database shop");
         db.execute(
