@@ -55,6 +55,7 @@ class MigrationTest {
                 "alter table t add w int; copy t to stdout",
                 "savepoint s; table t; rollback to s; alter table t add w int",
                 "savepoint s; alter table t add w int; table t; rollback to s; table t",
+                "alter schema public rename to old; table old.t",
                 "truncate t",
                 "drop table t; create table t (id int, v int)"
             })

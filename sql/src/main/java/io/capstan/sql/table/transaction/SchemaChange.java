@@ -95,12 +95,17 @@ public final class SchemaChange {
                                 TableLocks.Wait.LONG));
     }
 
-    /// [#excludeWriters] if `edited` has changed or dropped the table. Quorum tables are left out,
-    /// since no transaction includes their rows.
+    /// [#excludeWriters] if `edited` has changed or dropped the table, or renamed its schema.
+    /// Quorum tables are left out, since no transaction includes their rows.
     void excludeWritersIfChanged(int tableOid, Catalog edited) {
         if (base.entry(tableOid).orElse(null) instanceof TableDefinition table
                 && TableVersionRow.existsFor(table)
-                && !table.equals(edited.entry(tableOid).orElse(null))) excludeWriters(table);
+                && (differs(tableOid, edited) || differs(table.schemaOid(), edited)))
+            excludeWriters(table);
+    }
+
+    private boolean differs(int oid, Catalog edited) {
+        return !base.entry(oid).equals(edited.entry(oid));
     }
 
     boolean canLoad(List<Integer> storageIds) {

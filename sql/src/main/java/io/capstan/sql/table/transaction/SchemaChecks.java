@@ -52,6 +52,7 @@ final class SchemaChecks {
     private long trustedUntilMicros;
     private boolean verifiedInStatement;
     private boolean everVerified;
+    private boolean mayGuess = true;
 
     SchemaChecks(Database database, KvTransaction store, Isolation isolation, TableLocks locks) {
         this.locks = locks;
@@ -90,7 +91,10 @@ final class SchemaChecks {
         while (written.size() > count) verified.remove(written.removeLast());
     }
 
+    /// From now on nothing is guessed: a wrong guess repeats a statement, which a load does not
+    /// allow.
     void catalogLocked() {
+        mayGuess = false;
         verified.addAll(written);
         verifiedInStatement = true;
         everVerified = true;
@@ -141,7 +145,8 @@ final class SchemaChecks {
     private void expectTables(Catalog catalog, boolean inBlock) {
         for (TableVersionRow row : written)
             if (!verified.contains(row) && !isLocked(row)) row.expect(store);
-        if (!inBlock || trustedUntilMicros != 0) return;
+        if (!inBlock || !mayGuess) return;
+        mayGuess = false;
         trustedUntilMicros = database.unixMicros() + TRUST_MICROS;
         guessed =
                 database.recentlyWritten().stream()

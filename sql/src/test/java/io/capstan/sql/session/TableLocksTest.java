@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// LOCK TABLE between sessions on different nodes.
-class LockTableTest {
+class TableLocksTest {
     private static final List<String> MODES =
             List.of(
                     "access share",
@@ -143,6 +143,14 @@ class LockTableTest {
                                         "create table x (); insert into t values (2)",
                                         "insert into u values (2); create table x ()")))
                 .isEqualTo("X.");
+    }
+
+    @Test
+    void aLoadIsNotRepeatedBecauseAnotherTableIsLocked() {
+        two.execute("update t set v = 0");
+        one.execute("begin; lock t");
+        two.execute("begin; truncate u; insert into u select generate_series(1, 5000); commit");
+        assertThat(two.rows("select count(*) from u")).containsExactly("5000");
     }
 
     @Test
