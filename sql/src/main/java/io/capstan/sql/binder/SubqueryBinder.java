@@ -2,8 +2,6 @@ package io.capstan.sql.binder;
 
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
-import io.capstan.sql.execution.HashLookup;
-import io.capstan.sql.execution.HashMatch;
 import io.capstan.sql.execution.Operator;
 import io.capstan.sql.execution.Subquery;
 import io.capstan.sql.expression.CachedExpression;
@@ -14,7 +12,6 @@ import io.capstan.sql.function.Volatility;
 import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.syntax.Query;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.List;
 
 /// Binds and plans one query inside an expression. If it is uncorrelated, it runs at most once per
@@ -120,19 +117,15 @@ final class SubqueryBinder {
         List<Operand> fields = left.sharedIn(repeated).fields();
         Expression test =
                 new ComparisonBinder(binder).compareRows(symbol, fields, planned.columnsFor(left));
-        Planned rows = planned.outerReferences().isEmpty() ? materialize(planned) : planned;
+        Planned rows =
+                planned.outerReferences().isEmpty() ? materialize(kind, planned, test) : planned;
         return repeated.around(expression(kind, rows, test, fields));
     }
 
-    private Planned materialize(Planned planned) {
-        var everyRow = new HashMatch(List.of(), List.of(), List.of());
-        var held =
-                new HashLookup(
-                        planned.root(),
-                        NamedValue.slots(planned.columns()),
-                        everyRow,
-                        state.slots.newCache(new BitSet()),
-                        null);
+    private Planned materialize(Subquery.Kind kind, Planned planned, Expression test) {
+        Operator held =
+                state.planner.keepRows(
+                        planned.root(), NamedValue.slots(planned.columns()), kind, test);
         return new Planned(held, planned.columns(), List.of(), false);
     }
 

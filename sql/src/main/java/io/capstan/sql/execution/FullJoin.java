@@ -15,7 +15,7 @@ public record FullJoin(
     @Override
     public Cursor newCursor(Execution execution, int demand) {
         var table = new JoinTable(rightSlots, match, execution);
-        table.fill(right, execution.renewMemory(memorySlot), Long.MAX_VALUE);
+        var _ = table.fill(right, execution.renewMemory(memorySlot), Long.MAX_VALUE);
         Cursor outer = left.open(execution, demand);
         return new Cursor() {
             private Cursor inner = Cursor.EMPTY;
@@ -45,6 +45,7 @@ public record FullJoin(
 
     @Override
     public ExplainDescription describe() {
-        return match.describe(ExplainDescription.of("Hash Full Join", left, right));
+        String title = match.buildKeys().isEmpty() ? "Nested Loop Full Join" : "Hash Full Join";
+        return match.describe(ExplainDescription.of(title, left, right));
     }
 }

@@ -1,40 +1,40 @@
 package io.capstan.sql.execution;
 
 import io.capstan.sql.expression.Execution;
-import io.capstan.sql.expression.MemoryBudget;
 import io.capstan.sql.expression.SlotList;
 import org.jspecify.annotations.Nullable;
 
 /// Reads its input once, and on each pass returns the rows that match the current outer row. It
 /// serves joins and correlated subqueries.
 ///
-/// @param fallback finds the same rows by reading the source on each pass. The planner does not
-///   know the sizes of tables, so this takes over if the input needs more than half of the free
-///   memory.
+/// @param overflow the planner does not know the sizes of tables, so this takes over if the input
+///   needs more than half of the free memory. It is null if the input can be read only once.
 public record HashLookup(
         Operator input,
         SlotList slots,
         HashMatch match,
         StateCache cache,
-        @Nullable Operator fallback)
+        @Nullable Overflow overflow)
         implements Operator {
+    /// What to do if the input does not fit into memory.
+    ///
+    /// @param direct finds the rows for one outer row by reading the source
+    /// @param usesIndex whether `direct` reads only those rows, and not the whole source
+    public record Overflow(Operator direct, boolean usesIndex) {}
+
     @Override
     public Cursor newCursor(Execution execution, int demand) {
-        JoinTable table = cache.get(execution, JoinTable.class, memory -> build(memory, execution));
-        return fallback != null && table.overflowed()
-                ? fallback.open(execution, demand)
-                : table.probe();
+        return state(execution).matches(demand);
     }
 
-    private JoinTable build(MemoryBudget memory, Execution execution) {
-        var table = new JoinTable(slots, match, execution);
-        table.fill(input, memory, fallback == null ? Long.MAX_VALUE : memory.freeBytes() / 2);
-        return table;
+    HashedInput state(Execution execution) {
+        return cache.get(
+                execution, HashedInput.class, memory -> new HashedInput(this, memory, execution));
     }
 
     @Override
     public ExplainDescription describe() {
-        return match.describe(
-                ExplainDescription.of(match.buildKeys().isEmpty() ? "Materialize" : "Hash", input));
+        String title = match.buildKeys().isEmpty() ? "Materialize" : "Hash";
+        return match.describe(ExplainDescription.of(title, input));
     }
 }

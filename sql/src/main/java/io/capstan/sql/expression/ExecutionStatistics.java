@@ -21,6 +21,10 @@ public final class ExecutionStatistics {
             loops++;
         }
 
+        public boolean hasRun() {
+            return loops > 0;
+        }
+
         public void countRow() {
             rows++;
         }

@@ -43,7 +43,7 @@ final class JoinMethods {
         if (!correlated || !source.dependencies().isEmpty() || !planner.comparesCandidates()) {
             return direct;
         }
-        Access hashed = hashed(source, conditions, direct.operator());
+        Access hashed = hashed(source, conditions, direct);
         if (Costs.UNKNOWN_COUNT * direct.cost() * goal.fractionOf(direct)
                 <= hashed.cost(Costs.UNKNOWN_COUNT)) {
             return direct;
@@ -61,15 +61,15 @@ final class JoinMethods {
         boolean lateral = source.dependencies().intersects(leftSlots);
         boolean compare = source instanceof Source.Stored || planner.comparesCandidates();
         if (!lateral && !(compare && isRepeatable(source))) {
-            return loop(left, member, hashed(source, conditions, null));
+            return loop(left, leftSlots, member, hashed(source, conditions, null));
         }
         var direct = new Access(planner.planSource(source, conditions, WantedOrder.ALL_ROWS), 0);
         Optional<CandidatePlan> batched =
                 lookupJoin(left, leftSlots, direct.pass().operator(), member.outer());
         if (lateral || batched.isPresent()) {
-            return batched.orElseGet(() -> loop(left, member, direct));
+            return batched.orElseGet(() -> loop(left, leftSlots, member, direct));
         }
-        Access hashed = hashed(source, conditions, direct.pass().operator());
+        Access hashed = hashed(source, conditions, direct.pass());
         double passes =
                 Math.max(
                         left.rows() * goal.fractionOf(left), Math.min(left.rows(), Costs.FEW_ROWS));
@@ -78,6 +78,7 @@ final class JoinMethods {
                 passes > 1 && conditions.stream().allMatch(condition -> isLocal(condition, source));
         return loop(
                 left,
+                leftSlots,
                 member,
                 repeatsWork || hashed.cost(passes) < direct.cost(passes) ? hashed : direct);
     }
@@ -118,9 +119,16 @@ final class JoinMethods {
         return Optional.of(new CandidatePlan(join, left.rows(), cost, left.sorted()));
     }
 
-    private CandidatePlan loop(CandidatePlan left, JoinList.Member member, Access right) {
+    private CandidatePlan loop(
+            CandidatePlan left, BitSet leftSlots, JoinList.Member member, Access right) {
         SlotList nullExtended = member.outer() ? slots.usedAmong(member.source().slots()) : null;
-        var join = new NestedLoop(left.operator(), right.pass().operator(), nullExtended);
+        var join =
+                new NestedLoop(
+                        left.operator(),
+                        slots.usedAmong(leftSlots),
+                        right.pass().operator(),
+                        nullExtended,
+                        slots.allocate());
         return new CandidatePlan(
                 join,
                 left.rows() * right.pass().rows(),
@@ -128,7 +136,8 @@ final class JoinMethods {
                 left.sorted());
     }
 
-    private Access hashed(Source source, List<Condition> conditions, @Nullable Operator fallback) {
+    private Access hashed(
+            Source source, List<Condition> conditions, @Nullable CandidatePlan direct) {
         List<Condition> joining = new ArrayList<>(conditions);
         CandidatePlan input =
                 planner.planSource(
@@ -142,12 +151,37 @@ final class JoinMethods {
                         slots.usedAmong(source.slots()),
                         match,
                         slots.newCache(source.dependencies()),
-                        fallback);
+                        direct == null
+                                ? null
+                                : new HashLookup.Overflow(
+                                        direct.operator(),
+                                        usesIndex(source, conditions, match, direct, input)));
         double rows = Costs.rowsAfter(input.rows(), joining);
         double compared = match.buildKeys().isEmpty() ? input.rows() : rows;
         return new Access(
                 new CandidatePlan(lookup, rows, compared * Costs.COMPARED_ROW, false),
                 input.cost() + input.rows() * Costs.HELD_ROW);
+    }
+
+    /// Whether `direct` reads less than the whole `input`. If the join has keys, an index that only
+    /// serves another condition, such as `<`, does not count.
+    private boolean usesIndex(
+            Source source,
+            List<Condition> conditions,
+            HashMatch match,
+            CandidatePlan direct,
+            CandidatePlan input) {
+        if (direct.cost() >= input.cost()) {
+            return false;
+        }
+        if (!(source instanceof Source.Stored)
+                || match.buildKeys().isEmpty()
+                || match.residual().isEmpty()) {
+            return true;
+        }
+        List<Condition> keys = new ArrayList<>(conditions);
+        keys.removeIf(condition -> match.residual().contains(condition.expression()));
+        return planner.planSource(source, keys, WantedOrder.ALL_ROWS).cost() < input.cost();
     }
 
     CandidatePlan fullJoin(Source.Join join) {
@@ -189,7 +223,7 @@ final class JoinMethods {
         return match;
     }
 
-    private static boolean addKey(HashMatch match, List<Expression> sides, BitSet buildSlots) {
+    static boolean addKey(HashMatch match, List<Expression> sides, BitSet buildSlots) {
         BitSet first = Expressions.slots(sides.getFirst());
         if (first.isEmpty()
                 || !SlotSets.isSubset(first, buildSlots)

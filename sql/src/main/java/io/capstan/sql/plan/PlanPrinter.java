@@ -1,6 +1,7 @@
 package io.capstan.sql.plan;
 
 import io.capstan.sql.execution.ExplainDescription;
+import io.capstan.sql.execution.HashLookup;
 import io.capstan.sql.execution.Operator;
 import io.capstan.sql.execution.Subquery;
 import io.capstan.sql.expression.Execution;
@@ -43,8 +44,20 @@ public final class PlanPrinter {
                 printOperator(input, indent + ARROW);
             }
         }
+        if (operator instanceof HashLookup lookup && lookup.overflow() != null) {
+            printOverflow(lookup.overflow(), indent);
+        }
         for (Expression expression : description.expressions()) {
             Expressions.forEach(expression, node -> printSubquery(node, indent));
+        }
+    }
+
+    /// Shows where the rows come from if a hash table does not fit: before the run, an index; after
+    /// it, whatever was used. Passes for batches appear as the loops of the table's input.
+    private void printOverflow(HashLookup.Overflow overflow, String indent) {
+        if (statistics == null ? overflow.usesIndex() : statistics.of(overflow.direct()).hasRun()) {
+            lines.add(indent + (statistics == null ? "If Too Large" : "Too Large") + " for Memory");
+            printOperator(overflow.direct(), indent + "  " + ARROW);
         }
     }
 

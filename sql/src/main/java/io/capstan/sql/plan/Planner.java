@@ -1,9 +1,17 @@
 package io.capstan.sql.plan;
 
 import io.capstan.sql.execution.Distinct;
+import io.capstan.sql.execution.HashLookup;
+import io.capstan.sql.execution.HashMatch;
+import io.capstan.sql.execution.HashedSubquery;
 import io.capstan.sql.execution.Operator;
 import io.capstan.sql.execution.SourceOperator;
+import io.capstan.sql.execution.StateCache;
+import io.capstan.sql.execution.Subquery;
 import io.capstan.sql.execution.TableColumns;
+import io.capstan.sql.expression.Call;
+import io.capstan.sql.expression.Expression;
+import io.capstan.sql.expression.LogicalExpression;
 import io.capstan.sql.expression.SlotList;
 import io.capstan.sql.relation.Index;
 import io.capstan.sql.relation.RowLock;
@@ -32,6 +40,27 @@ public final class Planner {
 
     public CandidatePlan plan(LogicalQuery query) {
         return new SelectPlanner(this, query).plan(List.of(), WantedOrder.ALL_ROWS);
+    }
+
+    /// Keeps the rows of an uncorrelated subquery, for an expression that applies `test` to them.
+    /// IN and NOT IN get a hash table.
+    public Operator keepRows(
+            Operator query, SlotList columns, Subquery.Kind kind, Expression test) {
+        boolean all = kind == Subquery.Kind.ALL;
+        var match = new HashMatch(new ArrayList<>(), new ArrayList<>(), List.of());
+        boolean combined =
+                all ? test instanceof LogicalExpression.Or : test instanceof LogicalExpression.And;
+        StateCache cache = slots.newCache(new BitSet());
+        for (Expression pair : combined ? test.operands() : List.of(test)) {
+            if (!(kind != Subquery.Kind.SCALAR
+                    && pair instanceof Call call
+                    && call.isInfix(all ? "<>" : "=")
+                    && JoinMethods.addKey(match, call.operands().reversed(), columns.toSet()))) {
+                var everyRow = new HashMatch(List.of(), List.of(), List.of());
+                return new HashLookup(query, columns, everyRow, cache, null);
+            }
+        }
+        return new HashedSubquery(query, columns, match, cache);
     }
 
     /// Plans the rows that UPDATE or DELETE changes in `target`, which is part of `from`.

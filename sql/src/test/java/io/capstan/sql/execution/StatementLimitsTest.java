@@ -34,7 +34,7 @@ class StatementLimitsTest {
     }
 
     @Test
-    void aTableThatIsTooLargeToHashIsReadForEachRow() {
+    void aTableThatIsTooLargeToHashCanStillBeJoined() {
         db.execute("create table t (n int, pad text); set capstan.statement_memory = '9MB'");
         db.execute("insert into t select g, repeat('x', 10000) from generate_series(1, 150) g");
         limitMemory();
