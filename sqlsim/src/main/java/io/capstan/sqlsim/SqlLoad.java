@@ -75,8 +75,8 @@ final class SqlLoad implements ClientLoad {
         world = simulation.world();
         random = run.random();
         nodes = new SqlNodes(world, run, this::reportDefect);
-        restores = new Restores(run);
         changesPolicies = random.chance(RUNS_WITH_POLICIES);
+        restores = new Restores(run, changesPolicies);
         planned =
                 Math.ceilDiv(
                         simulation.config().workload().operations(),

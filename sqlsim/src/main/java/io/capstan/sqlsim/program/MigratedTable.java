@@ -5,6 +5,8 @@ import java.util.List;
 /// A table with the primary key `id` and an indexed column `value`, which migrations rebuild
 /// without changing what it holds.
 public record MigratedTable(String name, String valueType) {
+    static final String OWN_POLICY = " WITH (shards = 2)";
+
     String create(String options) {
         return "CREATE TABLE " + name + " (id bigint NOT NULL, value " + valueType + ")" + options;
     }

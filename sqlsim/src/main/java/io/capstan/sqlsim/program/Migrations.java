@@ -14,7 +14,7 @@ public final class Migrations {
     /// If they `changePolicies`, tables move between the database's shard and shards of their own.
     public Migrations(List<MigratedTable> tables, boolean changePolicies) {
         this.tables = tables;
-        policies = changePolicies ? List.of("", " WITH (shards = 2)") : List.of("");
+        policies = changePolicies ? List.of("", MigratedTable.OWN_POLICY) : List.of("");
     }
 
     public void run(SqlAttempt attempt) {

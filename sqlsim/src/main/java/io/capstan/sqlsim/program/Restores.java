@@ -8,14 +8,18 @@ import io.capstan.backup.job.RestoreJob;
 import io.capstan.backup.job.RestoreOptions;
 import io.capstan.backup.store.BackupLocation;
 import io.capstan.sim.invariant.ViolationCollector;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
 import io.capstan.sqlsim.process.SqlConnection;
 import io.capstan.sqlsim.process.SqlProcess;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// An operator with a database of its own, who writes rows, destroys them by mistake, and restores
@@ -27,8 +31,7 @@ public final class Restores {
     public static final String DATABASE = "archive";
 
     private static final TableSelection SELECTION = new TableSelection(List.of("sql." + DATABASE));
-    private static final RestoreOptions REPLACE =
-            new RestoreOptions(new TreeMap<>(), Optional.empty(), Optional.empty(), true);
+    private static final double RESTORES_INTO_COPY = 0.15;
     private static final MigratedTable RECORDS = new MigratedTable("records", "bigint");
     private static final List<String> MISTAKES =
             List.of(
@@ -38,6 +41,7 @@ public final class Restores {
     private static final int MAX_MILLIS_UNTIL_NOTICED = 1_500;
 
     private final SqlRun run;
+    private final boolean ownPolicy;
     private final BackupLocation files = new MemoryLocation();
     private final NumberedWrites records = new NumberedWrites("record");
     private final List<SqlConnection> connections = new ArrayList<>();
@@ -46,12 +50,21 @@ public final class Restores {
     private @Nullable Instant timeToRestore;
     private @Nullable Manifest backupToRestore;
 
-    public Restores(SqlRun run) {
+    private boolean restoresCopy;
+    private final Deque<String> swapStatements = new ArrayDeque<>();
+
+    /// With `ownPolicy` the table has shards of its own, which DROP removes with their old
+    /// versions.
+    public Restores(SqlRun run, boolean ownPolicy) {
         this.run = run;
+        this.ownPolicy = ownPolicy;
     }
 
     public List<String> schema() {
-        return RECORDS.schema("SELECT 0, 0 WHERE false");
+        return List.of(
+                RECORDS.create(ownPolicy ? MigratedTable.OWN_POLICY : ""),
+                RECORDS.addPrimaryKey(),
+                RECORDS.createIndex());
     }
 
     /// Continues where an interrupted call ended. Calls must not overlap.
@@ -66,7 +79,9 @@ public final class Restores {
                     attempt ->
                             attempt.execute(
                                     "INSERT INTO records VALUES ($1, $1)", records.add(attempt)));
-        if (run.random().nextBoolean()) backupToRestore = save(process, Optional.empty());
+        restoresCopy = run.random().chance(RESTORES_INTO_COPY);
+        if (ownPolicy || run.random().nextBoolean())
+            backupToRestore = save(process, Optional.empty());
         else timeToRestore = momentOfRest(process);
         SqlAttempt.run(run, connection, attempt -> attempt.execute(run.random().pick(MISTAKES)));
 
@@ -94,19 +109,45 @@ public final class Restores {
     public void restoreIfNeeded(SqlProcess process) {
         if (timeToRestore != null) backupToRestore = save(process, Optional.of(timeToRestore));
         timeToRestore = null;
-        if (backupToRestore == null) return;
-        run.trace("a restore begins");
+        if (backupToRestore != null) restore(process, backupToRestore);
+        backupToRestore = null;
+        while (!swapStatements.isEmpty()) continueSwap(process);
+    }
+
+    /// In place, or into a copy that then takes the database's name.
+    private void restore(SqlProcess process, Manifest backup) {
+        String target = restoresCopy ? "copy" + run.nextNumber() : DATABASE;
+        run.trace("a restore into " + target + " begins");
+        var options =
+                new RestoreOptions(
+                        Map.of("sql." + DATABASE, "sql." + target),
+                        Optional.empty(),
+                        Optional.empty(),
+                        true);
         long rows =
-                RestoreJob.prepare(
-                                process.client(),
-                                files,
-                                backupToRestore.tables(),
-                                REPLACE,
-                                progress())
+                RestoreJob.prepare(process.client(), files, backup.tables(), options, progress())
                         .run();
         run.trace("the restore has changed " + rows + " rows");
-        backupToRestore = null;
         run.mark(SqlMark.RESTORED);
+        if (!restoresCopy) return;
+        swapStatements.add("ALTER DATABASE " + DATABASE + " RENAME TO old" + target);
+        swapStatements.add("ALTER DATABASE " + target + " RENAME TO " + DATABASE);
+        swapStatements.add("DROP DATABASE old" + target);
+    }
+
+    /// If the statement's database does not exist, an earlier try has taken effect.
+    private void continueSwap(SqlProcess process) {
+        SqlConnection connection = run.connect(process, "capstan");
+        try {
+            connection.execute(swapStatements.getFirst());
+        } catch (SqlException failure) {
+            if (failure.state() == SqlState.TRANSACTION_RESOLUTION_UNKNOWN) return;
+            if (failure.state() != SqlState.INVALID_CATALOG_NAME) throw failure;
+        } finally {
+            connection.close();
+        }
+        swapStatements.removeFirst();
+        if (swapStatements.isEmpty()) run.mark(SqlMark.DATABASE_SWAPPED);
     }
 
     private Manifest save(SqlProcess process, Optional<Instant> at) {

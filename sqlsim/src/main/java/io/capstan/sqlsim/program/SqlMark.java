@@ -19,5 +19,6 @@ public enum SqlMark implements CoverageMark {
     INDEX_BUILT,
     TABLE_RELOADED,
     RESTORED,
+    DATABASE_SWAPPED,
     AUDITED
 }
