@@ -182,7 +182,8 @@ final class ReplacementTracker {
             }
             admin.readCatalog(read -> {
                 Optional<ShardDescriptor> now = admin.catalog().shard(shard);
-                if (!read || now.isEmpty()) admin.runLater(this::step);
+                if (!read) admin.runLater(this::step);
+                else if (now.isEmpty()) finish(); // its table was dropped
                 else step(now.get());
             });
         }

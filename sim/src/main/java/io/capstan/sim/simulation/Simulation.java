@@ -299,7 +299,7 @@ public final class Simulation {
                         && awaitReplacements()
                         && awaitAlterations();
         if (answered && config.protocol().equals("quorum")) answered = awaitQuiescence(rest);
-        if (answered) answered = readAllKeys();
+        if (answered) answered = readAllKeys() && learnTablesOfWorkload();
         if (answered) {
             faults.dataLoss().replaceLateReplicas();
             answered = awaitReplacements();
@@ -341,6 +341,18 @@ public final class Simulation {
                         () ->
                                 "tables were still being altered after all faults had ended: "
                                         + alterations);
+    }
+
+    /// An external workload creates and drops tables that the administrator has not heard of.
+    private boolean learnTablesOfWorkload() {
+        if (!(plan.overrides().transactions().orElse(null) instanceof ExternalWorkload))
+            return true;
+        boolean[] read = new boolean[1];
+        admin.readCatalog(succeeded -> read[0] = succeeded);
+        return awaitOrReport(
+                RECOVERY_TIMEOUT_NANOS,
+                () -> read[0],
+                () -> "the catalog could not be read after all faults had ended");
     }
 
     private boolean readAllKeys() {
