@@ -85,6 +85,8 @@ abstract class SqlAccessCases {
                 "alter table shown disable trigger all",
                 "alter table own.base disable trigger all",
                 "truncate shown",
+                "lock hidden in access share mode; select 1",
+                "lock shown in share mode; select 1",
                 "drop table shown",
                 "create index on shown (note)",
                 "alter index hidden_pkey rename to other",
@@ -132,6 +134,7 @@ abstract class SqlAccessCases {
                 "insert into inbox default values; create table own.items (id serial primary key,"
                         + " base int references own.base)");
         assertThat(run(app, "insert into own.items default values returning id")).isEqualTo("1");
+        run(app, "begin; lock shown in access share mode; lock inbox; commit");
         run(app, "alter table own.items rename to things; drop table own.things");
         assertThat(
                         run(
