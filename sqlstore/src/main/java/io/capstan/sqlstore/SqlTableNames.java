@@ -12,6 +12,7 @@ import io.capstan.sql.schema.CatalogCodec;
 import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.table.transaction.KeyspaceNames;
 import io.capstan.sql.table.transaction.StorageKeys;
+import io.capstan.sql.table.transaction.StoredCatalog;
 import io.capstan.sql.table.transaction.StoredTableNames;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -66,7 +67,10 @@ public final class SqlTableNames {
                         prefix,
                         prefix.prefixEnd(),
                         ANY_REPLICA,
-                        row -> entries.add(CatalogCodec.decode(row.value())));
+                        row -> {
+                            if (StoredCatalog.isEntry(row.key()))
+                                entries.add(CatalogCodec.decode(row.value()));
+                        });
         return new Catalog(0, entries);
     }
 }

@@ -15,7 +15,7 @@ public final class Progress {
     private final Consumer<String> notices;
     private final AtomicLong done = new AtomicLong();
     private volatile String step = "starting";
-    private volatile String unit = "rows";
+    private volatile String unit = "";
     private long dueNanos = System.nanoTime();
 
     /// Creates the progress of a job; a rate of 0 is no limit.
@@ -25,6 +25,7 @@ public final class Progress {
     }
 
     public String text() {
+        if (unit.isEmpty()) return step;
         return String.format(Locale.ROOT, "%s: %,d %s", step, done.get(), unit);
     }
 

@@ -209,7 +209,7 @@ public final class RestoreJob {
 
     /// Sessions may have written since the database was checked, or even just created.
     private void close(String name, DatabaseRestore database) {
-        progress.begin("waiting for schema changes in " + name, "rows");
+        progress.begin("closing " + name, "");
         boolean wasOpen = database.wasOpen();
         database.close();
         if (options.replace() || !wasOpen) return;

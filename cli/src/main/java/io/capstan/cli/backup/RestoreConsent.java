@@ -50,6 +50,8 @@ final class RestoreConsent {
 
     /// Before the first change, so that an interrupted restore has printed it too.
     static void printUndo(UndoPoint undo, Terminal terminal) {
+        // Erases the progress line, which is on the same screen.
+        if (Boolean.getBoolean("capstan.terminal.err")) terminal.err().printf("\r\033[K");
         for (String table : undo.tables())
             terminal.out()
                     .printf(

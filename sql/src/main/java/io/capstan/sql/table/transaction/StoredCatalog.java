@@ -68,7 +68,8 @@ public final class StoredCatalog {
         catalog = version == 0 ? Catalog.INITIAL : new Catalog(version, entries);
     }
 
-    static boolean isEntry(Bytes key) {
+    /// Whether this key among the entries is a definition.
+    public static boolean isEntry(Bytes key) {
         return !key.equals(RESTORE_MARK) && !key.equals(NAME);
     }
 

@@ -31,6 +31,9 @@ import org.jspecify.annotations.Nullable;
 public final class TableCheck {
     private static final int PAGE_ROWS = 1024;
 
+    /// Parents are read so many at a time, because unlike a page they have no limit in bytes.
+    private static final int PARENT_ROWS = 128;
+
     /// Two equal rows that both lack their entry are found only among so many bytes of missing
     /// keys. Beyond that, REINDEX names them.
     private static final int MAX_MISSING_KEY_BYTES = 1 << 20;
@@ -200,7 +203,15 @@ public final class TableCheck {
             for (Bytes pointer : parents.getAll(entries))
                 if (pointer != null) keys.add(parent.rowKey(pointer));
         Set<Bytes> found = new TreeSet<>();
-        Iterator<@Nullable Bytes> values = parents.getAll(keys).iterator();
+        for (int from = 0; from < keys.size(); from += PARENT_ROWS)
+            addEntries(link, keys.subList(from, Math.min(keys.size(), from + PARENT_ROWS)), found);
+        return found;
+    }
+
+    private void addEntries(TableLink link, List<Bytes> keys, Set<Bytes> found) {
+        StoredTable parent = context.writable(link.parent()).stored();
+        Iterator<@Nullable Bytes> values =
+                context.transaction().rows(link.parent()).getAll(keys).iterator();
         for (Bytes key : keys) {
             Bytes value = values.next();
             try {
@@ -210,6 +221,5 @@ public final class TableCheck {
                 // The check of the parent names this row; its children count as orphans.
             }
         }
-        return found;
     }
 }
