@@ -4,6 +4,7 @@ import io.capstan.core.random.Randomness;
 import io.capstan.core.trace.CoverageMark;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.sim.simulation.ExternalWorkload;
+import io.capstan.sim.simulation.NodesPlan;
 import io.capstan.sim.swarm.PlanOverrides;
 import io.capstan.sim.swarm.SimulationConfig;
 import io.capstan.sim.swarm.TableSpec;
@@ -21,9 +22,10 @@ import java.util.stream.Stream;
 public record SqlPlan(Optional<Isolation> isolation) implements ExternalWorkload {
     private static final String NAME = "sql";
 
-    /// Like [PlanOverrides#withTransactions], and also accepts the workload `sql`.
+    /// Like [PlanOverrides#withTransactions], and also accepts the workloads `sql` and `nodes`.
     public static PlanOverrides withWorkload(
             PlanOverrides overrides, String workload, String level) {
+        if (workload.equals(NodesPlan.NAME)) return overrides.withWorkload(new NodesPlan());
         if (!workload.equals(NAME)) return overrides.withTransactions(workload, level);
         return overrides.withWorkload(
                 new SqlPlan(

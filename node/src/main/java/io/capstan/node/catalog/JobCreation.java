@@ -148,7 +148,7 @@ record JobCreation(JobEntry job, List<Condition> conditions, List<Mutation> muta
                     ErrorCode.NOT_ENOUGH_NODES,
                     "node " + name + " is the last node of its cluster and cannot be removed");
         for (ShardDescriptor shard : catalog.shards()) {
-            if (!shard.holdsRowsOn(node)) continue;
+            if (!hasVoter(shard, node)) continue;
             if (!places.isEmpty() && isShrinking(catalog, shard, node)) continue;
             if (places.stream().anyMatch(place -> !hasVoter(shard, place))) continue;
             int voters = shard.configuration().voters().size();

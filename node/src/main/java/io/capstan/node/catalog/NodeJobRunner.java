@@ -18,11 +18,13 @@ import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.policy.PolicyChange;
 import io.capstan.core.request.AdminOperation;
+import io.capstan.core.request.AdminOperation.MemberChange;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.Result;
+import io.capstan.core.shard.Member;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.CurrentTime;
 import java.time.Duration;
@@ -78,6 +80,7 @@ public final class NodeJobRunner implements CatalogActor {
     private final SortedMap<RequestId, PendingMove> moves = new TreeMap<>();
     private final SortedMap<RequestId, Long> pendingWrites = new TreeMap<>();
     private final SortedMap<ShardId, Long> changedEpochs = new TreeMap<>();
+    private final SortedMap<ShardId, List<MemberChange>> lastChanges = new TreeMap<>();
     private final SortedMap<ShardId, Integer> failures = new TreeMap<>();
     private boolean leading;
 
@@ -103,6 +106,7 @@ public final class NodeJobRunner implements CatalogActor {
         if (!shard.equals(ShardId.SYSTEM)) return false;
         leading = leader.equals(self);
         changedEpochs.clear();
+        lastChanges.keySet().retainAll(moves.values().stream().map(PendingMove::shard).toList());
         failures.clear();
         return hasWork();
     }
@@ -220,9 +224,19 @@ public final class NodeJobRunner implements CatalogActor {
                     moveReplicasAway(now, work.node(), work.target(), job.nodeLost(), out);
             if (!obstacle.equals(job.detail()))
                 write(now, job, job.withState(State.RUNNING, obstacle), List.of(), out);
-        } else {
+        } else if (!mayGetReplica(work.node())) {
             removeNode(now, job, out);
         }
+    }
+
+    /// A change that was asked for before the node's job began adds it before any row says so.
+    private boolean mayGetReplica(NodeId node) {
+        return catalog.shards().stream()
+                .filter(this::isChanging)
+                .flatMap(shard -> lastChanges.getOrDefault(shard.shard(), List.of()).stream())
+                .anyMatch(change ->
+                        change instanceof MemberChange.AddVoter(Member added)
+                                && added.node().equals(node));
     }
 
     // ---- moving --------------------------------------------------------------------------------
@@ -256,8 +270,8 @@ public final class NodeJobRunner implements CatalogActor {
                             ? Optional.of(from)
                             : target.filter(node -> !JobCreation.hasVoter(shard, node))
                                     .or(() -> placement.of(shard));
-            // A spare is removed even if no other node can take one.
-            if (!shard.holdsRowsOn(leaving)) to = to.or(() -> Optional.of(leaving));
+            // A spare or a learner is removed even if no other node can take one.
+            if (!JobCreation.hasVoter(shard, leaving)) to = to.or(() -> Optional.of(leaving));
             if (to.isEmpty())
                 obstacle = "no live node can take a replica of shard " + shard.shard();
             else if (moves.size() < MAX_MOVES) move(now, shard, from, to.get(), givesUp, out);
@@ -326,6 +340,7 @@ public final class NodeJobRunner implements CatalogActor {
             Outbox<NoMessage> out) {
         Request call = calls.changeMembers(now, shard, change);
         moves.put(call.id(), new PendingMove(shard.shard(), begun));
+        lastChanges.put(shard.shard(), change.changes());
         out.call(call);
     }
 

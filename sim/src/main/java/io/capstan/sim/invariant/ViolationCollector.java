@@ -17,7 +17,7 @@ public final class ViolationCollector {
     /// Transactions showed an anomaly that their isolation level forbids.
     public static final String ISOLATION = "isolation";
 
-    /// SQL lost a row or an update that it had acknowledged.
+    /// SQL or the catalog lost a row or an update that it had acknowledged.
     public static final String LOST_WRITE = "lost-write";
 
     /// A SQL index differs from its table.
@@ -28,6 +28,9 @@ public final class ViolationCollector {
 
     /// A sequence gave out a value twice.
     public static final String SEQUENCE = "sequence";
+
+    /// The system group has a size that it must not have.
+    public static final String SYSTEM_GROUP = "system-group";
 
     /// After all faults ended, the cluster did not serve requests or did not become quiescent in
     /// time.
@@ -55,6 +58,7 @@ public final class ViolationCollector {
                     INDEX,
                     CONSTRAINT,
                     SEQUENCE,
+                    SYSTEM_GROUP,
                     LIVENESS,
                     CONVERGENCE,
                     AGREEMENT,

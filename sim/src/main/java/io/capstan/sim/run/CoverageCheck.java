@@ -96,7 +96,7 @@ public final class CoverageCheck {
 
     private static void checkFaultCoverage(List<String> missing, CampaignReport report) {
         for (FaultKind kind : Campaign.toleratedFaults(report.options())) {
-            if (report.faultCounts().of(kind) == 0)
+            if (report.faultCounts().of(kind) == 0 && report.options().overrides().tolerates(kind))
                 missing.add("the fault " + kind.word() + " never took effect");
         }
         boolean changes = Campaign.toleratedFaults(report.options()).contains(FaultKind.MEMBERSHIP);

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// | command | what it does |
 /// | --- | --- |
-/// | `cluster N [seed= leases= retained= chunk= without=nX] [POLICY]` | creates N nodes and the table with these policy options; nX crashes before the table is created |
+/// | `cluster N [seed= leases= retained= chunk= founders= without=nX] [POLICY]` | creates N nodes and the table with these policy options; nX crashes before the table is created |
 /// | `put K V`, `delete K`, `cas K OLD NEW`, `get K [LEVEL]` | sends a request; `at nX`: to that node; `for T`: with this timeout; `as S`: in this session, which remembers what it saw at other nodes; `from R`: with this number of replicas; `who`: shows which nodes answered |
 /// | `judge LEVEL` | checks whether all results so far satisfy the level |
 /// | `median N get K LEVEL as S at nX` | shows the median latency of N reads, each after a write of the same session |
@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// | `pass T`, `crash nX`, `restart nX`, `pause nX T`, `drift nX PPM` | lets time pass; crashes, restarts or pauses a node, or lets its clock drift |
 /// | `elect nX`, `transfer nX` | transfers leadership to a node, with or without waiting until it leads |
 /// | `add-member nX`, `add-learner nX`, `remove-member nX`, `replace-member nX nY` | changes the members |
+/// | `join nX [through nY]`, `remove-node nX`, `create-table NAME [POLICY]`, `system-group` | starts one of the nodes that are no founders; starts to remove a node; creates another table; shows the members of the system group |
 /// | `leader`, `members`, `status`, `agree` | shows the leader, the members, the state of each replica, and whether all replicas have applied everything |
 final class ScenarioInterpreter {
     private @Nullable RunningCluster cluster;
@@ -39,6 +40,10 @@ final class ScenarioInterpreter {
             ClientSteps asking = new ClientSteps(setting, group);
             return new RunningCluster(
                     setting, group, asking, new AdminSteps(setting, group, asking));
+        }
+
+        NodeSteps nodes() {
+            return new NodeSteps(world, clients);
         }
     }
 
@@ -83,6 +88,10 @@ final class ScenarioInterpreter {
             case "members" -> cluster().shard.members();
             case "status" -> cluster().shard.status();
             case "agree" -> List.of(cluster().shard.awaitAgreement());
+            case "join" -> List.of(cluster().nodes().join(words));
+            case "create-table" -> List.of(cluster().nodes().createTable(words));
+            case "remove-node" -> List.of(cluster().nodes().removeNode(words));
+            case "system-group" -> List.of(cluster().nodes().systemGroup());
             default -> dispatchSilent(verb, words);
         };
     }
@@ -135,7 +144,7 @@ final class ScenarioInterpreter {
         boolean serves = founded.shard.awaitAvailable(policy);
         return List.of(
                 made instanceof Outcome.Done && serves
-                        ? nodes + " nodes, table kv on " + founded.shard.memberNodes()
+                        ? founded.world.size() + ", table kv on " + founded.shard.memberNodes()
                         : "no table: " + ScenarioRequest.formatOutcome(made));
     }
 }

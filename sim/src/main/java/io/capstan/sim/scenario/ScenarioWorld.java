@@ -56,10 +56,11 @@ final class ScenarioWorld {
                         new LogOptions(1 << 20, 8, 16_384, 1 << 20, 1 << 20, 16L << 20),
                         250);
         InvariantObserver witness = new InvariantObserver();
-        World world = new World(options, witness);
+        int founders = Math.clamp(words.number("founders", nodes), 1, nodes);
+        World world = new World(options, witness, founders);
         witness.useTime(world.scheduler());
         ScenarioWorld setting = new ScenarioWorld(world, witness, nodes);
-        for (int place = 1; place <= nodes; place++) world.startNode(place, "n" + place);
+        for (int place = 1; place <= founders; place++) world.startNode(place, "n" + place);
         for (int place = 0; place <= nodes; place++) setting.addClient(place);
         return setting;
     }
@@ -104,6 +105,12 @@ final class ScenarioWorld {
 
     World world() {
         return world;
+    }
+
+    /// How many nodes have started, in words.
+    String size() {
+        int started = world.nodes().size();
+        return started == 1 ? "1 node" : started + " nodes";
     }
 
     /// The violation of an invariant, if any.

@@ -235,6 +235,7 @@ final class DataLossFaults {
     boolean isExpectedFailure(ActorAddress broken) {
         SimNode node = world.nodeOf(broken.node()).orElse(null);
         if (node == null) return false;
+        if (broken.shard().isNone() && node.isRemovalExpected()) return true;
         if (broken.shard().isNone() && (failedSyncs & (1 << node.place())) != 0) return true;
         if (node.place() != damagedPlace) return false;
         if (broken.shard().isNone()) loseNode(node);

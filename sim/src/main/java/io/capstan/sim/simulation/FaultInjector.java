@@ -82,7 +82,7 @@ final class FaultInjector {
     }
 
     private void inject(Fault fault) {
-        if (stopped) return;
+        if (stopped || !plan.overrides().tolerates(fault.kind())) return;
         int calls = (int) fault.parameter();
         switch (fault.kind()) {
             case DROP,

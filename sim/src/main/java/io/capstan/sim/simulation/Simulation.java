@@ -112,6 +112,9 @@ public final class Simulation {
         AllowedAnomalies allowedAnomalies =
                 new AllowedAnomalies(violations, config.clockErrorMillis());
         this.isolation = new IsolationCheck(violations, plan.overrides().claimedIsolation());
+        var run =
+                new ExternalWorkload.Run(
+                        world, config, violations, isolation, operationCounts, counters::markReached);
         this.workload =
                 switch (plan.overrides().transactions().orElse(null)) {
                     case TransactionPlan transactions ->
@@ -123,15 +126,8 @@ public final class Simulation {
                                     isolation,
                                     operationCounts,
                                     what -> observer.eventOccurred(0, what));
-                    case ExternalWorkload external ->
-                            external.newLoad(
-                                    new ExternalWorkload.Run(
-                                            world,
-                                            config,
-                                            violations,
-                                            isolation,
-                                            operationCounts,
-                                            counters::markReached));
+                    case ExternalWorkload external -> external.newLoad(run);
+                    case NodesPlan _ -> new CatalogLoad(run, admin, clients);
                     case null, default ->
                             new Workload(
                                     world,

@@ -5,6 +5,7 @@ import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.LevelChoice;
 import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.policy.AlterRules;
+import io.capstan.sim.fault.FaultKind;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -95,6 +96,11 @@ public record PlanOverrides(
     /// The same overrides with this workload.
     public PlanOverrides withWorkload(WorkloadPlan workload) {
         return new PlanOverrides(policy, level, claim, Optional.of(workload), alter);
+    }
+
+    /// Whether the workload allows faults of this kind.
+    public boolean tolerates(FaultKind kind) {
+        return transactions.map(workload -> workload.tolerates(kind)).orElse(true);
     }
 
     /// The level that all transactions must satisfy instead of their own, if any.

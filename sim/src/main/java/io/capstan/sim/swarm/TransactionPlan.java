@@ -39,7 +39,7 @@ public record TransactionPlan(List<Program> programs, Isolation isolation) imple
                             + workload
                             + "'; there are "
                             + Stream.of(Program.values()).map(Program::label).toList()
-                            + ", 'transactions' for all of them, and 'sql'");
+                            + ", 'transactions' for all of them, 'sql' and 'nodes'");
         return new TransactionPlan(
                 named, level.isEmpty() ? Isolation.SERIALIZABLE : parseIsolation(level));
     }

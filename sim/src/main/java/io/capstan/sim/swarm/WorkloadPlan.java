@@ -1,6 +1,7 @@
 package io.capstan.sim.swarm;
 
 import io.capstan.core.trace.CoverageMark;
+import io.capstan.sim.fault.FaultKind;
 import java.util.List;
 
 /// A workload that replaces the single requests of a run. Its `toString` gives the command-line
@@ -8,6 +9,11 @@ import java.util.List;
 public interface WorkloadPlan {
     /// The tables that it needs instead of those that the seed generated.
     List<TableSpec> tables(SimulationConfig drawn);
+
+    /// Whether faults of this kind may occur beside it; others are skipped.
+    default boolean tolerates(FaultKind kind) {
+        return true;
+    }
 
     /// What a long campaign must have done at least once.
     default List<CoverageMark> marks() {

@@ -121,7 +121,7 @@ public final class SimClient implements Endpoint {
 
     @Override
     public void received(NodeId from, Bytes frame) {
-        core.received(from, frame, clock.monotonicNanos());
+        core.received(world.contactOf(from), frame, clock.monotonicNanos());
         drain();
     }
 
@@ -136,7 +136,7 @@ public final class SimClient implements Endpoint {
             done = core.drainResults();
         }
         for (OutboundFrame out : core.drainFrames())
-            world.network().send(place, endpoint, out.to(), out.frame());
+            world.network().send(place, endpoint, world.nodeAt(out.to()), out.frame());
         draining = false;
         armTimer();
     }

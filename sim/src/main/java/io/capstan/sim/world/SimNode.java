@@ -50,6 +50,8 @@ public final class SimNode implements Endpoint {
     private @Nullable FolderCopy restored;
     private int incarnation;
     private boolean wiped;
+    private boolean removalExpected;
+    private List<String> joinAddresses = List.of();
     private boolean folderIsCopy;
     private ProgramVersions program;
 
@@ -98,6 +100,19 @@ public final class SimNode implements Endpoint {
     /// The node was wiped and never returns.
     public boolean isWiped() {
         return wiped;
+    }
+
+    void joinThrough(List<String> addresses) {
+        joinAddresses = addresses;
+    }
+
+    /// The node is being removed from the cluster, and will stop when it learns of that.
+    public void expectRemoval() {
+        removalExpected = true;
+    }
+
+    public boolean isRemovalExpected() {
+        return removalExpected;
     }
 
     /// The host's status; empty while the node is down.
@@ -158,7 +173,9 @@ public final class SimNode implements Endpoint {
                             ports,
                             observer,
                             program,
-                            new StartOptions(List.of(), folderIsCopy, false)));
+                            new StartOptions(joinAddresses, folderIsCopy, false)));
+            // Simulated clients may do everything, like the administrators of a secure cluster.
+            newLoop.host().restrictClients((_, _) -> Optional.empty());
         } catch (Invariant.Violation unusable) {
             newProcess.end();
             if (devices.isFull()) world.scheduler().at(world.now() + RETRY_NANOS, this::start);

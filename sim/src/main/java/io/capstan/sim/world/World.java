@@ -53,10 +53,16 @@ public final class World {
     private final @Nullable Endpoint[] endpoints;
     private BooleanSupplier clientsWaiting = () -> true;
     private ProgramVersions program = ProgramVersions.WITHOUT_RAISING;
+    private boolean clientsFollowPlaces;
     private int nestingDepth;
     private int generation;
 
     public World(WorldOptions options, WorldObserver observer) {
+        this(options, observer, options.nodes());
+    }
+
+    /// Only the nodes in the first places are `founders`.
+    public World(WorldOptions options, WorldObserver observer, int founders) {
         this.options = options;
         this.observer = observer;
         this.random = new Randomness(options.seed()).stream("world");
@@ -72,7 +78,7 @@ public final class World {
                         faultCounts,
                         this::scheduleFrame);
         this.networkFaults = new NetworkFaults(network, scheduler, options.nodes(), places);
-        this.initialCluster = initialCluster(options.nodes());
+        this.initialCluster = initialCluster(founders);
     }
 
     private static InitialCluster initialCluster(int nodes) {
@@ -99,6 +105,11 @@ public final class World {
     /// Starts a new node with an empty disk in this place. It is a founding member if the initial
     /// cluster contains its name; otherwise it joins.
     public SimNode startNode(int place, String name) {
+        return startNode(place, name, List.of());
+    }
+
+    /// The same, with the addresses of these nodes in its join list.
+    public SimNode startNode(int place, String name, List<SimNode> contacts) {
         HostOptions of =
                 new HostOptions(
                         name,
@@ -114,6 +125,7 @@ public final class World {
         Randomness own = random.stream("node" + place).stream(name);
         SimNode node =
                 new SimNode(this, place, of, new NodeDevices(scheduler, own.stream("body")), own);
+        node.joinThrough(contacts.stream().map(each -> ADDRESS_PREFIX + each.place()).toList());
         nodes[place] = node;
         devices.add(node.devices());
         endpoints[place] = node;
@@ -127,6 +139,24 @@ public final class World {
         Invariant.check(place > options.nodes(), "a client in place %s of nodes", place);
         endpoints[place] = client;
         network.register(endpoint, place);
+    }
+
+    /// From now on a client's contact, the id of a founder, stands for its place, as an address
+    /// would: it reaches whichever node is there.
+    public void letClientsFollowPlaces() {
+        clientsFollowPlaces = true;
+    }
+
+    /// The node that a client reaches under this contact.
+    public NodeId nodeAt(NodeId contact) {
+        SimNode node = clientsFollowPlaces ? nodes[(int) contact.value()] : null;
+        return node == null ? contact : node.id();
+    }
+
+    /// The contact under which clients know this node.
+    public NodeId contactOf(NodeId node) {
+        if (!clientsFollowPlaces) return node;
+        return nodeOf(node).map(found -> new NodeId(found.place())).orElse(node);
     }
 
     public SimNode node(int place) {
