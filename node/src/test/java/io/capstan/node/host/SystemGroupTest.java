@@ -8,13 +8,16 @@ import io.capstan.core.catalog.TableEntryCodec;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.id.NodeId;
+import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.AdminOperation;
+import io.capstan.core.request.AdminOperation.MemberChange;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Row;
 import io.capstan.core.shard.Configuration;
+import io.capstan.core.shard.Member;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.node.handshake.StartOptions;
@@ -213,6 +216,23 @@ class SystemGroupTest {
             awaitVoters(3);
             assertThat(row("n3", CatalogKeys.table("carts"))).hasSize(1);
         }
+    }
+
+    @Test
+    void aNodeThatHasOnlyALearnerNeedsNoSuccessor() {
+        use(new TestCluster(2));
+        createTable("n1", "carts", 1);
+        cluster.run(Duration.ofSeconds(5));
+        ShardId shard = new ShardId(2);
+        String holder = cluster.leaderOf(shard);
+        String other = holder.equals("n1") ? "n2" : "n1";
+        var learner = new Member(new ReplicaId(9), cluster.node(other).id());
+        var add =
+                new AdminOperation.ChangeMembers(1, List.of(new MemberChange.AddLearner(learner)));
+        assertThat(client.administer(cluster.node(holder), shard, add))
+                .isInstanceOf(Outcome.Done.class);
+        cluster.run(Duration.ofSeconds(1));
+        remove(holder, other);
     }
 
     @Test

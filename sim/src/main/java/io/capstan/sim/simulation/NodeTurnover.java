@@ -90,7 +90,8 @@ final class NodeTurnover {
             return;
         }
         SimNode node = leaving == null ? chooseLeaving() : leaving;
-        if (admin.catalog().containsNode(node.id())) request(new AdminOperation.RemoveNode(node.id()));
+        if (admin.catalog().containsNode(node.id()))
+            request(new AdminOperation.RemoveNode(node.id()));
         else if (admin.catalog().shardsOn(node.id()).isEmpty()) removed(node);
         else stepLater();
     }
@@ -134,7 +135,9 @@ final class NodeTurnover {
             run.marks().accept(Mark.JOINED_WITHOUT_FOUNDERS);
         NodeId contact = random.pick(admin.catalog().nodes());
         world.startNode(
-                place, "n" + place + "-" + ++newNodes, List.of(world.nodeOf(contact).orElseThrow()));
+                place,
+                "n" + place + "-" + ++newNodes,
+                List.of(world.nodeOf(contact).orElseThrow()));
     }
 
     private void grown(int voters) {

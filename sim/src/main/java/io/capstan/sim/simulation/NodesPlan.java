@@ -17,7 +17,13 @@ public record NodesPlan() implements WorkloadPlan {
     /// cluster from shrinking. A move by hand could put a shard's only replica on a node whose
     /// removal has just found nothing left on it.
     private static final List<FaultKind> LEFT_OUT =
-            List.of(FaultKind.WIPE, FaultKind.ROT, FaultKind.RESTORE, FaultKind.CREATE_TABLE, FaultKind.MEMBERSHIP, FaultKind.PARTITION_JOINT_CONFIG);
+            List.of(
+                    FaultKind.WIPE,
+                    FaultKind.ROT,
+                    FaultKind.RESTORE,
+                    FaultKind.CREATE_TABLE,
+                    FaultKind.MEMBERSHIP,
+                    FaultKind.PARTITION_JOINT_CONFIG);
 
     /// What a campaign must have seen.
     enum Mark implements CoverageMark {

@@ -114,7 +114,12 @@ public final class Simulation {
         this.isolation = new IsolationCheck(violations, plan.overrides().claimedIsolation());
         var run =
                 new ExternalWorkload.Run(
-                        world, config, violations, isolation, operationCounts, counters::markReached);
+                        world,
+                        config,
+                        violations,
+                        isolation,
+                        operationCounts,
+                        counters::markReached);
         this.workload =
                 switch (plan.overrides().transactions().orElse(null)) {
                     case TransactionPlan transactions ->
