@@ -23,6 +23,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -264,7 +265,7 @@ class BackupCommandsIT {
             sql(writer, "insert into t (a) values (1)");
             sql(writer, "begin");
             sql(writer, "insert into t (a) values (2)");
-            RestoreJob overtaken = prepareRestore();
+            RestoreJob overtaken = prepareRestore(true);
             assertThatThrownBy(() ->
                             overtaken.run(_ -> {
                                 assertThatThrownBy(() -> sql(writer, "commit"))
@@ -308,13 +309,39 @@ class BackupCommandsIT {
         assertThat(cluster.sql("app", "select sum(a) from t")).isEqualTo("11");
     }
 
-    private RestoreJob prepareRestore() {
+    @Test
+    void aWriteAfterTheCheckStopsARestoreThatMayNotReplace() throws SQLException {
+        cluster.sql("capstan", "create database late");
+        cluster.sql("late", "create table t (a int unique)");
+        backup(0, "create --table sql.late");
+        RestoreJob job = prepareRestore(false);
+        cluster.sql("late", "insert into t values (1)");
+        assertThatThrownBy(job::run).hasMessageContaining("nothing was changed");
+        cluster.sql("late", "insert into t values (2)");
+        assertThat(cluster.sql("late", "select sum(a) from t")).isEqualTo("3");
+    }
+
+    @Test
+    void theCheckNamesALostIndexEntryAndItsRepair() throws SQLException {
+        cluster.sql("postgres", "create table t (a int unique); insert into t values (1), (2)");
+        Table storage = cluster.client.table("sql.postgres");
+        List<Bytes> keys = new ArrayList<>();
+        storage.scan(Bytes.EMPTY, Bytes.EMPTY, row -> keys.add(row.key()));
+        storage.delete(keys.getLast());
+        String check = "sql check " + cluster.url(0, "postgres");
+        assertThat(cluster.run(1, check))
+                .contains("missing entry (1), such as row (a)=(2)", "REINDEX INDEX public.t_a_key");
+        cluster.sql("postgres", "REINDEX INDEX public.t_a_key");
+        cluster.run(0, check);
+    }
+
+    private RestoreJob prepareRestore(boolean replace) {
         var target = new DirectoryLocation(folder);
         return RestoreJob.prepare(
                 cluster.client,
                 target,
                 new Backups(target).find(Backups.LATEST).requireManifest().tables(),
-                new RestoreOptions(Map.of(), Optional.empty(), Optional.empty(), true),
+                new RestoreOptions(Map.of(), Optional.empty(), Optional.empty(), replace),
                 new Progress(0, _ -> {}));
     }
 

@@ -1,5 +1,6 @@
 package io.capstan.sql.table;
 
+import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.Bytes;
@@ -7,8 +8,13 @@ import io.capstan.sql.session.TestDatabase;
 import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvScan;
 import io.capstan.sql.store.MemoryKvDatabase;
+import io.capstan.sql.store.WaitLimit;
+import io.capstan.sql.table.transaction.CatalogCache;
+import io.capstan.sql.table.transaction.CatalogRestore;
+import io.capstan.sql.table.transaction.Database;
 import io.capstan.sql.table.transaction.StorageCleaner;
 import io.capstan.sql.table.transaction.StorageKeys;
+import io.capstan.sql.table.transaction.StoredCatalog;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -62,6 +68,42 @@ class StorageCleanerTest {
         });
         db.execute("vacuum");
         assertThat(store.scan(all, null).entries()).containsExactly(row);
+    }
+
+    @Test
+    void aKeyspaceThatARestoreLeftUnusedStaysUntilItsTime() {
+        String name = KEYSPACE + ".table_1";
+        store.createKeyspace(name, Map.of());
+        db.execute("create table t ()");
+        StoredCatalog catalog =
+                new StoredCatalog(
+                        KEYSPACE,
+                        rows().stream().collect(toMap(KvPage.Entry::key, KvPage.Entry::value)));
+        CatalogRestore.Writes writes =
+                (keyspace, key, value) -> {
+                    if (value == null) store.delete(keyspace, key, null);
+                    else store.put(keyspace, key, value, null);
+                };
+        new CatalogRestore(catalog, writes, 0).publish(catalog, Map.of(name, 100L));
+        assertThat(cleanAt(99)).isFalse();
+        assertThat(store.pin(name)).isPresent();
+        assertThat(cleanAt(100)).isTrue();
+        assertThat(store.pin(name)).isEmpty();
+    }
+
+    private boolean cleanAt(long micros) {
+        WaitLimit unlimited =
+                new WaitLimit() {
+                    @Override
+                    public void check() {}
+
+                    @Override
+                    public long lockTimeoutMillis() {
+                        return 0;
+                    }
+                };
+        var database = new Database(store, "capstan", new CatalogCache(), unlimited, () -> micros);
+        return new StorageCleaner(database).run();
     }
 
     private void restoreAfter(int commits, List<KvPage.Entry> saved) {
