@@ -65,6 +65,7 @@ final class SqlLoad implements ClientLoad {
     private int started;
     private int busySessions;
     private boolean isRestoring;
+    private boolean isWritingNote;
     private boolean isMigrating;
     private boolean ready;
     private boolean stopped;
@@ -146,6 +147,10 @@ final class SqlLoad implements ClientLoad {
     private void scheduledBurst(long startNanos, long forNanos) {
         if (isOver()) return;
         if (started <= planned * (world.now() - startNanos) / forNanos) burst();
+        if (isRestoring && !isWritingNote) {
+            isWritingNote = true;
+            onAnyNode(restores::writeNote, () -> isWritingNote = false);
+        }
         if (!isRestoring) {
             isRestoring = true;
             onAnyNode(restores::work, () -> isRestoring = false);
@@ -270,7 +275,7 @@ final class SqlLoad implements ClientLoad {
 
     @Override
     public boolean isDone() {
-        return isOver() && busySessions == 0 && !isRestoring;
+        return isOver() && busySessions == 0 && !isRestoring && !isWritingNote;
     }
 
     /// Finishes what is half done and audits everything. Before that each program commits once

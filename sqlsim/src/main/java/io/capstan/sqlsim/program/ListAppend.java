@@ -18,6 +18,8 @@ public final class ListAppend implements Program {
     private static final long GUARDED_LIST = 0;
     private static final int OTHER_LISTS = 5;
     private static final double GUARDED_APPENDS = 0.25;
+    private static final double UNDONE_APPENDS = 0.15;
+    private static final String APPEND = "UPDATE lists SET value = value || $1 WHERE id = $2";
     private static final MigratedTable LISTS = new MigratedTable("lists", "text");
 
     private final NumberedWrites appends = new NumberedWrites("append");
@@ -46,6 +48,7 @@ public final class ListAppend implements Program {
             long list = random.between(1, OTHER_LISTS);
             if (random.chance(0.3)) steps.add(readStep(list, read(attempt, list)));
             else append(attempt, list, steps);
+            if (count > 1 && random.chance(UNDONE_APPENDS)) appendAndUndo(attempt, list);
             if (count > 1) attempt.pause();
         }
     }
@@ -68,9 +71,14 @@ public final class ListAppend implements Program {
     private void append(SqlAttempt attempt, long list, List<Step> steps) {
         long number = appends.add(attempt);
         steps.add(Step.append(Value.of(list), Value.of(number)));
-        attempt.executeOnOneRow(
-                "UPDATE lists SET value = value || $1 WHERE id = $2", " " + number, list);
+        attempt.executeOnOneRow(APPEND, " " + number, list);
         attempt.markOnCommit(SqlMark.APPEND);
+    }
+
+    private void appendAndUndo(SqlAttempt attempt, long list) {
+        attempt.execute("SAVEPOINT undone");
+        attempt.executeOnOneRow(APPEND, " " + appends.addUndone(attempt), list);
+        attempt.execute("ROLLBACK TO undone");
     }
 
     /// The lock belongs to the transaction, or to the session while two transactions run.

@@ -40,6 +40,13 @@ final class NumberedWrites {
         return number;
     }
 
+    /// The number for a write that the transaction will undo itself.
+    long addUndone(SqlAttempt attempt) {
+        long number = attempt.run.nextNumber();
+        refused.add(number);
+        return number;
+    }
+
     void check(SqlAudit audit, Collection<Long> found) {
         Set<Long> present = new TreeSet<>();
         for (long number : found) {
@@ -54,7 +61,7 @@ final class NumberedWrites {
                             kind
                                     + " "
                                     + number
-                                    + " took effect, although its transaction had failed");
+                                    + " took effect, although it had failed or was undone");
         }
         acknowledged.forEach((number, heard) ->
                 audit.require(

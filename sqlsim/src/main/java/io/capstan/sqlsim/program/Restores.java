@@ -64,7 +64,8 @@ public final class Restores {
         return List.of(
                 RECORDS.create(ownPolicy ? MigratedTable.OWN_POLICY : ""),
                 RECORDS.addPrimaryKey(),
-                RECORDS.createIndex());
+                RECORDS.createIndex(),
+                "CREATE TABLE notes (id serial PRIMARY KEY, value bigint UNIQUE)");
     }
 
     /// Continues where an interrupted call ended. Calls must not overlap.
@@ -87,6 +88,26 @@ public final class Restores {
 
         process.sleep(run.random().below(MAX_MILLIS_UNTIL_NOTICED));
         restoreIfNeeded(process);
+    }
+
+    /// An application that nobody has stopped. A restore may undo what it writes, but must leave
+    /// its table, index and sequence in agreement.
+    public void writeNote(SqlProcess process) {
+        if (!swapStatements.isEmpty()) return;
+        SqlConnection connection = run.connect(process, DATABASE);
+        SqlAttempt.run(
+                run,
+                connection,
+                attempt -> {
+                    attempt.allow(SqlState.UNDEFINED_TABLE);
+                    attempt.allow(SqlState.INVALID_CATALOG_NAME);
+                    attempt.begin();
+                    attempt.execute("INSERT INTO notes (value) VALUES ($1)", run.nextNumber());
+                    attempt.pause();
+                    attempt.execute(
+                            "UPDATE notes SET value = -value WHERE id = (SELECT min(id) FROM notes)");
+                });
+        connection.close();
     }
 
     /// Sessions stay open during restores, with whatever they have cached.

@@ -7,9 +7,13 @@ import io.capstan.sim.swarm.TransactionPlan;
 import io.capstan.sim.transaction.IsolationCheck;
 import io.capstan.sqlsim.process.SqlConnection;
 import io.capstan.sqlsim.process.SqlProcess;
+import java.util.List;
 
 /// What the programs of one run share: its random numbers, its isolation level and its verdicts.
 public final class SqlRun {
+    /// Their statements end at any point, and must still take effect entirely or not at all.
+    private static final double SESSIONS_WITH_TIMEOUT = 0.15;
+
     private final ExternalWorkload.Run run;
     private final Isolation isolation;
     private final Randomness random;
@@ -54,6 +58,12 @@ public final class SqlRun {
                             case SERIALIZABLE -> "serializable";
                         }
                         + "'");
+        if (random.chance(SESSIONS_WITH_TIMEOUT))
+            connection.execute(
+                    "SET "
+                            + random.pick(List.of("statement", "lock"))
+                            + "_timeout = "
+                            + random.between(100, 1_000));
         return connection;
     }
 
