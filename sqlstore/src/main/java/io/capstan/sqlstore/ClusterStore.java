@@ -130,6 +130,11 @@ public final class ClusterStore implements KvDatabase {
     }
 
     @Override
+    public List<Keyspace> keyspacesAtHand() {
+        return keyspaces.call(keyspaces::allAtHand);
+    }
+
+    @Override
     public @Nullable Bytes get(String keyspace, Bytes key, @Nullable Consistency level) {
         return keyspaces
                 .call(() -> table(keyspace).get(key, at(level)))

@@ -98,7 +98,14 @@ public final class Keyspaces {
     }
 
     List<Keyspace> all() {
-        List<TableEntry> all = readCatalog(options -> client.catalog(options).tables());
+        return asKeyspaces(client.tables());
+    }
+
+    List<Keyspace> allAtHand() {
+        return asKeyspaces(readCatalog(options -> client.catalog(options).tables()));
+    }
+
+    private List<Keyspace> asKeyspaces(List<TableEntry> all) {
         forgetUnlessIn(all);
         return all.stream()
                 .filter(table -> !table.id().equals(TableId.SYSTEM))

@@ -32,7 +32,7 @@ final class StoreFailures {
                     TOO_MANY_PARTS,
                     TOO_MANY_SIBLINGS ->
                     Kind.TOO_LARGE;
-            case EXPIRED -> Kind.TIMEOUT;
+
             case LEVEL_UNAVAILABLE,
                     BELOW_FLOOR,
                     IMPOSSIBLE_POLICY,

@@ -57,6 +57,11 @@ public record TrackedStore(KvDatabase store, SessionActivity session) implements
     }
 
     @Override
+    public List<Keyspace> keyspacesAtHand() {
+        return store.keyspacesAtHand();
+    }
+
+    @Override
     public @Nullable Bytes get(String keyspace, Bytes key, @Nullable Consistency level) {
         return store.get(keyspace, key, level);
     }

@@ -64,6 +64,6 @@ record Databases(SchemaEdit edit) {
 
     private boolean exists(String name) {
         return KeyspaceNames.BUILT_IN_DATABASES.contains(name)
-                || KeyspaceNames.databases(edit.database().store()).contains(name);
+                || KeyspaceNames.databases(edit.database().store().keyspaces()).contains(name);
     }
 }

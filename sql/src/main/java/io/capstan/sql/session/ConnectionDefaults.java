@@ -53,7 +53,7 @@ final class ConnectionDefaults {
                 && now() >= retryAtMicros
                 && !context.state().isInBlock()
                 && context.state().started() == null)
-            StoreErrors.run(() -> load(store().keyspaces()));
+            StoreErrors.run(() -> load(store().keyspacesAtHand()));
         if (warnings.isEmpty()) return;
         warnings.forEach(context.settings()::notice);
         warnings.clear();

@@ -94,7 +94,7 @@ public final class Engine {
     /// whether all is removed.
     public boolean removeUnusedStorage(KvDatabase store, WaitLimit limit) {
         boolean finished = true;
-        for (String name : KeyspaceNames.databases(store))
+        for (String name : KeyspaceNames.databases(store.keyspacesAtHand()))
             finished &=
                     new StorageCleaner(
                                     new Database(
@@ -110,10 +110,10 @@ public final class Engine {
     /// All keyspaces, read once for a connection. Throws unless the database exists or is built in.
     private static List<Keyspace> keyspacesWith(String database, KvDatabase store) {
         try {
-            List<Keyspace> keyspaces = store.keyspaces();
-            String main = KeyspaceNames.ofDatabase(database);
-            if (!KeyspaceNames.isValidDatabaseName(database)
-                    || keyspaces.stream().map(Keyspace::name).noneMatch(main::equals))
+            List<Keyspace> keyspaces = store.keyspacesAtHand();
+            if (!KeyspaceNames.databases(keyspaces).contains(database))
+                keyspaces = store.keyspaces();
+            if (!KeyspaceNames.databases(keyspaces).contains(database))
                 createBuiltIn(store, database);
             return keyspaces;
         } catch (KvException failure) {

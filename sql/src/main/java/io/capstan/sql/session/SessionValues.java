@@ -126,7 +126,7 @@ final class SessionValues implements FunctionContext, SystemSession {
     @Override
     public List<String> databases() {
         Set<String> names = new TreeSet<>(KeyspaceNames.BUILT_IN_DATABASES);
-        names.addAll(KeyspaceNames.databases(context.database().store()));
+        names.addAll(KeyspaceNames.databases(context.database().store().keyspacesAtHand()));
         return List.copyOf(names);
     }
 

@@ -50,7 +50,7 @@ final class StoreErrors {
             case LOCK_NOT_AVAILABLE -> SqlState.LOCK_NOT_AVAILABLE;
             case UNKNOWN_COMMIT -> SqlState.TRANSACTION_RESOLUTION_UNKNOWN;
             case TOO_LARGE -> SqlState.PROGRAM_LIMIT_EXCEEDED;
-            case CANCELLED, TIMEOUT -> SqlState.QUERY_CANCELED;
+            case CANCELLED -> SqlState.QUERY_CANCELED;
             case UNAVAILABLE -> SqlState.CANNOT_CONNECT_NOW;
             case UNSUPPORTED -> SqlState.FEATURE_NOT_SUPPORTED;
         };

@@ -37,8 +37,12 @@ public interface KvDatabase {
     /// an earlier one.
     Optional<PinnedKeyspace> pin(String name);
 
-    /// All keyspaces that users may access.
+    /// All keyspaces that users may access, as they are now.
     List<Keyspace> keyspaces();
+
+    /// The same, or an earlier state if no leader answers at once. That is enough to show a
+    /// keyspace or to use it, but not to conclude that one does not exist.
+    List<Keyspace> keyspacesAtHand();
 
     /// Reads a row outside transactions; null if it is absent.
     @Nullable Bytes get(String keyspace, Bytes key, @Nullable Consistency level);

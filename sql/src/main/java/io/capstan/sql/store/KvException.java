@@ -12,7 +12,6 @@ public final class KvException extends RuntimeException {
         UNKNOWN_COMMIT,
         TOO_LARGE,
         CANCELLED,
-        TIMEOUT,
         UNAVAILABLE,
         EXPECTATION_FAILED,
         UNSUPPORTED

@@ -190,7 +190,7 @@ public final class CatalogNamespace implements Namespace {
         SchemaDefinition schema = catalog.schema(SchemaDefinition.PUBLIC.name()).orElse(null);
         if (schema == null) return List.of();
         List<RelationDefinition> tables = new ArrayList<>();
-        for (Keyspace keyspace : database.store().keyspaces()) {
+        for (Keyspace keyspace : database.store().keyspacesAtHand()) {
             if (KeyspaceNames.belongsToSql(keyspace.name())
                     || catalog.relation(schema.oid(), keyspace.name()).isPresent()) continue;
             tables.add(KeyValueRowFormat.definition(keyspace, schema.oid()));

@@ -167,6 +167,11 @@ public final class MemoryKvDatabase implements KvDatabase {
     }
 
     @Override
+    public List<Keyspace> keyspacesAtHand() {
+        return keyspaces();
+    }
+
+    @Override
     public synchronized @Nullable Bytes get(
             String keyspace, Bytes key, @Nullable Consistency level) {
         roundTrips++;

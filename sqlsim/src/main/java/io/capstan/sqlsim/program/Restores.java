@@ -156,13 +156,15 @@ public final class Restores {
         swapStatements.add("DROP DATABASE old" + target);
     }
 
-    /// If the statement's database does not exist, an earlier try has taken effect.
+    /// If the statement's database does not exist, an earlier try has taken effect. That may also
+    /// happen while this one runs, which then finds the new name taken.
     private void continueSwap(SqlProcess process) {
         SqlConnection connection = run.connect(process, "capstan");
         try {
             connection.execute(swapStatements.getFirst());
         } catch (SqlException failure) {
-            if (failure.state() == SqlState.TRANSACTION_RESOLUTION_UNKNOWN) return;
+            if (failure.state() == SqlState.TRANSACTION_RESOLUTION_UNKNOWN
+                    || failure.state() == SqlState.DUPLICATE_DATABASE) return;
             if (failure.state() != SqlState.INVALID_CATALOG_NAME) throw failure;
         } finally {
             connection.close();

@@ -1,7 +1,6 @@
 package io.capstan.sql.table.transaction;
 
 import io.capstan.sql.store.Keyspace;
-import io.capstan.sql.store.KvDatabase;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -55,8 +54,8 @@ public final class KeyspaceNames {
     }
 
     /// The names of the databases that have a keyspace.
-    public static List<String> databases(KvDatabase store) {
-        return store.keyspaces().stream()
+    public static List<String> databases(List<Keyspace> keyspaces) {
+        return keyspaces.stream()
                 .map(Keyspace::name)
                 .filter(KeyspaceNames::belongsToSql)
                 .map(name -> name.substring(PREFIX.length()))

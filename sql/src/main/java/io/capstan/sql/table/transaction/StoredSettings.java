@@ -37,8 +37,9 @@ public record StoredSettings(@Nullable String database) {
     public static List<StoredSettings> all(KvDatabase store) {
         List<StoredSettings> all = new ArrayList<>();
         var shared = new StoredSettings(null);
-        if (shared.existsIn(store.keyspaces())) all.add(shared);
-        for (String database : KeyspaceNames.databases(store))
+        List<Keyspace> keyspaces = store.keyspacesAtHand();
+        if (shared.existsIn(keyspaces)) all.add(shared);
+        for (String database : KeyspaceNames.databases(keyspaces))
             all.add(new StoredSettings(database));
         return all;
     }
