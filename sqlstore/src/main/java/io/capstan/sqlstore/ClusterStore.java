@@ -3,6 +3,7 @@ package io.capstan.sqlstore;
 import io.capstan.client.ReadOptions;
 import io.capstan.client.Requests;
 import io.capstan.client.net.CapstanClient;
+import io.capstan.client.net.HeldVersions;
 import io.capstan.client.net.SystemGroupGrowth;
 import io.capstan.client.net.Table;
 import io.capstan.client.net.Transaction;
@@ -48,11 +49,19 @@ public final class ClusterStore implements KvDatabase {
     private final CapstanClient client;
     private final Keyspaces keyspaces;
     private final Runnable onWrite;
+    private final HeldVersions heldVersions;
     private final RowUpdates updates;
     private final RecentOutages outages;
 
     /// Creates a store that calls `onWrite` when a transaction that has written commits.
     public ClusterStore(CapstanClient client, Keyspaces keyspaces, Runnable onWrite) {
+        this(client, keyspaces, onWrite, TransactionLimits.MAX_DURATION);
+    }
+
+    /// Its transactions keep the versions of a snapshot until that is `maxSnapshotAge` old.
+    public ClusterStore(
+            CapstanClient client, Keyspaces keyspaces, Runnable onWrite, Duration maxSnapshotAge) {
+        heldVersions = client.transactions().holdVersions(List.of(), maxSnapshotAge);
         this.client = client;
         this.keyspaces = keyspaces;
         this.onWrite = onWrite;
@@ -65,6 +74,7 @@ public final class ClusterStore implements KvDatabase {
             Isolation isolation, boolean readOnly, @Nullable Consistency level, WaitLimit limit) {
         Transaction transaction =
                 keyspaces.call(() -> client.begin(options(isolation, readOnly, level)));
+        heldVersions.follow(transaction);
         Function<WaitLimit, KvTransaction> ordinary =
                 wait -> new ClusterTransaction(transaction, isolation, keyspaces, wait, onWrite);
         return level instanceof Consistency.Eventual

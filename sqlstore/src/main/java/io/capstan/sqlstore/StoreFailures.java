@@ -4,6 +4,7 @@ import io.capstan.client.net.CapstanException;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvException.Kind;
+import java.util.Optional;
 
 /// Sorts the cluster's refusals by what a SQL client should do about them. The message keeps the
 /// cluster's own code. Only an unknown outcome becomes an unknown commit, and always does.
@@ -11,12 +12,22 @@ final class StoreFailures {
     private StoreFailures() {}
 
     static KvException translate(CapstanException failure) {
+        if (isSnapshotTooOld(failure))
+            return new KvException(
+                    Kind.SNAPSHOT_TOO_OLD,
+                    "snapshot too old: the versions of rows that it reads are gone");
         return new KvException(
                 failure.code().map(StoreFailures::kind).orElse(Kind.UNKNOWN_COMMIT),
                 String.valueOf(failure.getMessage())
                         .replace(
                                 "read with consistency=eventual",
                                 "read after SET capstan.consistency = 'eventual'"));
+    }
+
+    /// The code also stands for levels that a table lacks, and old clients know no other.
+    private static boolean isSnapshotTooOld(CapstanException failure) {
+        return failure.code().equals(Optional.of(ErrorCode.LEVEL_UNAVAILABLE))
+                && String.valueOf(failure.getMessage()).contains("no longer has the versions");
     }
 
     private static Kind kind(ErrorCode code) {

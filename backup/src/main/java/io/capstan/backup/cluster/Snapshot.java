@@ -4,10 +4,12 @@ import io.capstan.backup.BackupException;
 import io.capstan.backup.row.RowCursor;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
+import io.capstan.client.net.HeldVersions;
 import io.capstan.client.net.Transaction;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.catalog.VersionHold;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.Durations;
 import io.capstan.core.format.Feature;
@@ -113,6 +115,15 @@ public final class Snapshot {
         if (at.isAfter(present))
             throw new BackupException("%s is in the future; name a time before %s", at, present);
         return HybridTime.ofMillis(Math.max(1, at.toEpochMilli()) + 1).previous();
+    }
+
+    /// Keeps the versions of its time until the result is closed, or for [VersionHold#MAX_AGE].
+    public HeldVersions holdVersions() {
+        List<TableId> ids =
+                tables.stream().filter(this::isPointInTime).map(TableEntry::id).toList();
+        HeldVersions held = client.transactions().holdVersions(ids, VersionHold.MAX_AGE);
+        if (!ids.isEmpty()) held.add(time);
+        return held;
     }
 
     public HybridTime time() {

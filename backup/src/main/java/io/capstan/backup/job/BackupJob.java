@@ -14,6 +14,7 @@ import io.capstan.backup.row.RowCursor;
 import io.capstan.backup.store.BackupLocation;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
+import io.capstan.client.net.HeldVersions;
 import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.request.ErrorCode;
@@ -61,7 +62,10 @@ public final class BackupJob {
         reportExceptions(snapshot, at.isPresent());
         try (BackupWriter writer = new BackupWriter(target, snapshot.time())) {
             for (pass = 1; ; pass++) {
-                Optional<String> problem = saveAll(snapshot, writer);
+                Optional<String> problem;
+                try (HeldVersions _ = snapshot.holdVersions()) {
+                    problem = saveAll(snapshot, writer);
+                }
                 if (problem.isEmpty()) break;
                 if (pass == MAX_PASSES)
                     throw new BackupException(

@@ -15,6 +15,7 @@ import io.capstan.backup.store.DirectoryLocation;
 import io.capstan.client.net.Table;
 import io.capstan.client.transaction.TransactionOptions;
 import io.capstan.core.Bytes;
+import io.capstan.core.catalog.VersionHold;
 import io.capstan.core.request.Row;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -139,16 +140,25 @@ class BackupCommandsIT {
     }
 
     @Test
-    void aBackupThatOutlastsTheVersionAgeHasOnlyWholeTransactions() {
+    void aBackupThatLosesItsHoldOnOldVersionsHasOnlyWholeTransactions() {
         Table bank = cluster.table("bank", "--shards 4 --version-age 1s", 400);
+        Table system = cluster.client.systemTable();
         var backup =
                 CompletableFuture.supplyAsync(
-                        () -> backup(0, "create --table bank --rate 80"),
+                        () -> backup(0, "create --table bank --rate 32"),
                         Thread::startVirtualThread);
         Random random = new Random(1);
-        while (!backup.isDone())
+        List<Bytes> holds = new ArrayList<>();
+        while (!backup.isDone()) {
             transfer(
                     bank, key(random.nextInt(5)), key(5 + random.nextInt(5)), random.nextInt(1000));
+            system.scan(
+                    VersionHold.PREFIX,
+                    VersionHold.PREFIX.prefixEnd(),
+                    hold -> holds.add(hold.key()));
+            if (!holds.isEmpty()) system.delete(holds.getLast());
+        }
+        assertThat(holds).isNotEmpty();
         assertThat(backup.join()).contains("catching up");
         backup(0, "restore --replace");
         List<Row> rows =

@@ -19,6 +19,7 @@ import io.capstan.core.access.Grant;
 import io.capstan.core.access.Privilege;
 import io.capstan.core.access.Role;
 import io.capstan.core.access.RoleChange;
+import io.capstan.core.catalog.VersionHold;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.id.ClientId;
@@ -337,6 +338,27 @@ class AccessIT {
                                                 + password)
                                 .text())
                 .contains("created", "users and grants are not saved");
+    }
+
+    @Test
+    void aUserHoldsTheVersionsOnlyOfTablesThatItMayRead() {
+        try (CapstanClient client =
+                cluster.client(cluster.user("holder", Grant.on(READ, "orders")))) {
+            Table system = client.systemTable();
+            system.put(VersionHold.key(1), holdOf(shardOf("orders").table()));
+            assertDenied(() -> system.put(VersionHold.key(1), holdOf(shardOf("events").table())));
+            assertDenied(() -> system.put(VersionHold.key(2), holdOf()));
+            cluster.root.systemTable().put(VersionHold.key(3), holdOf());
+            eventually(() ->
+                    assertThat(system.get(VersionHold.key(3), ReadOptions.at(Consistency.EVENTUAL)))
+                            .isPresent());
+            assertDenied(() -> system.delete(VersionHold.key(3)));
+            system.delete(VersionHold.key(1));
+        }
+    }
+
+    private static Bytes holdOf(TableId... tables) {
+        return new VersionHold(HybridTime.ZERO, HybridTime.ZERO, List.of(tables)).encode();
     }
 
     @Test

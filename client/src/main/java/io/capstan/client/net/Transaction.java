@@ -5,6 +5,7 @@ import static io.capstan.client.net.CapstanClient.await;
 import io.capstan.client.transaction.LockedRows;
 import io.capstan.client.transaction.Savepoint;
 import io.capstan.client.transaction.ScanPage;
+import io.capstan.client.transaction.SnapshotInUse;
 import io.capstan.client.transaction.TransactionCore;
 import io.capstan.core.Bytes;
 import io.capstan.core.request.Mutation;
@@ -190,6 +191,10 @@ public final class Transaction implements AutoCloseable {
     @Override
     public void close() {
         rollback();
+    }
+
+    SnapshotInUse snapshotInUse() {
+        return core.snapshotInUse();
     }
 
     /// The next run after a conflict or a deadlock; empty if the transaction must not run again.

@@ -83,6 +83,12 @@ public final class Transactions {
                         TransactionCore.begin(port, id, options, TransactionLimits.MAX_PART_ROWS)));
     }
 
+    /// `tables`: empty for all. No snapshot is held once it is older than `maxAge`.
+    public HeldVersions holdVersions(List<TableId> tables, Duration maxAge) {
+        return new HeldVersions(
+                new EventLoopPort(connection, requestDeadline), connection, tables, maxAge);
+    }
+
     /// Commits a [SmallBatch]. `afterAbort` takes over if its one attempt is aborted.
     CompletionStage<HybridTime> commitSmallBatch(
             TableEntry table,

@@ -227,6 +227,11 @@ public final class TransactionCore {
         if (!table.knows(key)) table.versions.remove(key);
     }
 
+    /// For any thread.
+    public SnapshotInUse snapshotInUse() {
+        return reads.inUse;
+    }
+
     public long heapBytes() {
         return buffer.heapBytes();
     }
@@ -274,6 +279,7 @@ public final class TransactionCore {
     private void end(TransactionFailure why) {
         if (ended != null) return;
         ended = why;
+        reads.inUse.end();
         released = locks.release(List.of());
     }
 

@@ -51,6 +51,11 @@ final class TransactionReads {
     private HybridTime latestRead = HybridTime.ZERO;
     private boolean snapshotUsedCommitWait;
 
+    /// Under READ COMMITTED, a transaction that only locks never reads as of its snapshot.
+    private boolean readsAtSnapshot;
+
+    final SnapshotInUse inUse = new SnapshotInUse();
+
     /// Whether the program marks its statements. A lock then leaves their snapshot where it is.
     boolean hasStatements;
 
@@ -93,6 +98,11 @@ final class TransactionReads {
 
     void beginStatement() {
         if (isReadCommitted() && options.staleness().isZero()) snapshot = HybridTime.ZERO;
+        publishSnapshot();
+    }
+
+    private void publishSnapshot() {
+        if (readsAtSnapshot) inUse.set(snapshot);
     }
 
     /// The committed rows of these keys, in as many requests as they need.
@@ -176,6 +186,8 @@ final class TransactionReads {
             RowsToRead target,
             Optional<Locking> locking,
             Consumer<RowsRead> remember) {
+        readsAtSnapshot |= locking.isEmpty() || !isReadCommitted();
+        publishSnapshot();
         TableId id = table.table.id();
         boolean waits = usesCommitWait();
         boolean keepsSnapshot = hasSnapshot() && (snapshotUsedCommitWait || !waits);
@@ -203,6 +215,7 @@ final class TransactionReads {
         return answer.map(this::done)
                 .then(done -> {
                     RowsRead read = (RowsRead) done.result();
+                    if (readsAtSnapshot && !hasSnapshot()) inUse.set(done.stamp());
                     // Each shard answers a lock at a time of its own.
                     boolean hasOtherTimes =
                             buffer.hasReads()

@@ -17,6 +17,7 @@ import io.capstan.core.id.TableId;
 /// | `node/` id in eight bytes | [NodeEntry] |
 /// | `gone/` id in eight bytes | the [NodeEntry] of a node that was removed; never deleted |
 /// | `job/` id in eight bytes | a [JobEntry] |
+/// | `hold/` id in eight bytes | a [VersionHold] |
 /// | `next/table`, `next/shard`, `next/job` | the next free id, eight bytes |
 /// | `cluster/version` | the format version that all nodes may use, eight bytes |
 /// | `cluster/wanted-version` | the version to which the cluster is being raised, eight bytes |

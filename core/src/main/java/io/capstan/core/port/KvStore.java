@@ -60,6 +60,10 @@ public interface KvStore {
         return true;
     }
 
+    /// Most keys in [from, until) have been deleted, and no further write may ever reach them. The
+    /// store frees their space in the background.
+    default void compact(Bytes from, Bytes until) {}
+
     /// The approximate number of bytes that are written but not yet durable.
     long unflushedBytes();
 }

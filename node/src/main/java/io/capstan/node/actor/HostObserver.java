@@ -48,6 +48,9 @@ public interface HostObserver {
     /// `witness` has proved that this node's data folder is an old copy.
     default void folderIsOutdated(NodeId witness) {}
 
+    /// The node begins to refuse writes because its disk is full, or accepts them again.
+    default void diskFullChanged(boolean isFull) {}
+
     /// A replica has switched to an installed snapshot that covers the log up to `index`.
     default void snapshotInstalled(ActorAddress replica, long index) {}
 

@@ -10,6 +10,7 @@ import io.capstan.core.catalog.NodeEntryCodec;
 import io.capstan.core.catalog.PolicyChangeCodec;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.catalog.TableEntryCodec;
+import io.capstan.core.catalog.VersionHold;
 import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.consistency.QuorumPolicy;
 import io.capstan.core.consistency.TablePolicy;
@@ -147,6 +148,13 @@ public final class Catalog {
         return table(id)
                 .map(table ->
                         policyChange(id).map(PolicyChange::replicaPolicy).orElse(table.policy()));
+    }
+
+    /// Also those that have ended.
+    public List<VersionHold> versionHolds() {
+        return rows.subMap(VersionHold.PREFIX, VersionHold.PREFIX.prefixEnd()).values().stream()
+                .flatMap(value -> VersionHold.decode(value).stream())
+                .toList();
     }
 
     ConfirmedSteps confirmedBy(NodeId node) {

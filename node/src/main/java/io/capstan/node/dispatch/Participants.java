@@ -64,6 +64,28 @@ public final class Participants {
         slot.attach(new Participant(context), context);
     }
 
+    /// The replica has been opened, or has installed a snapshot: finds out which versions it has.
+    void stateReplaced(ReplicaSlot<?> slot) {
+        if (!slot.store.mergesConcurrentWrites())
+            slot.versionsKeptSince(
+                    slot.store.rows().gcHorizon().orElseGet(() -> keptByPolicy(slot)));
+    }
+
+    /// No replica collects versions before their age, or the shorter one that the table once had.
+    private HybridTime keptByPolicy(ReplicaSlot<?> slot) {
+        TableId table = slot.store.descriptor().table();
+        Optional<TablePolicy> policy = catalog.replicaPolicy(table);
+        if (policy.isEmpty()) return HybridTime.MAX;
+        CurrentTime now = requests.now();
+        long latest =
+                Math.max(Participant.latestStampMillis(now.wall()), now.hybrid().millis()) + 1;
+        HybridTime byAge =
+                HybridTime.ofMillis(Math.max(0, latest - policy.get().versionAge().toMillis()));
+        HybridTime byEarlierAge =
+                catalog.policyChange(table).map(PolicyChange::historySince).orElse(HybridTime.ZERO);
+        return HybridTime.max(byAge, byEarlierAge);
+    }
+
     public long nextTickNanos() {
         return nextTickNanos;
     }
@@ -97,23 +119,9 @@ public final class Participants {
             return slot.store;
         }
 
-        /// After a restart or a snapshot the replica does not know what was collected, but no
-        /// replica collects versions before their age, or the shorter one that the table once had.
         @Override
         public HybridTime oldestReadableTime() {
-            TableId table = slot.store.descriptor().table();
-            Optional<TablePolicy> policy = catalog.replicaPolicy(table);
-            if (policy.isEmpty()) return slot.versionsSince();
-            long latest =
-                    Math.max(Participant.latestStampMillis(now().wall()), now().hybrid().millis())
-                            + 1;
-            HybridTime byAge =
-                    HybridTime.ofMillis(Math.max(0, latest - policy.get().versionAge().toMillis()));
-            HybridTime byEarlierAge =
-                    catalog.policyChange(table)
-                            .map(PolicyChange::historySince)
-                            .orElse(HybridTime.ZERO);
-            return HybridTime.min(slot.versionsSince(), HybridTime.max(byAge, byEarlierAge));
+            return HybridTime.min(slot.versionsSince(), keptByPolicy(slot));
         }
 
         @Override

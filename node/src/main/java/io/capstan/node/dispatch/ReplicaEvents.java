@@ -143,6 +143,7 @@ public final class ReplicaEvents implements ReplicaSlot.ApplyListener, SnapshotT
     }
 
     private void stateReplaced(ReplicaSlot<?> slot) {
+        requests.participants().stateReplaced(slot);
         publishCatalog(actors.catalogPublisher.committed(slot.store.descriptor()));
         if (slot.shard().equals(ShardId.SYSTEM)) systemTable.load(slot.store);
     }

@@ -133,7 +133,7 @@ final class HostComponents {
                         store,
                         log,
                         options.replication().snapshotChunkBytes());
-        versionGc = new VersionGc(store, catalog);
+        versionGc = new VersionGc(store, catalog, this::activeVersion);
         CatalogFile file = new CatalogFile(ports.disk());
         catalog.replaceAll(BootstrapRows.of(identity.initialCluster()), 0);
         file.load(catalog);
@@ -249,7 +249,7 @@ final class HostComponents {
         outboxes =
                 new OutboxExecutor(
                         log, store, snapshots, outgoing, observer, tracer, requests, events);
-        resources = new ResourceMonitor(log, store, replicas);
+        resources = new ResourceMonitor(log, store, replicas, observer);
         handshakeEffects =
                 new HandshakeEffects(
                         nodeLog, actors, outgoing, replicas, outdated, events, observer);

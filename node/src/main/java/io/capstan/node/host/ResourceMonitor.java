@@ -4,6 +4,7 @@ import io.capstan.core.actor.ActorInput;
 import io.capstan.core.actor.ResourcePressure;
 import io.capstan.core.actor.ResourcePressure.Level;
 import io.capstan.core.actor.ResourcePressure.Resource;
+import io.capstan.node.actor.HostObserver;
 import io.capstan.node.replica.LogWriter;
 import io.capstan.node.replica.ReplicaSlot;
 import io.capstan.node.replica.Replicas;
@@ -23,11 +24,13 @@ final class ResourceMonitor {
     private final LogWriter log;
     private final StoreWriter store;
     private final Replicas replicas;
+    private final HostObserver observer;
     private final Map<Resource, Level> levels = new EnumMap<>(Resource.class);
     private long nextCheckNanos = Long.MAX_VALUE;
     private long nextFlushNanos = Long.MIN_VALUE;
 
-    ResourceMonitor(LogWriter log, StoreWriter store, Replicas replicas) {
+    ResourceMonitor(LogWriter log, StoreWriter store, Replicas replicas, HostObserver observer) {
+        this.observer = observer;
         this.log = log;
         this.store = store;
         this.replicas = replicas;
@@ -58,10 +61,16 @@ final class ResourceMonitor {
     private boolean update(Resource resource, Level level) {
         Level before = levels.getOrDefault(resource, Level.NORMAL);
         if (before != level) {
+            boolean wasFull = isFull();
             levels.put(resource, level);
+            if (isFull() != wasFull) observer.diskFullChanged(!wasFull);
             replicas.pressureChanged(new ResourcePressure(resource, level));
         }
         return level == Level.NORMAL;
+    }
+
+    private boolean isFull() {
+        return levels.values().stream().anyMatch(Level::isFull);
     }
 
     /// Whether the node can write to its log.

@@ -78,6 +78,9 @@ public final class ReplicaSlot<M extends Message> {
     /// Of times before this one, old versions may be gone.
     private HybridTime versionsSince;
 
+    /// Digests are refused for times before the state was opened or installed, too.
+    private HybridTime digestsSince;
+
     private final ArrayDeque<Step> steps = new ArrayDeque<>();
     private final List<ActorOutbox.AnswerQuery> queries = new ArrayList<>();
     private final List<PendingRowRead> rowReads = new ArrayList<>();
@@ -95,6 +98,7 @@ public final class ReplicaSlot<M extends Message> {
         this.store = store;
         activeDescriptor = store.descriptor();
         versionsSince = store.appliedStamp();
+        digestsSince = versionsSince;
     }
 
     /// Called once, before the replica gets its first input.
@@ -184,7 +188,8 @@ public final class ReplicaSlot<M extends Message> {
     }
 
     /// The failure while the state was changed or read; null if there is none.
-    @Nullable public Throwable failure() {
+    @Nullable
+    public Throwable failure() {
         return failure;
     }
 
@@ -263,17 +268,23 @@ public final class ReplicaSlot<M extends Message> {
     /// Of the versions up to this time only the newest may be left.
     void versionsRemovedUntil(HybridTime horizon) {
         versionsSince = HybridTime.max(versionsSince, horizon);
+        digestsSince = HybridTime.max(digestsSince, horizon);
+    }
+
+    /// All versions from this time on are known to be there.
+    public void versionsKeptSince(HybridTime time) {
+        versionsSince = HybridTime.min(versionsSince, time);
     }
 
     /// Answers a plain query from the current state.
     public Outcome read(Query query) {
         if (!(query instanceof Query.Digest digest)) return store.read(query);
-        if (digest.at().compareTo(versionsSince) < 0)
+        if (digest.at().compareTo(digestsSince) < 0)
             return new Outcome.Refused(
                     ErrorCode.LEVEL_UNAVAILABLE,
                     actor.address
                             + " keeps old versions only since "
-                            + versionsSince
+                            + digestsSince
                             + "; ask for a later time than "
                             + digest.at());
         if (store.hasPending())

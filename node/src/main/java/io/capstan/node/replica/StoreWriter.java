@@ -6,6 +6,7 @@ import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.port.KvBatch;
 import io.capstan.core.port.KvStore;
+import io.capstan.core.shard.KeyRange;
 import io.capstan.storage.log.NodeLog;
 import io.capstan.storage.shard.ShardStore;
 import java.util.ArrayDeque;
@@ -39,6 +40,7 @@ public final class StoreWriter {
     private final List<ShardStore> writing = new ArrayList<>();
     private final List<ShardStore> created = new ArrayList<>();
     private final ArrayDeque<PendingFlush> flushes = new ArrayDeque<>();
+    private final List<KeyRange> emptied = new ArrayList<>();
     private @Nullable KvBatch pendingBatch;
     private KvBatch nextBatch = new KvBatch();
     private Level level = Level.NORMAL;
@@ -75,6 +77,11 @@ public final class StoreWriter {
     /// The next batch, for changes that belong to no running replica.
     public KvBatch nextBatch() {
         return nextBatch;
+    }
+
+    /// Lets the store free the space of these ranges of its keys once their deletions are written.
+    void compactAfterNextBatch(List<KeyRange> ranges) {
+        emptied.addAll(ranges);
     }
 
     /// Requests a flush that covers everything written until the end of this turn, and returns its
@@ -124,6 +131,9 @@ public final class StoreWriter {
         if (pendingBatch != null && !retry(nowNanos)) return;
         if (!backlog.isEmpty() && !postponed) applyBacklog(outcomes, listener, touched);
         drain(nowNanos);
+        if (pendingBatch != null || emptied.isEmpty()) return;
+        for (KeyRange range : emptied) store.compact(range.from(), range.until());
+        emptied.clear();
     }
 
     private void applyBacklog(

@@ -1,8 +1,10 @@
 package io.capstan.node.replica;
 
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.catalog.VersionHold;
 import io.capstan.core.consistency.QuorumPolicy;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.format.ClusterVersion;
 import io.capstan.core.id.TableId;
 import io.capstan.core.policy.PolicyChange;
 import io.capstan.core.time.HybridTime;
@@ -20,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// them. Each changed shard is scanned in small steps, one retention period after the change.
 ///
 /// Shards that do not change are not scanned. The expiry of a row that a scan has met counts as a
-/// change.
+/// change, and so does a [VersionHold] that has made a scan keep versions.
 public final class VersionGc {
     /// The versions checked in one step, and the pause between two steps.
     private static final int VERSIONS_PER_STEP = 1_024;
@@ -40,6 +42,7 @@ public final class VersionGc {
 
         @Nullable ShardStore of;
         @Nullable ShardGc collector;
+        boolean wasHeldBack;
         long lastChangeNanos;
         VectorClock stableAtLastChange;
 
@@ -53,11 +56,13 @@ public final class VersionGc {
 
     private final StoreWriter store;
     private final Catalog catalog;
+    private final ClusterVersion version;
     private final Map<ReplicaSlot<?>, ShardRun> runs = new LinkedHashMap<>();
     private final Map<ReplicaSlot<?>, HybridTime> nextExpiries = new LinkedHashMap<>();
     private long nextRunNanos = Long.MAX_VALUE;
 
-    public VersionGc(StoreWriter store, Catalog catalog) {
+    public VersionGc(StoreWriter store, Catalog catalog, ClusterVersion version) {
+        this.version = version;
         this.store = store;
         this.catalog = catalog;
     }
@@ -97,9 +102,9 @@ public final class VersionGc {
     /// Without a single order of writes, tombstones are kept for twice the period: a write that
     /// began before the deletion can still arrive within one period.
     private static Duration retentionOf(TablePolicy policy) {
-        return policy.quorum().isPresent()
-                ? policy.versionAge().multipliedBy(2)
-                : policy.versionAge();
+        Duration age = policy.versionAge();
+        if (policy.quorum().isPresent()) return age.multipliedBy(2);
+        return age.compareTo(VersionHold.MIN_RETENTION) < 0 ? VersionHold.MIN_RETENTION : age;
     }
 
     /// Runs one step for every due shard; the deletions go into the turn's batch.
@@ -125,7 +130,10 @@ public final class VersionGc {
                 nextRunNanos = Math.min(nextRunNanos, nowNanos + PAUSE_NANOS);
             }
         }
-        over.forEach(this::rescheduleIfChanged);
+        over.forEach((slot, run) -> {
+            if (run.wasHeldBack) run.lastChangeNanos = nowNanos;
+            rescheduleIfChanged(slot, run);
+        });
         nextExpiries
                 .entrySet()
                 .removeIf(next ->
@@ -161,11 +169,28 @@ public final class VersionGc {
             run.of = slot.store;
         }
         HybridTime horizon = now.plusMillis(-retention(slot).toMillis());
-        if (!slot.store.mergesConcurrentWrites()) slot.versionsRemovedUntil(horizon);
+        if (!slot.store.mergesConcurrentWrites()) {
+            HybridTime held = oldestHeld(slot, now);
+            run.wasHeldBack |= horizon.isAfter(held);
+            horizon = HybridTime.min(horizon, held);
+            slot.versionsRemovedUntil(horizon);
+            slot.store.rows().recordGcHorizon(slot.versionsSince(), version, store.nextBatch());
+        }
         if (!collector.runStep(horizon, VERSIONS_PER_STEP, store.nextBatch())) return false;
+        store.compactAfterNextBatch(collector.takeEmptiedRanges());
         if (collector.nextExpiry().equals(HybridTime.MAX)) nextExpiries.remove(slot);
         else nextExpiries.put(slot, collector.nextExpiry());
         return true;
+    }
+
+    /// The earliest time that a reader holds; [HybridTime#MAX] if there is none.
+    private HybridTime oldestHeld(ReplicaSlot<?> slot, HybridTime now) {
+        TableId table = slot.store.descriptor().table();
+        HybridTime oldest = HybridTime.MAX;
+        for (VersionHold hold : catalog.versionHolds())
+            if (hold.covers(table) && !hold.hasEnded(now))
+                oldest = HybridTime.min(oldest, hold.since());
+        return oldest;
     }
 
     private Duration tableTtl(ReplicaSlot<?> slot) {

@@ -1,6 +1,7 @@
 package io.capstan.node.router;
 
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.catalog.VersionHold;
 import io.capstan.core.format.Feature;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
@@ -37,7 +38,9 @@ public final class RequestValidator {
             Optional<Outcome.Refused> unsupported = TransactionValidator.refusal(request, catalog);
             if (unsupported.isPresent()) return unsupported;
         }
-        if (request.operation() instanceof Command && writesSystemTable(request))
+        if (request.operation() instanceof Command command
+                && writesSystemTable(request)
+                && !changesHolds(request, command))
             return Optional.of(
                     new Outcome.Refused(
                             ErrorCode.SYSTEM_TABLE,
@@ -69,6 +72,12 @@ public final class RequestValidator {
     private static boolean hasExpiringPut(Command command) {
         for (Mutation write : command.writes()) if (write.expires()) return true;
         return false;
+    }
+
+    private static boolean changesHolds(Request request, Command command) {
+        return request.table().equals(TableId.SYSTEM)
+                && request.shard().isNone()
+                && VersionHold.isChangeOfHolds(command);
     }
 
     /// A request that names a shard goes to that shard, whichever table it names.

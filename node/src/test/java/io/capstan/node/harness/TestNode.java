@@ -44,6 +44,7 @@ public final class TestNode implements HostObserver {
     public final MemoryStore store = new MemoryStore();
     public final List<String> failures = new ArrayList<>();
     public final List<String> refusedFrames = new ArrayList<>();
+    public final List<Boolean> diskFullChanges = new ArrayList<>();
     public final List<String> snapshots = new ArrayList<>();
     public final List<String> events = new ArrayList<>();
 
@@ -252,6 +253,11 @@ public final class TestNode implements HostObserver {
     @Override
     public void eventPublished(ActorAddress actor, ActorEvent fact) {
         if (fact instanceof ActorEvent.TraceRecorded(var event)) events.add(actor + " " + event);
+    }
+
+    @Override
+    public void diskFullChanged(boolean isFull) {
+        diskFullChanges.add(isFull);
     }
 
     @Override

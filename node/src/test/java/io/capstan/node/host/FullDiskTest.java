@@ -66,6 +66,7 @@ class FullDiskTest {
 
         setFreeBytes(MUCH);
         assertThat(client.put(node, table, "k", "x")).isInstanceOf(Outcome.Done.class);
+        assertThat(node.diskFullChanges).containsExactly(true, false);
     }
 
     @Test

@@ -141,6 +141,12 @@ public final class BufferedStore implements KvStore {
     }
 
     @Override
+    public void compact(Bytes from, Bytes until) {
+        writeBufferBeforeRead();
+        below.compact(from, until);
+    }
+
+    @Override
     public boolean requireVersion(int version) {
         awaitBackgroundWrite();
         return below.requireVersion(version);

@@ -7,6 +7,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.Range;
 import org.rocksdb.RocksDB;
@@ -14,9 +15,9 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.SizeApproximationFlag;
 import org.rocksdb.Slice;
 
-/// Compacts key ranges that were deleted as a whole, for example those of a dropped table, so that
-/// their space becomes free. RocksDB itself compacts only where much is written, and nobody writes
-/// to these ranges any more.
+/// Compacts key ranges that were deleted wholly or mostly, for example those of a dropped table, so
+/// that their space becomes free. RocksDB itself compacts only where much is written, and nobody
+/// writes to these ranges any more.
 ///
 /// Its own thread compacts one range at a time. Ranges that are left when the store closes are left
 /// to RocksDB.
@@ -24,12 +25,16 @@ final class DeletedRangeCompactor implements AutoCloseable {
     /// Smaller ranges are left to RocksDB: there are many, and they contain little.
     static final long MIN_BYTES = 1 << 20;
 
+    /// While so many emptied ranges wait, further ones are left to RocksDB.
+    private static final int MAX_WAITING = 1_024;
+
     /// The pause before a failed compaction is retried. Most fail because the disk is full.
     private static final long RETRY_MILLIS = 5_000;
 
     private static final System.Logger LOG = System.getLogger("capstan.store");
 
     private final RocksDB db;
+    private final AtomicInteger waiting = new AtomicInteger();
     private final CompactRangeOptions options =
             new CompactRangeOptions().setExclusiveManualCompaction(false);
     private final CountDownLatch closing = new CountDownLatch(1);
@@ -47,6 +52,16 @@ final class DeletedRangeCompactor implements AutoCloseable {
         for (KvBatch.Change change : batch.changes())
             if (change instanceof KvBatch.Change.DeleteRange range && sizeOf(range) >= MIN_BYTES)
                 thread.execute(() -> compact(range));
+    }
+
+    /// Most keys of the range were deleted one by one.
+    void emptied(KvBatch.Change.DeleteRange range) {
+        if (waiting.get() >= MAX_WAITING || sizeOf(range) < MIN_BYTES) return;
+        waiting.incrementAndGet();
+        thread.execute(() -> {
+            waiting.decrementAndGet();
+            compact(range);
+        });
     }
 
     /// How much disk space the range uses.

@@ -1,5 +1,6 @@
 package io.capstan.server.port;
 
+import io.capstan.core.Bytes;
 import io.capstan.core.port.KvBatch;
 import io.capstan.core.port.KvStore;
 import java.io.IOException;
@@ -120,6 +121,11 @@ public final class RocksStore implements KvStore, AutoCloseable {
         writtenBytes.addAndGet(batch.bytes());
         iterators.invalidate();
         return WriteResult.DONE;
+    }
+
+    @Override
+    public void compact(Bytes from, Bytes until) {
+        compactor.emptied(new KvBatch.Change.DeleteRange(from, until));
     }
 
     /// The host is idle: releases the iterators that its reads share.

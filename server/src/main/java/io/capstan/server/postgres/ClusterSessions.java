@@ -57,7 +57,9 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
         client = CapstanClient.builder().buildFor(trusted, () -> SESSION_TRACE.get().get());
         Keyspaces keyspaces = new Keyspaces(client);
         cleanup = new StorageCleanup(engine, new ClusterStore(client, keyspaces, () -> {}));
-        store = new ClusterStore(client, keyspaces, cleanup::request);
+        store = new ClusterStore(client, keyspaces, cleanup::request, limits.maxSnapshotAge());
+        // The node may have stopped between a DROP and its cleanup.
+        cleanup.request();
         if (security.isPresent()) {
             var settings = new RoleSettingsCleanup(engine, store, security.get().roles()::current);
             security.get().access().onRolesDropped(settings::request);

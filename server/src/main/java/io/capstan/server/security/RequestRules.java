@@ -13,6 +13,7 @@ import io.capstan.core.access.Privilege;
 import io.capstan.core.access.RoleChange;
 import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.catalog.VersionHold;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.AdminOperation;
@@ -53,6 +54,9 @@ final class RequestRules {
 
     private static final TableId NO_TABLE = new TableId(0);
 
+    /// Every node keeps all holds in memory. Beyond so many, only administrators and SQL add one.
+    private static final int MAX_HOLDS = 1_024;
+
     private final String user;
     private final Permissions permissions;
     private final Catalog catalog;
@@ -80,6 +84,9 @@ final class RequestRules {
         switch (request.operation()) {
             case Query query when isOpenCatalogRead(target(), query) -> {}
             case Query query -> query(table(target()), query);
+            case Command command
+                    when target().equals(TableId.SYSTEM) && VersionHold.isChangeOfHolds(command) ->
+                    command.writes().forEach(this::changeHold);
             case Command command -> command(table(target()), command);
             case CommitRequest commit -> commit(commit);
             case AdminOperation operation -> administer(operation);
@@ -92,6 +99,28 @@ final class RequestRules {
                 && ((query instanceof Query.Get get && !get.keys().contains(CatalogKeys.ROLES))
                         || (query instanceof Query.Scan scan
                                 && scan.from().compareTo(CatalogKeys.ROLES) > 0));
+    }
+
+    /// Whoever may read tables may hold their versions, as a backup does.
+    private void changeHold(Mutation write) {
+        Optional<VersionHold> before = catalog.row(write.key()).flatMap(VersionHold::decode);
+        before.ifPresent(this::requireReadOf);
+        if (!(write instanceof Mutation.Put put)) return;
+        VersionHold hold = VersionHold.decode(put.value()).orElseThrow();
+        requireReadOf(hold);
+        if (before.isPresent()) return;
+        hold.tables().forEach(this::table);
+        if (catalog.versionHolds().size() >= MAX_HOLDS)
+            throw new Denied(
+                    ErrorCode.OVERLOADED,
+                    MAX_HOLDS + " readers hold old versions already; retry when one has ended");
+    }
+
+    /// A table that has been dropped since needs no grant.
+    private void requireReadOf(VersionHold hold) {
+        if (hold.tables().isEmpty()) require(Grant.on(READ, "*"));
+        for (TableId id : hold.tables())
+            catalog.table(id).ifPresent(table -> require(Grant.on(READ, table.name())));
     }
 
     private void query(TableEntry table, Query query) {

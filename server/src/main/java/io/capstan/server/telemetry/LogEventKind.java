@@ -28,6 +28,9 @@ enum LogEventKind {
             Level.WARNING,
             "a replica on this node lacked rows whose writes it"
                     + " had stored; they were restored"),
+    DISK_FULL(
+            "disk.full", Level.WARNING, "the node's disk is full, and it begins to refuse writes"),
+    DISK_FREED("disk.freed", Level.INFO, "the node's disk has room, and it accepts writes again"),
     FRAME_REFUSED("frame.refused", Level.WARNING, "an invalid frame was refused"),
     CONNECTION_REFUSED(
             "connection.refused", Level.WARNING, "an accepted connection was refused or closed"),

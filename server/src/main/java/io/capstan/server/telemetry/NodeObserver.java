@@ -8,6 +8,7 @@ import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.port.Clock;
+import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.OperationKind;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Request;
@@ -38,6 +39,7 @@ final class NodeObserver implements HostObserver {
     private final BiConsumer<NodeId, String> onRefusedFrame;
     private final DisplayNames names;
     private final Map<ShardId, NodeId> leaders = new TreeMap<>();
+    private long fullSinceNanos;
 
     /// `known` receives each node entry of the catalog. `onRefusedFrame` receives the sender of
     /// each refused frame, with the reason.
@@ -69,6 +71,24 @@ final class NodeObserver implements HostObserver {
                                 + " again from the other nodes, which needs a majority of each"
                                 + " shard; if most nodes were restored from old copies, start one"
                                 + " of them once with --trust-data"));
+    }
+
+    @Override
+    public void diskFullChanged(boolean isFull) {
+        if (isFull) {
+            fullSinceNanos = clock.monotonicNanos();
+            log.log(
+                    LogEvent.of(
+                            LogEventKind.DISK_FULL,
+                            "the disk is full: writes are refused with "
+                                    + ErrorCode.DISK_FULL
+                                    + "; free space, delete rows or drop tables"));
+            return;
+        }
+        long millis = (clock.monotonicNanos() - fullSinceNanos) / 1_000_000;
+        log.log(
+                LogEvent.of(LogEventKind.DISK_FREED, "the disk has room again: writes are accepted")
+                        .with("refused_for_ms", millis));
     }
 
     @Override

@@ -117,6 +117,10 @@ final class MemoryAccounting {
         rows.chargeTo(memory.statement());
     }
 
+    boolean isComputing() {
+        return result != null && result.isComputing();
+    }
+
     /// No earlier statement computes rows any more.
     void beginAttempt() {
         result = null;
@@ -131,7 +135,7 @@ final class MemoryAccounting {
 
     /// Call it whenever a statement stops, for now or for good.
     void recount() {
-        if (result == null || !result.isComputing()) {
+        if (!isComputing()) {
             result = null;
             memory.endStatement();
         }

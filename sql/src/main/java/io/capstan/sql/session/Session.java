@@ -9,6 +9,7 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sql.session.setting.ParsedSettings;
 import io.capstan.sql.syntax.Command;
 import io.capstan.sql.syntax.Statement;
+import io.capstan.sql.table.transaction.SqlTransaction;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TypeContext;
 import java.util.ArrayList;
@@ -90,6 +91,9 @@ final class Session implements SqlSession {
         context.forgetClusterActivity();
         context.activity().end(state.status(), state.isInBlock() ? state.startMicros() : 0);
         context.accounting().endText();
+        // Under READ COMMITTED, only an open cursor still needs the old versions of its snapshot.
+        SqlTransaction open = state.started();
+        if (open != null && !context.accounting().isComputing()) open.advanceSnapshot();
     }
 
     @Override

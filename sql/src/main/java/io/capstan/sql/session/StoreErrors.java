@@ -40,6 +40,10 @@ final class StoreErrors {
         if (store.kind() == KvException.Kind.UNKNOWN_COMMIT)
             return error.withHint(
                     "Check whether the transaction took effect before you run it again.");
+        if (store.kind() == KvException.Kind.SNAPSHOT_TOO_OLD)
+            return error.withHint(
+                    "A snapshot keeps them for the node's sql.max_snapshot_age, while the system group"
+                            + " has a majority. Run the transaction again, split it, or raise the table's version_age.");
         return store.isConflict() ? error.withHint("Run the transaction again.") : error;
     }
 
@@ -52,6 +56,7 @@ final class StoreErrors {
             case TOO_LARGE -> SqlState.PROGRAM_LIMIT_EXCEEDED;
             case CANCELLED -> SqlState.QUERY_CANCELED;
             case UNAVAILABLE -> SqlState.CANNOT_CONNECT_NOW;
+            case SNAPSHOT_TOO_OLD -> SqlState.SNAPSHOT_TOO_OLD;
             case UNSUPPORTED -> SqlState.FEATURE_NOT_SUPPORTED;
         };
     }

@@ -14,6 +14,7 @@ public final class KvException extends RuntimeException {
         CANCELLED,
         UNAVAILABLE,
         EXPECTATION_FAILED,
+        SNAPSHOT_TOO_OLD,
         UNSUPPORTED
     }
 

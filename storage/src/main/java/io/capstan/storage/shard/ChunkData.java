@@ -6,12 +6,23 @@ import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /// The content of a snapshot chunk: all rows of a state generation with keys in [from, until),
 /// without shard and generation. An empty `until` marks the end of the snapshot. The encoded form
 /// starts with a checksum.
+///
+/// Every chunk also has its state's [#GC_HORIZON], if there is one. The chunks of one installation
+/// can come from replicas that have removed different versions.
 record ChunkData(Bytes from, Bytes until, List<Bytes> keys, List<Bytes> values) {
+    static final Bytes GC_HORIZON = Bytes.wrap(new byte[] {StoreKeys.GC_HORIZON});
+
+    Optional<Bytes> gcHorizon() {
+        int index = keys.indexOf(GC_HORIZON);
+        return index < 0 ? Optional.empty() : Optional.of(values.get(index));
+    }
+
     Bytes encode() {
         WireWriter out = new WireWriter(1024).i32(0).bytes(from).bytes(until);
         for (int i = 0; i < keys.size(); i++) out.bytes(keys.get(i)).bytes(values.get(i));
@@ -30,8 +41,9 @@ record ChunkData(Bytes from, Bytes until, List<Bytes> keys, List<Bytes> values) 
         List<Bytes> values = new ArrayList<>();
         while (in.remaining() > 0) {
             Bytes key = in.bytes();
-            boolean inside = key.compareTo(from) >= 0;
-            if (key.isEmpty() || !inside || (!until.isEmpty() && key.compareTo(until) >= 0))
+            boolean inside =
+                    key.compareTo(from) >= 0 && (until.isEmpty() || key.compareTo(until) < 0);
+            if (key.isEmpty() || !(inside || key.equals(GC_HORIZON)))
                 throw new MalformedDataException("a snapshot chunk holds a row outside its bounds");
             keys.add(key);
             values.add(in.bytes());

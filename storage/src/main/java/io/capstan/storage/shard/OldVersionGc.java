@@ -3,7 +3,9 @@ package io.capstan.storage.shard;
 import io.capstan.core.Bytes;
 import io.capstan.core.port.KvBatch;
 import io.capstan.core.port.KvStore;
+import io.capstan.core.shard.KeyRange;
 import io.capstan.core.time.HybridTime;
+import java.util.List;
 
 /// Removes versions that no read at or after a horizon can see: for each row, everything older than
 /// the newest version at or before the horizon, and that version too if it is a deletion. The
@@ -19,6 +21,7 @@ final class OldVersionGc implements ShardGc {
     private final KvStore store;
     private final Bytes section;
     private final HybridTime logTime;
+    private final EmptiedRanges emptied = new EmptiedRanges();
     private HybridTime nextExpiry = HybridTime.MAX;
     private Bytes from;
     private Bytes row = Bytes.EMPTY;
@@ -41,11 +44,17 @@ final class OldVersionGc implements ShardGc {
     }
 
     @Override
+    public List<KeyRange> takeEmptiedRanges() {
+        return emptied.take();
+    }
+
+    @Override
     public boolean runStep(HybridTime horizon, int limit, KvBatch batch) {
         try (KvStore.Cursor cursor = store.latest().scan(from, section.prefixEnd())) {
             for (int looked = 0; looked < limit; looked++) {
                 if (!cursor.next()) {
                     finishRow(batch);
+                    emptied.endRange();
                     from = section;
                     row = Bytes.EMPTY;
                     return true;
@@ -61,14 +70,18 @@ final class OldVersionGc implements ShardGc {
         Bytes key = cursor.key();
         if (row.isEmpty() || !StoreKeys.sameRow(key, row)) finishRow(batch);
         row = key;
-        if (StoreKeys.stamp(key).isAfter(horizon)) {
-            noteExpiry(cursor.value());
-            return;
+        Bytes value = cursor.value();
+        boolean isOld = !StoreKeys.stamp(key).isAfter(horizon);
+        long bytes = (long) key.length() + value.length();
+        if (isOld && (newerVersionKept || isGone(value, horizon))) {
+            if (newerVersionKept) batch.delete(key);
+            else deletion = key;
+            emptied.removed(key, bytes);
+        } else {
+            noteExpiry(value);
+            emptied.kept(bytes);
         }
-        if (newerVersionKept) batch.delete(key);
-        else if (isGone(cursor.value(), horizon)) deletion = key;
-        else noteExpiry(cursor.value());
-        newerVersionKept = true;
+        newerVersionKept |= isOld;
     }
 
     private boolean isGone(Bytes stored, HybridTime horizon) {

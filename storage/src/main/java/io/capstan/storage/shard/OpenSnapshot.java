@@ -94,6 +94,7 @@ final class OpenSnapshot implements AutoCloseable {
         try (KvStore.Cursor cursor = view.scan(prefix.concat(start), prefix.prefixEnd())) {
             while (cursor.next()) {
                 Bytes key = cursor.key().slice(prefix.length(), cursor.key().length());
+                if (key.equals(ChunkData.GC_HORIZON)) continue;
                 if (bytes >= chunkBytes) {
                     until = key;
                     break;
@@ -103,6 +104,11 @@ final class OpenSnapshot implements AutoCloseable {
                 bytes += key.length() + cursor.value().length();
             }
         }
+        view.get(prefix.concat(ChunkData.GC_HORIZON))
+                .ifPresent(horizon -> {
+                    keys.add(ChunkData.GC_HORIZON);
+                    values.add(horizon);
+                });
         return new ChunkData(start, until, keys, values);
     }
 

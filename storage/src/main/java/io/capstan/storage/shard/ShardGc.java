@@ -1,7 +1,9 @@
 package io.capstan.storage.shard;
 
 import io.capstan.core.port.KvBatch;
+import io.capstan.core.shard.KeyRange;
 import io.capstan.core.time.HybridTime;
+import java.util.List;
 
 /// Garbage collection of one shard, in bounded steps. It removes whatever no reader can see any
 /// more. A restart loses its progress, which only costs another pass.
@@ -13,4 +15,7 @@ public interface ShardGc {
     /// The earliest expiry of its own among the rows that were examined and need another pass;
     /// [HybridTime#MAX] if there is none.
     HybridTime nextExpiry();
+
+    /// After a complete pass: the ranges of store keys where it has removed a large part.
+    List<KeyRange> takeEmptiedRanges();
 }

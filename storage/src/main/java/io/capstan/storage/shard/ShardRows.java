@@ -2,6 +2,8 @@ package io.capstan.storage.shard;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
+import io.capstan.core.format.ClusterVersion;
+import io.capstan.core.format.Feature;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.log.FetchRequest;
 import io.capstan.core.log.FetchResult;
@@ -17,6 +19,7 @@ import io.capstan.core.time.HybridTime;
 import io.capstan.core.time.VectorClock;
 import io.capstan.core.version.ConflictRule;
 import java.time.Duration;
+import java.util.Optional;
 
 /// The rows of one state of a shard. Their form depends on the protocol. In tables with a log every
 /// row has one version for each change ([UnflushedVersions]). In leaderless tables a row is the
@@ -134,6 +137,20 @@ public final class ShardRows {
         return mergesConcurrentWrites
                 ? new TombstoneGc(store, merged, section(StoreKeys.MERGED), everywhere, tableTtl)
                 : new OldVersionGc(store, section(StoreKeys.VERSIONS), writtenStamp);
+    }
+
+    /// A time from which on the state has all versions; empty if none was recorded.
+    public Optional<HybridTime> gcHorizon() {
+        return store.latest()
+                .get(section(StoreKeys.GC_HORIZON))
+                .map(stored -> new HybridTime(stored.longAt(0)));
+    }
+
+    /// Call it for every batch that removes versions. A record that came with a snapshot must stay
+    /// true even if this node has not learned of the raised version yet.
+    public void recordGcHorizon(HybridTime horizon, ClusterVersion version, KvBatch batch) {
+        if (version.allows(Feature.GC_HORIZON) || gcHorizon().isPresent())
+            batch.put(section(StoreKeys.GC_HORIZON), Bytes.ofLong(horizon.value()));
     }
 
     void addTo(KvBatch batch) {

@@ -76,7 +76,10 @@ public final class SnapshotInstaller {
         }
         if (!data.from().equals(half.map(InstallProgress::resumeAt).orElse(Bytes.EMPTY)))
             return startOver(batch, "the chunk does not start where the last one ended");
-        return put(chunk, data, half.isPresent() ? half.get().generation() : begin(batch), batch);
+        if (half.isEmpty()) return put(chunk, data, begin(batch), batch);
+        InstallResult result = put(chunk, data, half.get().generation(), batch);
+        mergeGcHorizons(half.get().generation(), data, batch);
+        return result;
     }
 
     private static boolean isSame(InstallProgress half, SnapshotChunk chunk) {
@@ -151,6 +154,16 @@ public final class SnapshotInstaller {
         batch.delete(InstallProgress.key(shard));
         progress = null;
         return new InstallResult.SnapshotComplete(chunk.index(), chunk.term());
+    }
+
+    /// The state has only the versions that all its senders had.
+    private void mergeGcHorizons(long generation, ChunkData data, KvBatch batch) {
+        Bytes key = StoreKeys.section(shard, generation, StoreKeys.GC_HORIZON);
+        Optional<Bytes> earlier = store.latest().get(key);
+        Optional<Bytes> sent = data.gcHorizon();
+        if (earlier.isPresent() != sent.isPresent()) batch.delete(key);
+        else if (earlier.isPresent() && earlier.get().longAt(0) > sent.orElseThrow().longAt(0))
+            batch.put(key, earlier.get());
     }
 
     private long creationEpoch() {

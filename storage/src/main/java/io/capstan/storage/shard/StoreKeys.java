@@ -19,6 +19,7 @@ import java.nio.ByteBuffer;
 /// | `d` | n | | descriptor |
 /// | `r` | n | client | dedup record |
 /// | `v` | n | routing key, escaped; inverted time | a version of a row |
+/// | `k` | n | | a time from which on no version has been removed |
 /// | `w` | n | routing key | a row with all its versions, in leaderless tables |
 /// | `m` | n | writer's replica, epoch, number | the keys that a mutation wrote |
 /// | `h` | n | | the mutations held |
@@ -45,6 +46,7 @@ final class StoreKeys {
     static final byte OUTCOMES = 't';
     static final byte GROUPED_COMMITS = 'g';
     static final byte UNFINISHED = 'u';
+    static final byte GC_HORIZON = 'k';
 
     /// The generation number for data that outlives the generations.
     static final long NO_GENERATION = 0;

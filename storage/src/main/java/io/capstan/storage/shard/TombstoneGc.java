@@ -3,11 +3,13 @@ package io.capstan.storage.shard;
 import io.capstan.core.Bytes;
 import io.capstan.core.port.KvBatch;
 import io.capstan.core.port.KvStore;
+import io.capstan.core.shard.KeyRange;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.time.VectorClock;
 import io.capstan.core.version.RowVersion;
 import io.capstan.core.version.VersionedRow;
 import java.time.Duration;
+import java.util.List;
 
 /// Removes deleted and expired rows of leaderless tables. A row may go only once every replica
 /// holds its deletion and no older write can arrive any more; otherwise it could reappear.
@@ -26,6 +28,7 @@ final class TombstoneGc implements ShardGc {
     private final Bytes section;
     private final VectorClock heldByAll;
     private final Duration tableTtl;
+    private final EmptiedRanges emptied = new EmptiedRanges();
     private HybridTime nextExpiry = HybridTime.MAX;
     private Bytes from;
 
@@ -54,10 +57,16 @@ final class TombstoneGc implements ShardGc {
     }
 
     @Override
+    public List<KeyRange> takeEmptiedRanges() {
+        return emptied.take();
+    }
+
+    @Override
     public boolean runStep(HybridTime horizon, int limit, KvBatch batch) {
         try (KvStore.Cursor cursor = store.latest().scan(from, section.prefixEnd())) {
             for (int looked = 0; looked < limit; looked++) {
                 if (!cursor.next()) {
+                    emptied.endRange();
                     from = section;
                     return true;
                 }
@@ -67,6 +76,9 @@ final class TombstoneGc implements ShardGc {
                 VersionedRow row = MergedRows.decoded(cursor.value());
                 if (isRemovable(row, horizon)) batch.delete(cursor.key());
                 else noteExpiry(row);
+                // Rows count equally: the size of the value that a deletion replaced is unknown.
+                if (LiveRowScan.isLive(row, horizon)) emptied.kept(1);
+                else emptied.removed(cursor.key(), 1);
             }
         }
         return false;

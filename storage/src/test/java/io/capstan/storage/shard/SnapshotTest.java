@@ -18,6 +18,7 @@ import io.capstan.core.time.HybridTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /// Tests the transfer of a shard's state in chunks, also across crashes.
@@ -243,5 +244,33 @@ final class SnapshotTest {
         assertThat(source.openCount()).isEqualTo(2);
         assertThat(source.chunk(SHARD, begun.index(), 1, 0)).isInstanceOf(FetchResult.Chunk.class);
         assertThat(source.chunk(SHARD, 100, 1, 0)).isInstanceOf(FetchResult.Missing.class);
+    }
+
+    @Test
+    void aStateFromSeveralSendersHasOnlyTheVersionsThatAllOfThemHad() {
+        assertThat(installFromSendersAt(5, 9, 7)).contains(new HybridTime(9));
+    }
+
+    @Test
+    void aSenderThatRecordsNoHorizonLeavesItUnknown() {
+        assertThat(installFromSendersAt(5, 0, 5)).isEmpty();
+    }
+
+    /// The last horizon sends all remaining chunks; 0 stands for none.
+    private Optional<HybridTime> installFromSendersAt(long... horizons) {
+        fill(100);
+        SnapshotInstaller sink = sink();
+        for (int number = 0; ; number++) {
+            long horizon = horizons[Math.min(number, horizons.length - 1)];
+            Bytes key = StoreKeys.section(SHARD, 1, StoreKeys.GC_HORIZON);
+            KvBatch record = new KvBatch();
+            if (horizon == 0) record.delete(key);
+            else record.put(key, Bytes.ofLong(horizon));
+            from.write(record);
+            source.closeAllOf(SHARD);
+            SnapshotChunk chunk = all().get(number);
+            install(sink, chunk, 0);
+            if (chunk.last()) return follower().rows().gcHorizon();
+        }
     }
 }

@@ -1,0 +1,53 @@
+package io.capstan.client.net;
+
+import io.capstan.client.transaction.SnapshotInUse;
+import io.capstan.client.transaction.VersionHolder;
+import io.capstan.core.id.TableId;
+import io.capstan.core.time.HybridTime;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/// Lets long readers keep the versions of their snapshots beyond their tables' `version_age`. SQL
+/// and backups use it; many threads may call it at once.
+///
+/// It does its best and never fails. If the system group has no majority, or the user may not read
+/// the tables, nothing is held, and a read of versions that are gone fails with `CAP-1202`.
+public final class HeldVersions implements AutoCloseable {
+    private final EventLoopPort port;
+    private final ClientRuntime runtime;
+    private final VersionHolder holder;
+
+    HeldVersions(
+            EventLoopPort port, ClientEventLoop connection, List<TableId> tables, Duration maxAge) {
+        this.port = port;
+        runtime = connection.runtime();
+        // Asking for the cluster's time waits for the loop, which may be waiting for the port.
+        long offsetMillis = connection.clusterTime().millis() - runtime.wallMillis();
+        Supplier<HybridTime> clusterTime =
+                () -> HybridTime.ofMillis(runtime.wallMillis() + offsetMillis);
+        holder = new VersionHolder(port, runtime::randomLong, clusterTime, tables, maxAge);
+    }
+
+    /// Holds each snapshot of the transaction for as long as it uses it.
+    public void follow(Transaction transaction) {
+        SnapshotInUse snapshot = transaction.snapshotInUse();
+        port.run(() -> holder.follow(snapshot));
+    }
+
+    /// Holds this time until [#close].
+    public void add(HybridTime time) {
+        SnapshotInUse snapshot = new SnapshotInUse();
+        snapshot.set(time);
+        port.run(() -> holder.follow(snapshot));
+    }
+
+    /// Waits for the nodes to release the versions, but only for a few seconds.
+    @Override
+    public void close() {
+        CompletableFuture<Boolean> released = runtime.newFuture();
+        port.run(() -> holder.release(() -> released.complete(true)));
+        var unused = CapstanClient.await(released);
+    }
+}
