@@ -61,7 +61,11 @@ final class TablePolicyRefresher {
     synchronized SharedEntry open(TableEntry table, HybridTime written) {
         if (!isRefreshing) refreshLater();
         isRefreshing = true;
-        SharedEntry shared = find(table.id()).orElseGet(() -> new SharedEntry(table));
+        // A renamed table keeps its id.
+        SharedEntry shared =
+                find(table.id())
+                        .filter(known -> known.get().name().equals(table.name()))
+                        .orElseGet(() -> new SharedEntry(table));
         tables.put(table.id(), new WeakReference<>(shared));
         shared.update(table.policy(), written);
         return shared;
