@@ -34,14 +34,23 @@ public record SqlPlan(Optional<Isolation> isolation) implements ExternalWorkload
                                 : Optional.of(TransactionPlan.parseIsolation(level))));
     }
 
-    /// The two databases.
+    /// The two databases. In some runs, transactions outlast the old versions of the first.
     @Override
     public List<TableSpec> tables(SimulationConfig drawn) {
         int replicas = drawn.tables().getFirst().policy().replicas();
+        String versionAge =
+                new Randomness(drawn.seed()).stream("sql tables").chance(0.3)
+                        ? ",version_age=2s"
+                        : "";
         return Stream.of(SqlLoad.DATABASE, Restores.DATABASE)
                 .map(name ->
                         new TableSpec(KeyspaceNames.ofDatabase(name), 1, replicas)
-                                .withOptions(PlanOverrides.parseOptions("partitioning=range")))
+                                .withOptions(
+                                        PlanOverrides.parseOptions(
+                                                "partitioning=range"
+                                                        + (name.equals(SqlLoad.DATABASE)
+                                                                ? versionAge
+                                                                : ""))))
                 .toList();
     }
 
