@@ -115,6 +115,11 @@ public final class ClusterStore implements KvDatabase {
     }
 
     @Override
+    public int systemVoters() {
+        return keyspaces.call(() -> client.catalog(ReadOptions.DEFAULT).systemVoters());
+    }
+
+    @Override
     public TablePolicy policy(String keyspace) {
         return keyspaces.call(() -> client.table(keyspace).policy());
     }

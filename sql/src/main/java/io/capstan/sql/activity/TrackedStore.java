@@ -32,6 +32,11 @@ public record TrackedStore(KvDatabase store, SessionActivity session) implements
     }
 
     @Override
+    public int systemVoters() {
+        return store.systemVoters();
+    }
+
+    @Override
     public TablePolicy policy(String keyspace) {
         return store.policy(keyspace);
     }

@@ -119,7 +119,7 @@ record PolicyAlteration(SchemaEdit edit) {
 
     private void showCard(String title, TablePolicy policy) {
         if (Guarantees.of(policy) instanceof ParseResult.Value<Guarantees>(Guarantees guarantees))
-            edit.notice(Notice.of(GuaranteeCard.format(title, guarantees)));
+            edit.notice(Notice.of(GuaranteeCard.format(title, guarantees, store().systemVoters())));
     }
 
     private KvDatabase store() {

@@ -26,6 +26,9 @@ public interface KvDatabase {
     /// The keyspace's present policy.
     TablePolicy policy(String keyspace);
 
+    /// The voters of the cluster's system group, for guarantee cards.
+    int systemVoters();
+
     /// Changes options of the keyspace's policy, and waits until the new policy holds. Not
     /// transactional: the change continues if the wait ends.
     void alterKeyspace(String name, Map<String, String> options, WaitLimit limit);

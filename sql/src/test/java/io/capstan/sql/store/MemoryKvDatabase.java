@@ -85,6 +85,11 @@ public final class MemoryKvDatabase implements KvDatabase {
     }
 
     @Override
+    public int systemVoters() {
+        return 3;
+    }
+
+    @Override
     public synchronized TablePolicy policy(String keyspace) {
         return Objects.requireNonNull(policies.get(keyspace));
     }
