@@ -233,6 +233,7 @@ public final class ServerOptions {
                 client -> {
                     ClusterCatalog catalog = client.catalog(readOptions);
                     int code = action.applyAsInt(client, catalog);
+                    terminal.out().flush();
                     if (catalog.isFallback())
                         terminal.err()
                                 .println(

@@ -36,9 +36,7 @@ final class StopSafety {
                 shard.problems().entrySet().stream()
                         .map(each -> health.nameOf(each.getKey()) + ": " + each.getValue())
                         .collect(Collectors.joining(", "));
-        return "shard "
-                + shard.shard().shard()
-                + (shard.isSystemGroup() ? ", the system group," : "")
+        return (shard.isSystemGroup() ? "the system group" : "shard " + shard.shard().shard())
                 + " would lose its majority: "
                 + (missing.isEmpty() ? "it has too few replicas" : missing);
     }
