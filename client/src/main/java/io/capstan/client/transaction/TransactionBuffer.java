@@ -21,8 +21,9 @@ import org.jspecify.annotations.Nullable;
 final class TransactionBuffer {
     private record UndoRecord(TableBuffer table, Bytes routingKey, @Nullable Mutation before) {}
 
-    /// An entry of a map, and the objects around its key and value.
-    private static final int ENTRY_BYTES = 128;
+    /// An entry of a map with the objects around its key and value, and its share of what a leader
+    /// on the same node keeps for the lock.
+    private static final int ENTRY_BYTES = 192;
 
     private final Map<TableId, TableBuffer> tables = new LinkedHashMap<>();
     private final List<UndoRecord> undoLog = new ArrayList<>();

@@ -97,7 +97,11 @@ public final class Expressions {
             values[i] = expression.evaluate(execution);
             if (expression instanceof SlotValue) continue;
             // A single value has a size limit of its own, so only the node can refuse an operator.
-            if (values.length > 2 || values[i] instanceof String || values[i] instanceof Bytes) {
+            if (values.length > 2
+                    || values[i] instanceof String
+                    || values[i] instanceof Bytes
+                    || expression instanceof Call
+                    || expression instanceof Conversion) {
                 long bytes = Values.sizeBytes(values[i]);
                 computedBytes += bytes;
                 execution.adjustOperands(bytes);

@@ -1,6 +1,7 @@
 package io.capstan.sql.function;
 
 import io.capstan.core.Bytes;
+import io.capstan.sql.memory.ValueEstimates;
 import io.capstan.sql.type.Cast;
 import io.capstan.sql.type.CastContext;
 import io.capstan.sql.type.Casts;
@@ -59,6 +60,7 @@ public record ResolvedCall(
         for (Object argument : arguments) {
             if (Values.isLarge(argument)) context.checkInterrupt();
         }
+        reserveForTexts(context, arguments, resultType.isArray());
         Object result =
                 ((FunctionBody.Scalar) definition.body())
                         .apply(new Arguments(this, context, arguments));
@@ -72,9 +74,20 @@ public record ResolvedCall(
     @SuppressWarnings("unchecked") // An iterator only hands values out.
     public Iterator<@Nullable Object> rows(FunctionContext context, @Nullable Object... arguments) {
         if (skips(arguments)) return Collections.<@Nullable Object>emptyIterator();
+        reserveForTexts(context, arguments, true);
         return (Iterator<@Nullable Object>)
                 ((FunctionBody.SetReturning) definition.body())
                         .rows(new Arguments(this, context, arguments));
+    }
+
+    private void reserveForTexts(
+            FunctionContext context, @Nullable Object[] arguments, boolean splits) {
+        for (int i = 0; i < arguments.length; i++) {
+            if (!(arguments[i] instanceof String text) || !Values.isLarge(text)) continue;
+            if (i < argumentTypes.size() && argumentTypes.get(i).is(SqlType.JSON))
+                context.reserveValue(ValueEstimates.ofParsed(text));
+            else if (splits) context.reserveValue(ValueEstimates.ofSplit(text));
+        }
     }
 
     public Accumulator newAccumulator(FunctionContext context) {

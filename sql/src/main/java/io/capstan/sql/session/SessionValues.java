@@ -75,6 +75,11 @@ final class SessionValues implements FunctionContext, SystemSession {
     }
 
     @Override
+    public void reserveValue(long bytes) {
+        context.memory().chargePeak(bytes);
+    }
+
+    @Override
     public void checkInterrupt() {
         context.deadline().check();
     }

@@ -3,6 +3,7 @@ package io.capstan.sql.type;
 import io.capstan.core.Bytes;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.memory.ValueEstimates;
 import io.capstan.sql.type.json.Json;
 import io.capstan.sql.type.json.JsonParser;
 import io.capstan.sql.type.json.JsonText;
@@ -69,6 +70,8 @@ public final class TextFormat {
 
     static Object parseUnfitted(SqlType type, String text, TypeContext context) {
         ValueLimits.checkLength(text.length());
+        if (type.isArray() || type.is(SqlType.JSON) || type.is(SqlType.JSONB))
+            context.reserveValue(ValueEstimates.ofParsed(text));
         if (type.isArray()) return parseElements(type.element(), ArrayParser.parse(text), context);
         return switch (type.kind()) {
             case BOOL -> parseBoolean(text);

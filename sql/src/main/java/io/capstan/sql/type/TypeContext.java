@@ -53,4 +53,7 @@ public interface TypeContext {
 
     /// Throws if the statement was cancelled or has passed its deadline.
     void checkInterrupt();
+
+    /// Announces a value of about this size that is about to be built. Throws if there is no room.
+    default void reserveValue(long bytes) {}
 }

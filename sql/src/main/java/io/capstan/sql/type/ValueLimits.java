@@ -25,6 +25,13 @@ public final class ValueLimits {
         check(length, MAX_LENGTH, "length of a value");
     }
 
+    /// For a text that is about to grow to this length. The node must have room for it, and for the
+    /// copy that ends its building.
+    public static void reserveLength(long length, TypeContext context) {
+        checkLength(length);
+        context.reserveValue(4 * length);
+    }
+
     public static void checkHeap(long bytes) {
         check(bytes, MAX_HEAP_BYTES, "size of a value in bytes");
     }

@@ -76,6 +76,7 @@ class SharedMemoryTest {
                 "select count(*) from (ROWS) a full join (ROWS) b on a.i = b.i and a.x = b.x",
                 "select count(*) from (ROWS intersect ROWS) r",
                 "with m as materialized (ROWS) select count(x) from m",
+                "select jsonb_agg(g) is null from generate_series(1, 100000) g",
                 "select repeat('x', 4000000)",
                 "select length(repeat('x', 4000000))"
             })
@@ -86,6 +87,18 @@ class SharedMemoryTest {
         assertThat(refusal.state()).isEqualTo(SqlState.OUT_OF_MEMORY);
         assertThat(refusal).hasMessageContaining("sql.memory");
         assertThat(memory.usedBytes()).isEqualTo(heldBytes);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "select ('[' || repeat('1,', 200000) || 'invalid')::jsonb",
+                "select ('{' || repeat('1,', 200000) || 'invalid')::int[]",
+                "select string_to_array(repeat('a', 1100000), null)",
+                "select replace(repeat('a', 5000), 'a', repeat('b', 5000))"
+            })
+    void aValueOfManyElementsIsRefusedBeforeItIsBuilt(String failsOnceBuilt) {
+        assertThat(other.error(failsOnceBuilt)).hasMessageContaining("sql.memory");
     }
 
     @Test

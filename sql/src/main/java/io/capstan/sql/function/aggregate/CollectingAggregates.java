@@ -9,11 +9,12 @@ import io.capstan.sql.function.FunctionRegistry;
 import io.capstan.sql.function.json.JsonConstruction;
 import io.capstan.sql.type.ArrayValue;
 import io.capstan.sql.type.RecordValue;
+import io.capstan.sql.type.TypeContext;
 import io.capstan.sql.type.ValueLimits;
 import io.capstan.sql.type.Values;
-import io.capstan.sql.type.json.JsonParser;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -34,15 +35,16 @@ final class CollectingAggregates {
                         new Joining(
                                 row -> (String) row.nullable(0),
                                 row -> row.textOr(1, ""),
-                                text -> text));
+                                (text, _) -> text));
         FunctionRegistry stable = withNulls.stable();
-        stable.aggregate("json_agg(anyelement) json", () -> jsonArray(text -> text));
-        stable.aggregate("jsonb_agg(anyelement) jsonb", () -> jsonArray(JsonParser::parse));
-        stable.aggregate("json_object_agg(any, any) json", () -> jsonObject(text -> text));
-        stable.aggregate("jsonb_object_agg(any, any) jsonb", () -> jsonObject(JsonParser::parse));
+        stable.aggregate("json_agg(anyelement) json", () -> jsonArray((text, _) -> text));
+        stable.aggregate("jsonb_agg(anyelement) jsonb", () -> jsonArray(JsonConstruction::parse));
+        stable.aggregate("json_object_agg(any, any) json", () -> jsonObject((text, _) -> text));
+        stable.aggregate(
+                "jsonb_object_agg(any, any) jsonb", () -> jsonObject(JsonConstruction::parse));
     }
 
-    private static Joining jsonArray(Function<String, Object> finish) {
+    private static Joining jsonArray(BiFunction<String, TypeContext, Object> finish) {
         return new Joining(
                 row -> JsonConstruction.value(row, 0),
                 row ->
@@ -50,14 +52,14 @@ final class CollectingAggregates {
                                         || row.nullable(0) instanceof ArrayValue
                                 ? ", \n "
                                 : ", ",
-                items -> finish.apply("[" + items + "]"));
+                (items, context) -> finish.apply("[" + items + "]", context));
     }
 
-    private static Joining jsonObject(Function<String, Object> finish) {
+    private static Joining jsonObject(BiFunction<String, TypeContext, Object> finish) {
         return new Joining(
                 row -> JsonConstruction.member(row, 0),
                 _ -> ", ",
-                members -> finish.apply("{ " + members + " }"));
+                (members, context) -> finish.apply("{ " + members + " }", context));
     }
 
     private static ArrayValue subArray(Arguments row) {
@@ -105,14 +107,16 @@ final class CollectingAggregates {
     private static final class Joining implements AggregateState {
         private final Function<Arguments, @Nullable String> piece;
         private final Function<Arguments, String> separator;
-        private final Function<String, Object> finish;
+        private final BiFunction<String, TypeContext, Object> finish;
         private final StringBuilder text = new StringBuilder();
-        private boolean hasRows;
+
+        /// Null until there is a row.
+        private @Nullable TypeContext context;
 
         Joining(
                 Function<Arguments, @Nullable String> piece,
                 Function<Arguments, String> separator,
-                Function<String, Object> finish) {
+                BiFunction<String, TypeContext, Object> finish) {
             this.piece = piece;
             this.separator = separator;
             this.finish = finish;
@@ -122,14 +126,14 @@ final class CollectingAggregates {
         public void add(Arguments row) {
             String next = piece.apply(row);
             if (next == null) return;
-            if (hasRows) text.append(separator.apply(row));
-            hasRows = true;
+            if (context != null) text.append(separator.apply(row));
+            context = row.context();
             ValueLimits.checkLength(text.append(next).length());
         }
 
         @Override
         public @Nullable Object result() {
-            return hasRows ? finish.apply(text.toString()) : null;
+            return context == null ? null : finish.apply(text.toString(), context);
         }
 
         @Override

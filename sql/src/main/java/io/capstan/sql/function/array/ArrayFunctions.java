@@ -110,7 +110,7 @@ public final class ArrayFunctions {
             if (element != null)
                 out.add(TextFormat.format(a.type(0).element(), element, a.context()));
             else if (a.has(2)) out.add(a.text(2));
-            ValueLimits.checkLength(out.length());
+            ValueLimits.reserveLength(out.length(), a.context());
         }
         return out.toString();
     }

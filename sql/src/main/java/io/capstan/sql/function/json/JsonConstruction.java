@@ -4,6 +4,7 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.function.Arguments;
 import io.capstan.sql.function.FunctionRegistry;
+import io.capstan.sql.memory.ValueEstimates;
 import io.capstan.sql.type.ArrayValue;
 import io.capstan.sql.type.CompositeText;
 import io.capstan.sql.type.RecordValue;
@@ -54,7 +55,13 @@ public final class JsonConstruction {
     private static void both(
             FunctionRegistry registry, String signature, Function<Arguments, String> text) {
         registry.forTypes("json").scalar(signature, text::apply);
-        registry.forTypes("jsonb").scalar(signature, a -> JsonParser.parse(text.apply(a)));
+        registry.forTypes("jsonb").scalar(signature, a -> parse(text.apply(a), a.context()));
+    }
+
+    /// Fails if the node has no room for the value.
+    public static Json parse(String text, TypeContext context) {
+        context.reserveValue(ValueEstimates.ofParsed(text));
+        return JsonParser.parse(text);
     }
 
     private static String buildArray(Arguments a) {

@@ -115,6 +115,7 @@ public final class PatternFunctions {
             RegexMatch match = iterator.next();
             a.context().checkInterrupt();
             appendReplacement(out.append(a.text(0), copied, match.start()), a.text(2), match);
+            ValueLimits.reserveLength(out.length(), a.context());
             copied = match.end();
         }
         return out.append(a.text(0).substring(copied)).toString();

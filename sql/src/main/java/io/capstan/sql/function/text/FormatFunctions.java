@@ -55,7 +55,8 @@ public final class FormatFunctions {
     private static String join(Arguments a, int first, String separator) {
         var out = new StringJoiner(separator);
         for (int i = first; i < a.count(); i++) {
-            if (!a.isNull(i)) ValueLimits.checkLength(out.add(a.formatted(i)).length());
+            if (!a.isNull(i))
+                ValueLimits.reserveLength(out.add(a.formatted(i)).length(), a.context());
         }
         return out.toString();
     }
@@ -68,7 +69,7 @@ public final class FormatFunctions {
             specifier.appendReplacement(out, "");
             if (specifier.group().equals("%%")) out.append('%');
             else next = appendArgument(out, specifier, a, next) + 1;
-            ValueLimits.checkLength(out.length());
+            ValueLimits.reserveLength(out.length(), a.context());
         }
         return specifier.appendTail(out).toString();
     }

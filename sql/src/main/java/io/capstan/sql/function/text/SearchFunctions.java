@@ -71,8 +71,8 @@ public final class SearchFunctions {
                 forEachPiece(
                         a,
                         piece ->
-                                ValueLimits.checkLength(
-                                        out.append(piece).append(a.text(2)).length()));
+                                ValueLimits.reserveLength(
+                                        out.append(piece).append(a.text(2)).length(), a.context()));
         return out.append(rest).toString();
     }
 

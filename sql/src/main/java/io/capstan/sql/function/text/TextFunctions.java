@@ -35,7 +35,8 @@ public final class TextFunctions {
         registry.scalar(
                 "ascii(text) int4", a -> a.text(0).isEmpty() ? 0L : a.text(0).codePointAt(0));
         registry.scalar("chr(int4) text", a -> character(a.int4(0)));
-        registry.scalar("repeat(text, int4) text", a -> repeat(a.text(0), Math.max(0, a.int4(1))));
+        registry.scalar(
+                "repeat(text, int4) text", a -> repeat(a, a.text(0), Math.max(0, a.int4(1))));
         registry.scalar(
                 "lpad(text, int4, text?) text",
                 a -> padding(a) + Texts.slice(a.text(0), 0, a.int8(1)));
@@ -119,7 +120,12 @@ public final class TextFunctions {
         String fill = a.textOr(2, " ");
         long missing = a.int8(1) - Texts.length(a.text(0));
         if (missing <= 0 || fill.isEmpty()) return "";
-        return Texts.slice(repeat(fill, Math.ceilDiv(missing, Texts.length(fill))), 0, missing);
+        return Texts.slice(repeat(a, fill, Math.ceilDiv(missing, Texts.length(fill))), 0, missing);
+    }
+
+    private static String repeat(Arguments a, String text, long count) {
+        ValueLimits.reserveLength(text.length() * count, a.context());
+        return repeat(text, count);
     }
 
     static String repeat(String text, long count) {
