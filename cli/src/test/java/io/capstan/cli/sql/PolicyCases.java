@@ -56,6 +56,17 @@ abstract class PolicyCases {
         assertThat(run(connection, "select count(*) from spread")).isEqualTo("50");
     }
 
+    @Test
+    void aDatabaseCanBeRenamedAgainThroughTheSameNode() throws SQLException {
+        run(connection, "create database named_first");
+        run(connection, "alter database named_first rename to named_second");
+        run(connection, "alter database named_second rename to named_third");
+
+        assertThat(run(connection, "select datname from pg_database where datname like 'named%'"))
+                .isEqualTo("named_third");
+        run(connection, "drop database named_third");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"conflict = 'lww'", "conflict = 'lww', conditional = 'on'"})
     void aQuorumTableTakesSingleRowsButNoTransaction(String options) throws SQLException {
