@@ -2,6 +2,7 @@ package io.capstan.node.catalog;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.actor.ActorStatus;
+import io.capstan.core.actor.Liveness;
 import io.capstan.core.actor.Outbox;
 import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.JobEntry;
@@ -25,12 +26,14 @@ import io.capstan.core.request.Result;
 import io.capstan.core.request.Row;
 import io.capstan.core.time.CurrentTime;
 import io.capstan.core.time.HybridTime;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /// Runs operations on the whole cluster, such as creating a table or starting a job, for clients of
@@ -59,26 +62,28 @@ public final class ClusterOperations implements CatalogActor {
     private final Catalog catalog;
     private final SystemTableRequests calls;
     private final List<String> protocols;
+    private final Function<NodeId, Liveness> liveness;
     private final Predicate<NodeId> alive;
     private final Optional<Consistency> defaultLevel;
     private final MemberVersions members;
     private final SortedMap<RequestId, PendingOperation> pending = new TreeMap<>();
     private final Map<RequestId, Outcome> completed = new LinkedHashMap<>();
 
-    /// `protocols`: the names of the existing ones. `alive`: which nodes this one considers alive.
+    /// `protocols`: the names of the existing ones. `liveness`: this node's view of the others.
     /// `defaultLevel`: the default level of tables created without one, if the cluster has chosen
     /// one.
     public ClusterOperations(
             Catalog catalog,
             SystemTableRequests calls,
             List<String> protocols,
-            Predicate<NodeId> alive,
+            Function<NodeId, Liveness> liveness,
             Optional<Consistency> usualLevel,
             MemberVersions members) {
         this.catalog = catalog;
         this.calls = calls;
         this.protocols = List.copyOf(protocols);
-        this.alive = alive;
+        this.liveness = liveness;
+        alive = node -> liveness.apply(node) == Liveness.ALIVE;
         this.defaultLevel = usualLevel;
         this.members = members;
     }
@@ -116,7 +121,7 @@ public final class ClusterOperations implements CatalogActor {
                                             ? policy
                                             : LevelResolver.withClusterDefault(
                                                     policy, defaultLevel),
-                                    placementTargets());
+                                    nodesForNewTable(policy.replicas()));
                     case AdminOperation.AlterTable alter ->
                             TableAlteration.of(catalog, alter, placementTargets().size(), alive);
                     case AdminOperation.DropTable(String name) -> TableRemoval.of(catalog, name);
@@ -201,6 +206,18 @@ public final class ClusterOperations implements CatalogActor {
         return catalog.nodes().stream()
                 .map(NodeEntry::id)
                 .filter(node -> catalog.jobOn(node).isEmpty())
+                .toList();
+    }
+
+    /// The nodes that are not considered dead. Others are added only to reach the number of
+    /// replicas: a shard that is placed on two dead nodes and a live one would never serve.
+    private List<NodeId> nodesForNewTable(int replicas) {
+        List<NodeId> targets = placementTargets();
+        Predicate<NodeId> dead = node -> liveness.apply(node) == Liveness.DEAD;
+        long live = targets.stream().filter(dead.negate()).count();
+        return targets.stream()
+                .sorted(Comparator.comparing(dead::test))
+                .limit(Math.max(live, replicas))
                 .toList();
     }
 

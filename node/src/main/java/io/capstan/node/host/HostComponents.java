@@ -2,7 +2,6 @@ package io.capstan.node.host;
 
 import io.capstan.core.Invariant;
 import io.capstan.core.actor.ActorAddress;
-import io.capstan.core.actor.Liveness;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.id.ClientId;
 import io.capstan.core.id.NodeId;
@@ -56,7 +55,6 @@ import io.capstan.storage.log.NodeLog;
 import io.capstan.storage.shard.RowCache;
 import io.capstan.transaction.coordinator.TransactionCoordinator;
 import java.util.Optional;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Creates and connects the components of a host. Afterwards everything has been read from disk and
@@ -173,7 +171,7 @@ final class HostComponents {
                         identity.incarnation(),
                         options.liveness(),
                         random.stream("liveness"));
-        Predicate<NodeId> alive = node -> liveness.liveness(node) == Liveness.ALIVE;
+
         actors =
                 new NodeActors(
                         self,
@@ -189,7 +187,7 @@ final class HostComponents {
                                 catalog,
                                 calls,
                                 Protocols.names(),
-                                alive,
+                                liveness::liveness,
                                 options.defaultLevel(),
                                 members),
                         new NodeJobRunner(

@@ -111,10 +111,18 @@ final class DataLossFaults {
         admin.readCatalog(read -> {
             if (stopped.getAsBoolean() || isForbidden(node)) return;
             boolean tolerated =
-                    plan.withoutToleranceCheck() || admin.catalog().toleratesLossOf(node.id());
+                    plan.withoutToleranceCheck()
+                            || (admin.catalog().toleratesLossOf(node.id())
+                                    && !sharesShardWithLostNode(node));
             if (read && tolerated) loss.accept(node);
             else skippedFaults++;
         });
+    }
+
+    /// A table that a workload creates can get a replica on a node that is already lost.
+    private boolean sharesShardWithLostNode(SimNode node) {
+        return admin.catalog().shardsOn(node.id()).stream()
+                .anyMatch(shard -> lostNodePlaces.keySet().stream().anyMatch(shard::holdsRowsOn));
     }
 
     void wipe(Fault fault) {

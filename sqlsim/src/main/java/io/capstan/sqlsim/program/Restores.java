@@ -93,8 +93,14 @@ public final class Restores {
     /// An application that nobody has stopped. A restore may undo what it writes, but must leave
     /// its table, index and sequence in agreement.
     public void writeNote(SqlProcess process) {
-        if (!swapStatements.isEmpty()) return;
-        SqlConnection connection = run.connect(process, DATABASE);
+
+        SqlConnection connection;
+        try {
+            connection = run.connect(process, DATABASE);
+        } catch (SqlException failure) {
+            if (failure.state() == SqlState.INVALID_CATALOG_NAME) return; // between the two renames
+            throw failure;
+        }
         SqlAttempt.run(
                 run,
                 connection,

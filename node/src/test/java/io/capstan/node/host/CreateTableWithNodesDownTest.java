@@ -3,6 +3,7 @@ package io.capstan.node.host;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.id.ShardId;
+import io.capstan.core.id.TableId;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Request;
@@ -13,9 +14,9 @@ import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// The outcome of creating a table while most of the system group is down.
+/// The outcome of creating a table while nodes are down.
 @Tag("slow")
-class CreateTableWithoutMajorityTest {
+class CreateTableWithNodesDownTest {
     private final TestCluster world = new TestCluster(3);
     private final TestClient client = world.client();
 
@@ -41,6 +42,21 @@ class CreateTableWithoutMajorityTest {
                                         refused ->
                                                 assertThat(refused.code())
                                                         .isEqualTo(ErrorCode.NO_LEADER)));
+    }
+
+    @Test
+    void aNewTableAvoidsTwoDeadNodesOfFive() {
+        TestCluster five = new TestCluster(5);
+        five.awaitCatalog();
+        five.kill("n1");
+        five.kill("n2");
+        five.run(Duration.ofSeconds(20));
+        TestClient user = five.client();
+        TableId table = user.createTable(five.node("n3"), "carts", TestCluster.policy(16));
+
+        assertThat(user.put(five.node("n3"), table, "apples", "7"))
+                .isInstanceOf(Outcome.Done.class);
+        assertThat(user.scan(five.node("n3"), table, 10)).hasSize(1);
     }
 
     @Test
