@@ -115,8 +115,9 @@ class RocksStoreTest {
     }
 
     /// As those of a dropped table: nobody writes there any more, so RocksDB would leave them.
-    @Test
-    void deletedRangesFreeTheirSpace() throws InterruptedException, IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void deletedRangesFreeTheirSpace(boolean atOnce) throws InterruptedException, IOException {
         Randomness random = new Randomness(1);
         try (RocksStore store = new RocksStore(folder, gathered)) {
             for (int row = 0; row < 40; row++) {
@@ -129,8 +130,10 @@ class RocksStoreTest {
             assertThat(tableBytes()).isGreaterThan(8L << 20);
 
             KvBatch drop = new KvBatch();
-            drop.deleteRange(Bytes.utf8("dropped/"), Bytes.utf8("dropped0"));
+            if (atOnce) drop.deleteRange(Bytes.utf8("dropped/"), Bytes.utf8("dropped0"));
+            else for (int row = 0; row < 40; row++) drop.delete(Bytes.utf8("dropped/" + row));
             store.write(drop);
+            if (!atOnce) store.compact(Bytes.utf8("dropped/"), Bytes.utf8("dropped0"));
             store.awaitCompactions();
 
             assertThat(tableBytes()).isLessThan(1 << 20);
