@@ -44,15 +44,16 @@ public final class Parser {
         return Collections.unmodifiableList(statements);
     }
 
-    /// How many tokens [#parse] will read at most.
+    /// How many tokens [#parse] will read at most. Fails if they are too many.
     public static int countTokens(String text) {
         var lexer = new Lexer(text, _ -> {});
         int count = 0;
         try {
-            while (count < MAX_TOKENS && lexer.next().kind() != Token.Kind.END) count++;
+            while (count <= MAX_TOKENS && lexer.next().kind() != Token.Kind.END) count++;
         } catch (SqlException _) {
             // Parsing stops here too, and reports the error.
         }
+        if (count > MAX_TOKENS) throw Tokens.tooManyTokens();
         return count;
     }
 

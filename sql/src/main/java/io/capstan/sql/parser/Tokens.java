@@ -77,7 +77,7 @@ final class Tokens {
             throw lexicalError;
         }
         if (++consumedCount > Parser.MAX_TOKENS) {
-            throw tooLarge("SQL text has more than " + Parser.MAX_TOKENS + " tokens");
+            throw tooManyTokens();
         }
         return consumed;
     }
@@ -237,7 +237,11 @@ final class Tokens {
         return new SqlException(SqlState.SYNTAX_ERROR, message).at(position);
     }
 
-    private SqlException tooLarge(String message) {
+    static SqlException tooManyTokens() {
+        return tooLarge("SQL text has more than " + Parser.MAX_TOKENS + " tokens");
+    }
+
+    private static SqlException tooLarge(String message) {
         return new SqlException(SqlState.PROGRAM_LIMIT_EXCEEDED, message)
                 .withHint("Split the statement, pass an array as a parameter, or use COPY.");
     }
