@@ -169,7 +169,7 @@ public final class Database {
     <T> T computeSeparately(Function<KvTransaction, T> work) {
         return repeat(() -> {
             KvTransaction transaction =
-                    store.begin(Isolation.READ_COMMITTED, false, null, waitLimit);
+                    store.begin(Isolation.READ_COMMITTED, false, null, new SeparateWait(waitLimit));
             try {
                 T result = work.apply(transaction);
                 transaction.commit();
@@ -183,15 +183,20 @@ public final class Database {
     /// [KvDatabase#getAndUpdate] for a row of the catalog's keyspace, repeated in the same way.
     @Nullable Bytes getAndUpdate(Bytes key, Function<@Nullable Bytes, Bytes> change) {
         return repeat(() ->
-                        Optional.ofNullable(store.getAndUpdate(keyspace, key, change, waitLimit)))
+                        Optional.ofNullable(
+                                store.getAndUpdate(
+                                        keyspace, key, change, new SeparateWait(waitLimit))))
                 .orElse(null);
     }
 
-    private static <T> T repeat(Supplier<T> transaction) {
+    private <T> T repeat(Supplier<T> transaction) {
         for (int attempt = 1; ; attempt++) {
+            long startMicros = unixMicros();
             try {
                 return transaction.get();
             } catch (KvException failure) {
+                if (new SeparateWait(waitLimit).hasCaused(failure, unixMicros() - startMicros))
+                    throw SeparateWait.conflict();
                 if (!failure.isConflict() && failure.kind() != KvException.Kind.UNKNOWN_COMMIT)
                     throw failure;
                 // The user's transaction has not committed, so its outcome is not unknown.
