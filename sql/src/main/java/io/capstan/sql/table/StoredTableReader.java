@@ -22,6 +22,7 @@ import java.util.BitSet;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -124,10 +125,11 @@ record StoredTableReader(
     public List<@Nullable Object @Nullable []> lock(List<Object[]> primaryKeys, RowLock lock) {
         List<Bytes> keys = encode(primaryKeys);
         try {
-            return decode(
-                    keys,
-                    readPossible(keys, possible -> store.lock(possible, lock)),
-                    table.allColumns());
+            List<@Nullable Bytes> values =
+                    readPossible(keys, possible -> store.lock(possible, lock));
+            if (lock.waitPolicy() != RowLock.WaitPolicy.SKIP_LOCKED
+                    && values.stream().anyMatch(Objects::isNull)) store.requireSameTable();
+            return decode(keys, values, table.allColumns());
         } catch (KvException failure) {
             if (failure.kind() != KvException.Kind.LOCK_NOT_AVAILABLE
                     || lock.waitPolicy() != RowLock.WaitPolicy.NOWAIT) throw failure;

@@ -225,6 +225,15 @@ public final class SqlTransaction {
         return result;
     }
 
+    /// A lock returns the newest value, not that of the snapshot in which the table was verified.
+    /// While it waits, a rewrite can commit and the cleaner can remove the old rows.
+    void requireUnchanged(TableDefinition table) {
+        if (schemaChange != null || !TableVersionRow.existsFor(table)) return;
+        TableVersionRow row = TableVersionRow.of(table);
+        if (!database.computeSeparately(separate -> row.hasVersion(row.read(separate))))
+            throw new KvException(KvException.Kind.EXPECTATION_FAILED, "the schema has changed");
+    }
+
     /// The commit will verify that there is no row at or just after this key, so a load must not
     /// put one there from outside the transaction.
     void relyOnAbsence(Bytes key) {

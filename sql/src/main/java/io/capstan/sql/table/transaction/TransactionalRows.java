@@ -39,6 +39,11 @@ record TransactionalRows(SqlTransaction transaction, TableDefinition table) impl
         return values;
     }
 
+    @Override
+    public void requireSameTable() {
+        transaction.requireUnchanged(table);
+    }
+
     /// A rewrite moves the rows to keys that the locks do not cover.
     @Override
     public void prepareToLock() {
