@@ -43,11 +43,25 @@ final class NameGrammar {
     /// A table's name. ONLY and `*` change nothing, because no table inherits from another.
     static QualifiedName table(Tokens in) {
         if (in.accept("only")) {
-            return in.at("(") ? in.parenthesized(NameGrammar::qualified) : qualified(in);
+            return in.at("(") ? in.parenthesized(NameGrammar::tableName) : tableName(in);
         }
-        QualifiedName name = qualified(in);
+        QualifiedName name = tableName(in);
         in.accept("*");
         return name;
+    }
+
+    /// PostgreSQL reads `s.*` before it rejects it.
+    private static QualifiedName tableName(Tokens in) {
+        int position = in.position();
+        return fromParts(
+                in.listAfter(
+                        name(in),
+                        ".",
+                        _ -> {
+                            if (in.accept("*")) throw in.syntaxError();
+                            return label(in);
+                        }),
+                position);
     }
 
     static QualifiedName fromParts(List<String> parts, int position) {

@@ -138,7 +138,12 @@ final class ObjectGrammar {
     }
 
     static boolean ifNotExists(Tokens in) {
-        return in.at("if", "not") && in.acceptPhrase("if", "not", "exists");
+        if (!in.at("if", "not")) return false;
+        in.next();
+        // To PostgreSQL, NOT IN and its like are one token, which cannot follow IF.
+        in.nextIf(!Precedence.isPredicate(in.following()));
+        in.expect("exists");
+        return true;
     }
 
     static boolean cascade(Tokens in) {

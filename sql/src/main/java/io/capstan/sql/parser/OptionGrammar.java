@@ -52,10 +52,15 @@ final class OptionGrammar {
         if (!in.accept("=")) {
             return option(name, null, position);
         }
-        return option(
-                name,
-                in.current().isLabel() ? NameGrammar.label(in) : LiteralGrammar.settingValue(in),
-                position);
+        return option(name, assignedValue(in), position);
+    }
+
+    /// The grammar also allows an operator, which no option takes.
+    private static String assignedValue(Tokens in) {
+        if (in.current().isLabel()) return NameGrammar.label(in);
+        boolean isOperator =
+                in.at(Token.Kind.OPERATOR) || (in.atAny("+", "-") && !in.following().isNumber());
+        return isOperator ? in.next().value() : LiteralGrammar.settingValue(in);
     }
 
     private static String spelling(String word) {

@@ -48,7 +48,7 @@ enum Precedence {
         return this != IS && this != COMPARISON && this != PREDICATE;
     }
 
-    private static boolean isPredicate(Token token) {
+    static boolean isPredicate(Token token) {
         return switch (token.syntax()) {
             case "between", "in", "like", "ilike", "similar" -> true;
             default -> false;
