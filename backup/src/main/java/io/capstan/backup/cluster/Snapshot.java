@@ -9,7 +9,6 @@ import io.capstan.client.net.Transaction;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.TableEntry;
-import io.capstan.core.catalog.VersionHold;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.Durations;
 import io.capstan.core.format.Feature;
@@ -23,6 +22,7 @@ import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.ReadTime;
 import io.capstan.core.transaction.RowsToRead;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -117,11 +117,11 @@ public final class Snapshot {
         return HybridTime.ofMillis(Math.max(1, at.toEpochMilli()) + 1).previous();
     }
 
-    /// Keeps the versions of its time until the result is closed, or for [VersionHold#MAX_AGE].
-    public HeldVersions holdVersions() {
+    /// Keeps the versions of its time until the result is closed, or that time is `maxAge` old.
+    public HeldVersions holdVersions(Duration maxAge) {
         List<TableId> ids =
                 tables.stream().filter(this::isPointInTime).map(TableEntry::id).toList();
-        HeldVersions held = client.transactions().holdVersions(ids, VersionHold.MAX_AGE);
+        HeldVersions held = client.transactions().holdVersions(ids, maxAge);
         if (!ids.isEmpty()) held.add(time);
         return held;
     }

@@ -17,9 +17,11 @@ import io.capstan.client.net.CapstanException;
 import io.capstan.client.net.HeldVersions;
 import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.catalog.VersionHold;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.sql.table.transaction.StoredCatalog;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -45,10 +47,18 @@ public final class BackupJob {
     private final CapstanClient client;
     private final BackupLocation target;
     private final Progress progress;
+    private final Duration maxHold;
     private final Map<String, SavedTable> saved = new TreeMap<>();
     private int pass;
 
     public BackupJob(CapstanClient client, BackupLocation target, Progress progress) {
+        this(client, target, progress, VersionHold.MAX_AGE);
+    }
+
+    /// A pass holds the old versions that it reads for at most `maxHold`.
+    public BackupJob(
+            CapstanClient client, BackupLocation target, Progress progress, Duration maxHold) {
+        this.maxHold = maxHold;
         this.client = client;
         this.target = target;
         this.progress = progress;
@@ -63,7 +73,7 @@ public final class BackupJob {
         try (BackupWriter writer = new BackupWriter(target, snapshot.time())) {
             for (pass = 1; ; pass++) {
                 Optional<String> problem;
-                try (HeldVersions _ = snapshot.holdVersions()) {
+                try (HeldVersions _ = snapshot.holdVersions(maxHold)) {
                     problem = saveAll(snapshot, writer);
                 }
                 if (problem.isEmpty()) break;

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.capstan.backup.cluster.Snapshot;
 import io.capstan.backup.cluster.TableSelection;
 import io.capstan.backup.format.Backups;
+import io.capstan.backup.job.BackupJob;
 import io.capstan.backup.job.Progress;
 import io.capstan.backup.job.RestoreJob;
 import io.capstan.backup.job.RestoreOptions;
@@ -15,7 +16,6 @@ import io.capstan.backup.store.DirectoryLocation;
 import io.capstan.client.net.Table;
 import io.capstan.client.transaction.TransactionOptions;
 import io.capstan.core.Bytes;
-import io.capstan.core.catalog.VersionHold;
 import io.capstan.core.request.Row;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -140,26 +140,29 @@ class BackupCommandsIT {
     }
 
     @Test
-    void aBackupThatLosesItsHoldOnOldVersionsHasOnlyWholeTransactions() {
+    void aBackupThatOutlastsItsHoldOnOldVersionsHasOnlyWholeTransactions() {
         Table bank = cluster.table("bank", "--shards 4 --version-age 1s", 400);
-        Table system = cluster.client.systemTable();
+        List<String> notices = new ArrayList<>();
+        var job =
+                new BackupJob(
+                        cluster.client,
+                        new DirectoryLocation(folder),
+                        new Progress(32, notices::add),
+                        Duration.ZERO);
         var backup =
                 CompletableFuture.supplyAsync(
-                        () -> backup(0, "create --table bank --rate 32"),
+                        () ->
+                                job.run(
+                                        new TableSelection(List.of("bank")),
+                                        Optional.empty(),
+                                        Optional.empty()),
                         Thread::startVirtualThread);
         Random random = new Random(1);
-        List<Bytes> holds = new ArrayList<>();
-        while (!backup.isDone()) {
+        while (!backup.isDone())
             transfer(
                     bank, key(random.nextInt(5)), key(5 + random.nextInt(5)), random.nextInt(1000));
-            system.scan(
-                    VersionHold.PREFIX,
-                    VersionHold.PREFIX.prefixEnd(),
-                    hold -> holds.add(hold.key()));
-            if (!holds.isEmpty()) system.delete(holds.getLast());
-        }
-        assertThat(holds).isNotEmpty();
-        assertThat(backup.join()).contains("catching up");
+        assertThat(backup.join().rows()).isEqualTo(400);
+        assertThat(notices).anyMatch(notice -> notice.contains("catching up"));
         backup(0, "restore --replace");
         List<Row> rows =
                 cluster.client.transact(
