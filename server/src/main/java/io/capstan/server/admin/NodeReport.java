@@ -109,7 +109,8 @@ public record NodeReport(
 
     /// Whether other nodes run, as their reports show, and this one hears none of its peers.
     public boolean isCutOffFrom(Collection<NodeReport> all) {
-        return peers.stream().noneMatch(peer -> peer.liveness().equals("alive"))
+        return peers.stream()
+                        .allMatch(peer -> List.of("suspected", "dead").contains(peer.liveness()))
                 && all.stream()
                         .filter(other -> other.stopped.isEmpty())
                         .anyMatch(
