@@ -26,6 +26,7 @@ import java.util.OptionalInt;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.logging.Handler;
+import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import java.util.logging.SimpleFormatter;
@@ -60,6 +61,7 @@ final class SecureCluster implements AutoCloseable {
         this.folder = folder;
         certs = folder.resolve("certs");
         logger.addHandler(recorder);
+        logger.setLevel(Level.INFO); // another test may have changed the level that it inherits
         createCertificates(certs);
         nodes =
                 LocalCluster.start(
@@ -153,5 +155,6 @@ final class SecureCluster implements AutoCloseable {
         root.close();
         nodes.close();
         logger.removeHandler(recorder);
+        logger.setLevel(null);
     }
 }

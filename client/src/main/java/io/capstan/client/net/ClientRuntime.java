@@ -2,7 +2,6 @@ package io.capstan.client.net;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
 
 /// The clocks, random numbers and event loop of a client, and the way in which its callers wait.
 ///
@@ -21,7 +20,7 @@ public interface ClientRuntime {
     /// Pauses the calling thread. An interrupt ends the pause and stays set.
     void sleep(Duration time);
 
-    /// Runs the task on the loop. Throws [RejectedExecutionException] if that has ended.
+    /// Runs the task on the loop. Throws `RejectedExecutionException` if that has ended.
     void execute(Runnable task);
 
     /// Like [#execute], after a delay. Running the result cancels the task.

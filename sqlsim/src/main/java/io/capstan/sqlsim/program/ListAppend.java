@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 /// other with an advisory lock alone.
 public final class ListAppend implements Program {
     private static final long GUARDED_LIST = 0;
-    private static final int OTHER_LISTS = 5;
+    private static final int OTHER_LISTS = 2;
     private static final double GUARDED_APPENDS = 0.25;
     private static final double UNDONE_APPENDS = 0.15;
     private static final String APPEND = "UPDATE lists SET value = value || $1 WHERE id = $2";
@@ -42,11 +42,11 @@ public final class ListAppend implements Program {
             return;
         }
         List<Step> steps = recordedSteps(attempt);
-        int count = 1 + random.below(3);
+        int count = 1 + random.below(4);
         if (count > 1) attempt.begin();
         for (int i = 0; i < count; i++) {
             long list = random.between(1, OTHER_LISTS);
-            if (random.chance(0.3)) steps.add(readStep(list, read(attempt, list)));
+            if (random.nextBoolean()) steps.add(readStep(list, read(attempt, list)));
             else append(attempt, list, steps);
             if (count > 1 && random.chance(UNDONE_APPENDS)) appendAndUndo(attempt, list);
             if (count > 1) attempt.pause();
