@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# docs/security.md with real processes and other people's clients: an insecure cluster is secured, a node joins, a
+# docs/operate/security.md with real processes and other people's clients: an insecure cluster is secured, a node joins, a
 # reader may not write, a node without a majority still decides, and the password is stored and shown nowhere.
 set -eu
 . "$(dirname "${BASH_SOURCE[0]}")/cluster.sh"

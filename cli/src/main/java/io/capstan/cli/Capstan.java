@@ -70,7 +70,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
         footer = {
             "",
             "Exit codes: 0 ok, 1 failed or violated, 2 unknown, 64 usage, 70 internal error.",
-            "See also:   README.md, docs/architecture.md"
+            "See also:   README.md, docs/internals/architecture.md"
         })
 public final class Capstan {
     /// Commands that examine all other commands.

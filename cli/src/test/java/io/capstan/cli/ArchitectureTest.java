@@ -28,8 +28,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
-/// Enforces the architecture rules in `docs/architecture.md`: which module may import which, and
-/// what pure code may use. The test is in this module because the command depends on all others.
+/// Enforces the architecture rules in `docs/internals/architecture.md`: which module may import
+/// which, and what pure code may use. The test is in this module because the command depends on all
+/// others.
 ///
 /// A new module needs an entry in [#ALLOWED_IMPORTS], and in [#PURE] if the simulator runs it.
 @Tag("slow")

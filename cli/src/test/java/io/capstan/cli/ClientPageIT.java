@@ -29,7 +29,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Compiles and runs the program in `docs/client.md`, and compares its output with the page.
+/// Compiles and runs the program in `docs/use/client.md`, and compares its output with the page.
 class ClientPageIT {
     private static final Pattern PROGRAM = Pattern.compile("(?ms)^```java\\n(.*?)^```$");
     private static final Pattern OUTPUT = Pattern.compile("(?ms)^```text\\n(.*?)^```$");
@@ -70,7 +70,7 @@ class ClientPageIT {
     }
 
     private static String block(Pattern kind) throws IOException {
-        String page = Files.readString(RepositoryRoot.path().resolve("docs/client.md"));
+        String page = Files.readString(RepositoryRoot.path().resolve("docs/use/client.md"));
         Matcher block = kind.matcher(page);
         assertThat(block.find()).as("a block of %s", kind).isTrue();
         return block.group(1);
@@ -84,7 +84,7 @@ class ClientPageIT {
 
     @Test
     void everyOtherExampleCompiles() throws IOException {
-        String page = Files.readString(RepositoryRoot.path().resolve("docs/client.md"));
+        String page = Files.readString(RepositoryRoot.path().resolve("docs/use/client.md"));
         List<String> examples =
                 PROGRAM.matcher(page).results().map(block -> block.group(1)).skip(1).toList();
         assertThat(examples).isNotEmpty();

@@ -61,9 +61,10 @@ class HistoriesPageTest {
 
     private static List<Example> examples() throws IOException {
         String page =
-                Files.readString(RepositoryRoot.path().resolve("docs/histories.md"))
+                Files.readString(RepositoryRoot.path().resolve("docs/testing/histories.md"))
                         + Files.readString(
-                                RepositoryRoot.path().resolve("docs/transaction-histories.md"));
+                                RepositoryRoot.path()
+                                        .resolve("docs/testing/transaction-histories.md"));
         List<Example> examples = new ArrayList<>();
         String history = "";
         for (Matcher block = BLOCK.matcher(page); block.find(); ) {

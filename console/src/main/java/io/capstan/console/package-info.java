@@ -1,5 +1,5 @@
 /// The web console that every node serves on its admin port. Start with `Routes`, which lists the
-/// routes. The pages are ES modules in the resource folder `web`. See `docs/console.md`.
+/// routes. The pages are ES modules in the resource folder `web`. See `docs/operate/console.md`.
 @NullMarked
 package io.capstan.console;
 

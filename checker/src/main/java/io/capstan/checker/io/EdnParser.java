@@ -11,7 +11,7 @@ import java.util.List;
 /// Parses EDN values (github.com/edn-format/edn) and what Clojure prints beyond EDN: ratios,
 /// `##Inf`, regular expressions, namespaced maps, unknown tags.
 ///
-/// `docs/decisions/0002-edn-reader.md` says why this is not a library.
+/// `docs/internals/decisions/0002-edn-reader.md` says why this is not a library.
 final class EdnParser {
     /// Maximum nesting depth; deeper input is rejected, so that the call stack cannot overflow.
     static final int MAX_DEPTH = 200;

@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
         description = "Creates, lists, verifies and restores backups.",
         mixinStandardHelpOptions = true,
         synopsisSubcommandLabel = "COMMAND",
-        footer = {"", "See also: docs/backup.md"})
+        footer = {"", "See also: docs/operate/backup.md"})
 public final class BackupCommand {
     static final String ID_HELP = "The backup (default: latest).";
     static final String TABLE_HELP =

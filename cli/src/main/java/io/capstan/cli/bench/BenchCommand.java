@@ -13,7 +13,10 @@ import picocli.CommandLine.Spec;
         description = "Measures how fast Capstan is on this machine.",
         mixinStandardHelpOptions = true,
         synopsisSubcommandLabel = "SUBJECT",
-        footer = {"", "docs/benchmarks.md has results, with the hardware they were measured on."})
+        footer = {
+            "",
+            "docs/reference/benchmarks.md has results, with the hardware they were measured on."
+        })
 public final class BenchCommand implements Runnable {
     @Spec private CommandSpec spec = CommandSpec.create();
 

@@ -75,7 +75,7 @@ import picocli.CommandLine.Spec;
             "Isolation levels: read-uncommitted, read-committed, repeatable-read,",
             "snapshot-isolation, serializable; each also after strong-session- or strict-.",
             "",
-            "docs/histories.md describes the formats, with examples.",
+            "docs/testing/histories.md describes the formats, with examples.",
             "Exit codes: 0 valid, 1 violated, 2 unknown, 64 invalid history or wrong usage."
         })
 public final class CheckCommand implements Callable<Integer> {

@@ -33,7 +33,7 @@ final class SimConsistencyLevelsCommand implements Callable<Integer> {
     @Option(
             names = "--rewrite",
             paramLabel = "PAGE",
-            description = "Write the output into this page: docs/guarantees.md.")
+            description = "Write the output into this page: docs/use/guarantees.md.")
     private @Nullable Path page;
 
     @Override

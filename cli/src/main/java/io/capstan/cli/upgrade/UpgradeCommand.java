@@ -10,7 +10,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// `capstan upgrade`: follows and ends a rolling upgrade; see docs/versions.md.
+/// `capstan upgrade`: follows and ends a rolling upgrade; see docs/operate/upgrades.md.
 @Command(
         name = "upgrade",
         description = "Shows and finishes a rolling upgrade.",

@@ -4,7 +4,7 @@ import io.capstan.core.Invariant;
 import java.time.Duration;
 
 /// The consistency level of a request: how recent the answer must be. The table in
-/// `docs/guarantees.md` says what each level means for each protocol.
+/// `docs/use/guarantees.md` says what each level means for each protocol.
 ///
 /// Order: linearizable > causal > read_your_writes, monotonic_reads > eventual; linearizable >
 /// bounded(d) > eventual, smaller d stronger.

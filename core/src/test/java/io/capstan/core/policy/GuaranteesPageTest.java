@@ -17,7 +17,7 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/// Checks that `docs/guarantees.md` matches the code.
+/// Checks that `docs/use/guarantees.md` matches the code.
 class GuaranteesPageTest {
     private static final Pattern CARD =
             Pattern.compile("```policy\\n(.*?)\\n```\\s+```card\\n(.*?)\\n```", Pattern.DOTALL);
@@ -27,7 +27,7 @@ class GuaranteesPageTest {
     GuaranteesPageTest() throws IOException {
         page =
                 Files.readString(
-                        Path.of(System.getProperty("basedir", "."), "../docs/guarantees.md"));
+                        Path.of(System.getProperty("basedir", "."), "../docs/use/guarantees.md"));
     }
 
     @Test

@@ -19,7 +19,7 @@
 /// 2. A process sends its id only after its folder durably holds it.
 /// 3. Of two processes that learn of each other, exactly one ends.
 ///
-/// `docs/decisions/0019-handshakes.md` has the reasons and the limits.
+/// `docs/internals/decisions/0019-handshakes.md` has the reasons and the limits.
 @NullMarked
 package io.capstan.node.handshake;
 

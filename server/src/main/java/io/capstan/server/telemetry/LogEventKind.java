@@ -2,8 +2,8 @@ package io.capstan.server.telemetry;
 
 import java.lang.System.Logger.Level;
 
-/// The kinds of events in a node's log. Their names never change. `docs/operations.md` has the same
-/// list.
+/// The kinds of events in a node's log. Their names never change. `docs/operate/operations.md` has
+/// the same list.
 enum LogEventKind {
     NODE_READY("node.ready", Level.INFO, "the node has recovered and listens"),
     NODE_WAITS("node.waits", Level.WARNING, "the starting node waits for other nodes to accept it"),

@@ -2,8 +2,8 @@ package io.capstan.server.telemetry;
 
 import java.util.List;
 
-/// Every metric that a node exports, with its Prometheus name. `docs/operations.md` has the same
-/// table.
+/// Every metric that a node exports, with its Prometheus name. `docs/operate/operations.md` has the
+/// same table.
 ///
 /// A name says what is measured, and its unit. `_total` counts from the process's start. A
 /// histogram appears as `_bucket`, `_count` and `_sum`, plus `_max` for the recent maximum.

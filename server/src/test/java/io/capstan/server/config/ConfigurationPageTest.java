@@ -10,14 +10,16 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/// Checks that `docs/configuration.md` matches the schema.
+/// Checks that `docs/reference/configuration.md` matches the schema.
 class ConfigurationPageTest {
     private final String page;
 
     ConfigurationPageTest() throws IOException {
         page =
                 Files.readString(
-                        Path.of(System.getProperty("basedir", "."), "../docs/configuration.md"));
+                        Path.of(
+                                System.getProperty("basedir", "."),
+                                "../docs/reference/configuration.md"));
     }
 
     @Test

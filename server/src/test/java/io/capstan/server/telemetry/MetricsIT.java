@@ -86,7 +86,9 @@ class MetricsIT {
     private static SortedSet<String> documented() throws IOException {
         String operations =
                 Files.readString(
-                        Path.of(System.getProperty("basedir", "."), "../docs/operations.md"));
+                        Path.of(
+                                System.getProperty("basedir", "."),
+                                "../docs/operate/operations.md"));
         SortedSet<String> names =
                 NAMED.matcher(operations)
                         .results()

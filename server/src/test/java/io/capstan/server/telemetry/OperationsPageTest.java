@@ -11,14 +11,16 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/// Checks that `docs/operations.md` matches the exported metrics and log events.
+/// Checks that `docs/operate/operations.md` matches the exported metrics and log events.
 class OperationsPageTest {
     private final String page;
 
     OperationsPageTest() throws IOException {
         page =
                 Files.readString(
-                        Path.of(System.getProperty("basedir", "."), "../docs/operations.md"));
+                        Path.of(
+                                System.getProperty("basedir", "."),
+                                "../docs/operate/operations.md"));
     }
 
     private String rows(String beginning) {

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Tries to produce each anomaly of Martin Kleppmann's Hermitage suite at each isolation level, and
-/// compares the result with the table in `docs/transactions.md`.
+/// compares the result with the table in `docs/use/transactions.md`.
 ///
 /// Row 1 starts as 10 and row 2 as 20. Odd and even rows are in different shards.
 class HermitageIT {
@@ -67,7 +67,7 @@ class HermitageIT {
                 table.append('\n');
             }
         }
-        assertThat(Files.readString(Path.of("../docs/transactions.md"))).contains(table);
+        assertThat(Files.readString(Path.of("../docs/use/transactions.md"))).contains(table);
     }
 
     /// Three transactions over fresh rows; each anomaly's method returns whether it occurred.

@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The generated parts of `docs/guarantees.md`: which replicas answer at which level, what each
+/// The generated parts of `docs/use/guarantees.md`: which replicas answer at which level, what each
 /// level allows that the next stronger one forbids (both between marks), and the guarantee card of
 /// each policy.
 public final class GuaranteesPage {

@@ -81,14 +81,14 @@ class LevelSeparationTest {
                                 && each.forbiddenBy().getClass() == above.getClass());
     }
 
-    /// After an intended change, `./capstan sim levels --rewrite docs/guarantees.md` updates the
-    /// page.
+    /// After an intended change, `./capstan sim levels --rewrite docs/use/guarantees.md` updates
+    /// the page.
     @Test
     void theGuaranteesPageIsUpToDate() throws IOException {
         Path at = Path.of("").toAbsolutePath();
         while (!Files.isDirectory(at.resolve("scenarios")))
             at = Objects.requireNonNull(at.getParent());
-        String page = Files.readString(at.resolve("docs/guarantees.md"));
+        String page = Files.readString(at.resolve("docs/use/guarantees.md"));
         assertThat(page).isEqualTo(GuaranteesPage.regenerate(page));
     }
 }

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 /// statement ends with `-- ordered`.
 ///
 /// The system properties `capstan.differential.seed` and `capstan.differential.count` choose other
-/// statements. `docs/sql-types.md` explains the intended differences.
+/// statements. `docs/reference/sql-types.md` explains the intended differences.
 @Tag("slow")
 final class DifferentialTest {
     private static final long SEED = Long.getLong("capstan.differential.seed", 1);

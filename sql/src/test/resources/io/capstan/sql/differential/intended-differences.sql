@@ -1,5 +1,5 @@
 -- Statements that Capstan answers differently from PostgreSQL, each with Capstan's rows or SQLSTATE.
--- The grammars avoid these cases. docs/sql-types.md lists them for users.
+-- The grammars avoid these cases. docs/reference/sql-types.md lists them for users.
 
 -- Refused by name.
 SELECT '10:00+02'::timetz -- 0A000
