@@ -60,11 +60,7 @@ class HistoriesPageTest {
     }
 
     private static List<Example> examples() throws IOException {
-        String page =
-                Files.readString(RepositoryRoot.path().resolve("docs/testing/histories.md"))
-                        + Files.readString(
-                                RepositoryRoot.path()
-                                        .resolve("docs/testing/transaction-histories.md"));
+        String page = Files.readString(RepositoryRoot.path().resolve("docs/testing/histories.md"));
         List<Example> examples = new ArrayList<>();
         String history = "";
         for (Matcher block = BLOCK.matcher(page); block.find(); ) {

@@ -1,5 +1,5 @@
 /// Transactions on the command line: `capstan kv txn` runs steps, and `capstan txn` inspects
-/// transactions. docs/use/transaction-commands.md describes both.
+/// transactions. docs/use/transactions.md describes both.
 @NullMarked
 package io.capstan.cli.txn;
 
