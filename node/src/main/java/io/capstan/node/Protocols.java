@@ -6,8 +6,8 @@ import io.capstan.replication.raft.RaftProtocol;
 import java.util.List;
 import java.util.Optional;
 
-/// Every replication protocol that a table can choose, by the name in its policy. A new protocol is
-/// one line here.
+/// Every replication protocol that a table can choose, by the name in its policy. An entry here is
+/// not enough for a new one: `PolicyOptions`, `Guarantees` and others also know each protocol.
 public final class Protocols {
     public static final List<ReplicationProtocol<?>> ALL =
             List.of(new RaftProtocol(), new QuorumProtocol());

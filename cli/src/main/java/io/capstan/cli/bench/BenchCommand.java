@@ -15,7 +15,7 @@ import picocli.CommandLine.Spec;
         synopsisSubcommandLabel = "SUBJECT",
         footer = {
             "",
-            "docs/reference/benchmarks.md has results, with the hardware they were measured on."
+            "docs/reference/benchmarks.md has results, with their hardware."
         })
 public final class BenchCommand implements Runnable {
     @Spec private CommandSpec spec = CommandSpec.create();

@@ -60,7 +60,7 @@ import picocli.CommandLine.Spec;
             "have new addresses.",
             "The line 'ready name=.. native=.. admin=.. pid=.. sql=..' means that it serves.",
             "Flags override the environment (CAPSTAN_LISTEN, ..), which overrides the file,",
-            "which overrides the defaults. docs/reference/configuration.md lists all settings.",
+            "which overrides the defaults. See docs/reference/configuration.md.",
             "Exit codes: 0 stopped by a signal, 1 failed or removed, 64 wrong usage."
         })
 public final class StartCommand implements Callable<Integer> {

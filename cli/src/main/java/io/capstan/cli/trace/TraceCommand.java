@@ -23,7 +23,8 @@ import picocli.CommandLine.Spec;
         footer = {
             "",
             "Requests are traced only on demand: kv put --trace prints the trace's id.",
-            "Times are by each node's own clock. docs/operate/operations.md explains the spans.",
+            "Times are by each node's own clock.",
+            "docs/operate/operations.md explains the spans.",
             "Exit codes: 0 ok, 1 unknown trace or no node answers, 64 wrong usage."
         })
 public final class TraceCommand implements Callable<Integer> {
