@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -21,11 +22,14 @@ import picocli.CommandLine;
 
 /// Checks that every command in the documentation exists. Each line of a fenced `sh` block is split
 /// like in a shell: a `capstan` command must parse, so that removed commands and options fail here;
-/// a script must exist and accept its argument; and every link must have a target. What the
-/// commands do is covered by their own tests.
+/// a script must exist and accept its argument; and every link must have a target, with its anchor.
+/// What the commands do is covered by their own tests.
 class DocsTest {
     private static final Pattern BLOCK = Pattern.compile("(?ms)^ *```sh\\n(.*?)^ *```$");
     private static final Pattern LINK = Pattern.compile("\\]\\(([^)#:]+)(?:#[^)]*)?\\)");
+    private static final Pattern ANCHOR_LINK = Pattern.compile("\\]\\(([^)#:]*)#([^)]+)\\)");
+    private static final Pattern FENCED = Pattern.compile("(?ms)^ *```.*?^ *```$");
+    private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)$");
     private static final List<String> CHECKS = List.of("fast", "deep");
 
     /// System programs that examples may use.
@@ -64,6 +68,25 @@ class DocsTest {
                             assertThat(links(text(page)))
                                     .allSatisfy(link -> assertThat(folder.resolve(link)).exists());
                         }));
+    }
+
+    @Test
+    void everyAnchorIsAHeading() throws IOException {
+        assertThat(pages().flatMap(DocsTest::brokenAnchors)).isEmpty();
+    }
+
+    @Test
+    void everyPageIsInTheIndexOfItsFolder() throws IOException {
+        Path docs = ROOT.resolve("docs");
+        assertThat(
+                        pages().filter(page ->
+                                page.startsWith(docs)
+                                        && docs.relativize(page).getNameCount() > 1
+                                        && !page.endsWith("README.md")))
+                .isNotEmpty()
+                .allSatisfy(page ->
+                        assertThat(links(text(page.resolveSibling("README.md"))))
+                                .contains(page.getFileName().toString()));
     }
 
     @Test
@@ -158,6 +181,27 @@ class DocsTest {
 
     private static List<String> links(String page) {
         return LINK.matcher(page).results().map(link -> link.group(1)).toList();
+    }
+
+    private static Stream<String> brokenAnchors(Path page) {
+        return ANCHOR_LINK
+                .matcher(text(page))
+                .results()
+                .filter(link -> {
+                    Path target =
+                            link.group(1).isEmpty() ? page : page.resolveSibling(link.group(1));
+                    return !anchors(text(target)).contains(link.group(2));
+                })
+                .map(link -> ROOT.relativize(page) + ": " + link.group());
+    }
+
+    /// As GitHub derives them: "Tables with `a=b`" has the anchor `tables-with-ab`.
+    private static List<String> anchors(String page) {
+        return HEADING.matcher(FENCED.matcher(page).replaceAll(""))
+                .results()
+                .map(heading -> heading.group(1).toLowerCase(Locale.ROOT))
+                .map(title -> title.replaceAll("[^\\w -]", "").replace(' ', '-'))
+                .toList();
     }
 
     private static String text(Path page) {
