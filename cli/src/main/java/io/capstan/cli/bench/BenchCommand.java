@@ -13,10 +13,7 @@ import picocli.CommandLine.Spec;
         description = "Measures how fast Capstan is on this machine.",
         mixinStandardHelpOptions = true,
         synopsisSubcommandLabel = "SUBJECT",
-        footer = {
-            "",
-            "docs/reference/benchmarks.md has results, with their hardware."
-        })
+        footer = {"", "docs/reference/benchmarks.md has results, with their hardware."})
 public final class BenchCommand implements Runnable {
     @Spec private CommandSpec spec = CommandSpec.create();
 
