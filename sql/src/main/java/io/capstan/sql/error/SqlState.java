@@ -124,6 +124,10 @@ public enum SqlState {
         this.code = code;
     }
 
+    public boolean isConstraintViolation() {
+        return code.startsWith("23");
+    }
+
     public String code() {
         return code;
     }

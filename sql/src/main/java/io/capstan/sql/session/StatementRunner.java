@@ -143,6 +143,7 @@ final class StatementRunner {
             // "No such table" and many other errors may only mean that the cached catalog is old.
             if (context.isRepeatable() && error.state() != SqlState.QUERY_CANCELED)
                 transaction.verifyCatalog();
+            if (error.state().isConstraintViolation()) transaction.requireLockedTablesUnchanged();
             throw error;
         }
     }

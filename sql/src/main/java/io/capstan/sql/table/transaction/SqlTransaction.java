@@ -225,12 +225,14 @@ public final class SqlTransaction {
         return result;
     }
 
-    /// A lock returns the newest value, not that of the snapshot in which the table was verified.
-    /// While it waits, a rewrite can commit and the cleaner can remove the old rows.
-    void requireUnchanged(TableDefinition table) {
-        if (schemaChange != null || !TableVersionRow.existsFor(table)) return;
-        TableVersionRow row = TableVersionRow.of(table);
-        if (!database.computeSeparately(separate -> row.hasVersion(row.read(separate))))
+    /// Call it before reporting that a locked row is missing or violates a constraint. Under READ
+    /// COMMITTED a lock returns the newest value, not that of the snapshot in which its table was
+    /// verified. While it waits, a restore can commit, or a rewrite and the removal of the old
+    /// rows.
+    public void requireLockedTablesUnchanged() {
+        if (isolation != Isolation.READ_COMMITTED || schemaChange != null) return;
+        List<TableVersionRow> locked = checks.written();
+        if (!database.computeSeparately(separate -> stillCurrent(locked, separate)).equals(locked))
             throw new KvException(KvException.Kind.EXPECTATION_FAILED, "the schema has changed");
     }
 

@@ -41,7 +41,7 @@ record TransactionalRows(SqlTransaction transaction, TableDefinition table) impl
 
     @Override
     public void requireSameTable() {
-        transaction.requireUnchanged(table);
+        transaction.requireLockedTablesUnchanged();
     }
 
     /// A rewrite moves the rows to keys that the locks do not cover.
