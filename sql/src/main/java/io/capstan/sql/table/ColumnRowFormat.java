@@ -79,6 +79,20 @@ final class ColumnRowFormat implements RowFormat {
         return row;
     }
 
+    /// An earlier row lacks only the last columns, and has no number that was not given out yet.
+    @Override
+    public boolean isOfLaterDefinition(Bytes value) {
+        var in = new WireReader(value);
+        if (in.u8() != FORMAT) return false;
+        for (int nextPosition = 0; in.remaining() > 0; ValueEncoding.skip(in)) {
+            int number = in.varintAsInt();
+            if (number >= positionByNumber.length) return true;
+            if (positionByNumber[number] >= 0 && positionByNumber[number] != nextPosition++)
+                return true;
+        }
+        return false;
+    }
+
     @Override
     public KeyFormat.Span span(KeyRange range) {
         return primaryKey == null ? KeyFormat.Span.ofPrefix(prefix) : primaryKey.span(range);

@@ -15,6 +15,11 @@ public sealed interface RowFormat permits ColumnRowFormat, KeyValueRowFormat {
     /// A row with at least the values at the positions `columns`.
     @Nullable Object[] decode(Bytes key, Bytes value, BitSet columns);
 
+    /// Whether the value shows that it was written after columns were added or dropped.
+    default boolean isOfLaterDefinition(Bytes value) {
+        return false;
+    }
+
     /// The keys of a range of the primary key.
     KeyFormat.Span span(KeyRange range);
 }

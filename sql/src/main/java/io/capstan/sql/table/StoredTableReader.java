@@ -22,7 +22,6 @@ import java.util.BitSet;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -127,8 +126,7 @@ record StoredTableReader(
         try {
             List<@Nullable Bytes> values =
                     readPossible(keys, possible -> store.lock(possible, lock));
-            if (lock.waitPolicy() != RowLock.WaitPolicy.SKIP_LOCKED
-                    && values.stream().anyMatch(Objects::isNull)) store.requireSameTable();
+            if (suggestChangedTable(values, lock)) store.requireSameTable();
             return decode(keys, values, table.allColumns());
         } catch (KvException failure) {
             if (failure.kind() != KvException.Kind.LOCK_NOT_AVAILABLE
@@ -138,6 +136,15 @@ record StoredTableReader(
                     "could not obtain lock on row in relation \"%s\"",
                     table.name());
         }
+    }
+
+    private boolean suggestChangedTable(List<@Nullable Bytes> locked, RowLock lock) {
+        for (Bytes value : locked) {
+            if (value == null
+                    ? lock.waitPolicy() != RowLock.WaitPolicy.SKIP_LOCKED
+                    : table.format().isOfLaterDefinition(value)) return true;
+        }
+        return false;
     }
 
     private List<Bytes> encode(List<Object[]> primaryKeys) {

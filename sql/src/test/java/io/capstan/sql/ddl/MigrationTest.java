@@ -65,6 +65,17 @@ class MigrationTest {
     }
 
     @Test
+    void aLockThatHasWaitedThroughAMigrationReadsTheNewColumns() {
+        admin.execute("begin; update t set v = 11");
+        var update = app.blockedOutcome("begin; update t set v = v + 1 where v = 10 or v = 11");
+        admin.execute(
+                "alter table t add w int; update t set w = v; alter table t drop v; alter table t rename w to v; commit");
+        assertThat(update.join()).isEqualTo("UPDATE 1");
+        app.execute("commit");
+        assertThat(app.rows("table t")).containsExactly("1|12");
+    }
+
+    @Test
     void writersWaitForALoad() {
         admin.client().copyIn.add(Bytes.utf8("3\t30\t0\n"));
         admin.execute("begin; alter table t add w int; copy t from stdin");

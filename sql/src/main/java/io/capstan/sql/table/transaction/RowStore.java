@@ -19,8 +19,8 @@ public interface RowStore extends WriteTarget {
     /// Announces locks, so that the read that finds their rows also verifies the table's version.
     default void prepareToLock() {}
 
-    /// Called when a lock has found no row. Fails, so that the statement is repeated, if the reason
-    /// may be that the table's rows have moved to other storage.
+    /// Called when a lock has found no row, or one with other columns. Fails, so that the statement
+    /// is repeated, if the table has changed.
     default void requireSameTable() {}
 
     /// Whether a row may have moved away from one of these locked keys since the snapshot.

@@ -225,10 +225,10 @@ public final class SqlTransaction {
         return result;
     }
 
-    /// Call it before reporting that a locked row is missing or violates a constraint. Under READ
+    /// Call it when a locked row is missing, has other columns or violates a constraint. Under READ
     /// COMMITTED a lock returns the newest value, not that of the snapshot in which its table was
-    /// verified. While it waits, a restore can commit, or a rewrite and the removal of the old
-    /// rows.
+    /// verified. While it waits, a restore or a migration can commit, and the cleaner can remove
+    /// the old rows.
     public void requireLockedTablesUnchanged() {
         if (isolation != Isolation.READ_COMMITTED || schemaChange != null) return;
         List<TableVersionRow> locked = checks.written();
