@@ -177,8 +177,7 @@ public final class ReplicaEvents implements ReplicaSlot.ApplyListener, SnapshotT
     }
 
     /// The replica of this actor; null for the node's own actors, and for replicas that are closed.
-    @Nullable
-    public ReplicaSlot<?> replicaOf(ActorSlot<?> slot) {
+    public @Nullable ReplicaSlot<?> replicaOf(ActorSlot<?> slot) {
         ReplicaSlot<?> replica = replicas.of(slot.address.shard());
         return replica != null && replica.actor == slot ? replica : null;
     }

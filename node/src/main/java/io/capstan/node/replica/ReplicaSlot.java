@@ -188,8 +188,7 @@ public final class ReplicaSlot<M extends Message> {
     }
 
     /// The failure while the state was changed or read; null if there is none.
-    @Nullable
-    public Throwable failure() {
+    public @Nullable Throwable failure() {
         return failure;
     }
 
