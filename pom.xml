@@ -12,26 +12,26 @@
   <name>Capstan</name>
   <licenses><license><name>Apache-2.0</name><url>https://www.apache.org/licenses/LICENSE-2.0</url></license></licenses>
   <modules>
-    <module>core</module>
-    <module>placement</module>
-    <module>membership</module>
-    <module>storage</module>
-    <module>replication</module>
-    <module>transaction</module>
-    <module>node</module>
-    <module>client</module>
-    <module>sql</module>
-    <module>sqlstore</module>
-    <module>gateway</module>
-    <module>backup</module>
-    <module>checker</module>
-    <module>sim</module>
-    <module>sqlsim</module>
-    <module>server</module>
-    <module>verify</module>
-    <module>console</module>
-    <module>cli</module>
-    <module>bench</module>
+    <module>database/core</module>
+    <module>database/storage</module>
+    <module>database/replication</module>
+    <module>database/placement</module>
+    <module>database/membership</module>
+    <module>database/transaction</module>
+    <module>database/node</module>
+    <module>frontends/client</module>
+    <module>frontends/sql</module>
+    <module>frontends/sqlstore</module>
+    <module>frontends/gateway</module>
+    <module>frontends/backup</module>
+    <module>apps/server</module>
+    <module>apps/console</module>
+    <module>apps/cli</module>
+    <module>testing/checker</module>
+    <module>testing/sim</module>
+    <module>testing/sqlsim</module>
+    <module>testing/verify</module>
+    <module>testing/bench</module>
   </modules>
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>

@@ -82,7 +82,7 @@ maven() {
 
 # What a build is made of. A folder's own time tells of files that were removed.
 newer_source() {
-    find "$root"/pom.xml "$root"/*/pom.xml "$root"/*/src/main -newer "$1" -print -quit 2>/dev/null
+    find "$root"/pom.xml "$root"/*/*/pom.xml "$root"/*/*/src/main -newer "$1" -print -quit 2>/dev/null
 }
 
 # Prints the folder of the newest build, if it is there and whole.
@@ -107,7 +107,7 @@ keep_build() {
             *) ln -L "$jar" "$entry" 2>/dev/null || cp "$jar" "$entry" || return 1 ;;
         esac
         classpath=$classpath:$entry
-    done < <(ls "$root"/cli/target/capstan-cli-*.jar && tr ':' '\n' <"$root/cli/target/classpath")
+    done < <(ls "$root"/apps/cli/target/capstan-cli-*.jar && tr ':' '\n' <"$root/apps/cli/target/classpath")
     printf '%s\n' "${classpath#:}" >"$folder/classpath"
     describe_commit >"$folder/commit"
     mv "$stamp" "$folder/stamp" || return 1

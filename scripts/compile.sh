@@ -11,7 +11,7 @@ test_classes=$compiled/target/test-classes # the architecture rules recognize te
 # which is kept until a pom changes.
 library_path() {
     local folder=$compiled/$1 poms
-    poms=$(cat "$root"/pom.xml "$root"/*/pom.xml "$root/scripts/compile.sh" | cksum)
+    poms=$(cat "$root"/pom.xml "$root"/*/*/pom.xml "$root/scripts/compile.sh" | cksum)
     if [ "$(cat "$folder/poms" 2>/dev/null)" != "$poms" ]; then
         mkdir -p "$folder"
         {
@@ -38,7 +38,7 @@ test_libraries() {
     {
         awk '/<dependency>/ { text = ""; on = 1 }
              on { text = text $0 "\n" }
-             /<\/dependency>/ { if (text !~ /<groupId>io.capstan</) printf "%s", text; on = 0 }' "$root"/*/pom.xml |
+             /<\/dependency>/ { if (text !~ /<groupId>io.capstan</) printf "%s", text; on = 0 }' "$root"/*/*/pom.xml |
             awk '!seen[$0]++ || !/<\/dependency>/'
         printf '<dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-console</artifactId></dependency>\n'
     } | library_path tests
@@ -65,7 +65,7 @@ javac25() {
 # Lists the sources that match the given tests of `find`. One compiler accepts only one package-info.java per package.
 sources() {
     local file
-    find ./*/src/{main,test}/java -name '*.java' "$@" | while read -r file; do
+    find ./*/*/src/{main,test}/java -name '*.java' "$@" | while read -r file; do
         [[ $file == */src/test/*/package-info.java && -e ${file%%/src/*}/src/main/${file#*/src/test/} ]] || echo "${file#./}"
     done
 }
@@ -79,15 +79,15 @@ with_stamp() { # NAME COMMAND...
 }
 
 poms_changed_since() {
-    [ -n "$(find pom.xml ./*/pom.xml -newer "$1")" ]
+    [ -n "$(find pom.xml ./*/*/pom.xml -newer "$1")" ]
 }
 
 # Lists all files, and the constants that the compiler copies into other classes. If one of these lines disappears,
 # classes that do not name the changed source may be out of date.
 outline() {
     {
-        find ./*/src -type f
-        grep -rE --include='*.java' '^ *(public )?static final .*=' ./*/src
+        find ./*/*/src -type f
+        grep -rE --include='*.java' '^ *(public )?static final .*=' ./*/*/src
     } | LC_ALL=C sort
 }
 
@@ -100,8 +100,8 @@ remove_classes() {
 copy_maven_classes() {
     local folder
     remove_classes
-    for folder in ./*/target/classes; do cp -R "$folder/." "$classes" || return 1; done
-    for folder in ./*/target/test-classes; do cp -R "$folder/." "$test_classes" || return 1; done
+    for folder in ./*/*/target/classes; do cp -R "$folder/." "$classes" || return 1; done
+    for folder in ./*/*/target/test-classes; do cp -R "$folder/." "$test_classes" || return 1; done
     outline >"$compiled/outline"
 }
 
@@ -142,8 +142,8 @@ move_test_classes() {
 
 copy_resources() {
     local folder properties=io/capstan/cli/build.properties
-    for folder in ./*/src/*/resources; do cp -R "$folder/." "$classes" || return 1; done
-    sed "s/\${project.version}/$(project_version)/" "cli/src/main/resources/$properties" >"$classes/$properties"
+    for folder in ./*/*/src/*/resources; do cp -R "$folder/." "$classes" || return 1; done
+    sed "s/\${project.version}/$(project_version)/" "apps/cli/src/main/resources/$properties" >"$classes/$properties"
 }
 
 # Lists the sources that changed since the lint last passed: here, or in a new clone on the upstream branch.

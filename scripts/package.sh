@@ -28,7 +28,7 @@ cp "$build/commit" "$work/$name/commit"
 cp "$root"/scripts/{jdk25,locale,startup}.sh "$work/$name/scripts/"
 cp -R "$root/capstan" "$root/deploy" "$root/docs" "$root/README.md" "$root/CHANGELOG.md" "$root/LICENSE" "$work/$name/"
 require_jdk25
-with_build_lock maven -q -pl cli -am org.cyclonedx:cyclonedx-maven-plugin:makeAggregateBom >&2
+with_build_lock maven -q -pl apps/cli -am org.cyclonedx:cyclonedx-maven-plugin:makeAggregateBom >&2
 cp "$root/target/sbom.cdx.json" "$work/$name/"
 chmod -R u=rwX,go=rX "$work/$name"
 

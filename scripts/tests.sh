@@ -8,13 +8,13 @@
 real_time_modules='client backup server verify bench cli'
 
 modules_except() { # MODULES
-    sed -n 's|.*<module>\(.*\)</module>.*|\1|p' "$root/pom.xml" | grep -vxE "${1// /|}"
+    sed -n 's|.*<module>.*/\(.*\)</module>.*|\1|p' "$root/pom.xml" | grep -vxE "${1// /|}"
 }
 
 # The JVM runs in FOLDER. Tests of core and of cli need their own, because they read src/test/resources by path.
 run_tests() ( # FOLDER MODULES PRODUCT-CLASSPATH JUNIT-OPTION...
     local reports=$logs/reports-$1 status=0
-    cd "$root/$1" || return 1
+    cd "$root"/*/"$1" || return 1
     # shellcheck disable=SC2046,SC2086
     "$JDK25/bin/java" "${jvm_common[@]}" $jit $serial_heap -ea -Xmx1g -Djava.io.tmpdir="$work" \
         -cp "$3:$test_classes:$(test_libraries)" org.junit.platform.console.ConsoleLauncher execute \

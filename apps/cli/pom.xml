@@ -7,6 +7,7 @@
     <groupId>io.capstan</groupId>
     <artifactId>capstan-parent</artifactId>
     <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>capstan-cli</artifactId>
   <name>Capstan cli: the capstan command</name>
@@ -31,7 +32,7 @@
       <resource><directory>src/main/resources</directory><filtering>true</filtering></resource>
     </resources>
     <plugins>
-      <!-- The launcher (../capstan) reads target/classpath to make its build folder. -->
+      <!-- The launcher (./capstan) reads target/classpath to make its build folder. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>

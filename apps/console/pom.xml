@@ -7,6 +7,7 @@
     <groupId>io.capstan</groupId>
     <artifactId>capstan-parent</artifactId>
     <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>capstan-console</artifactId>
   <name>Capstan console: the web console and its fault lab</name>

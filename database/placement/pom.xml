@@ -7,6 +7,7 @@
     <groupId>io.capstan</groupId>
     <artifactId>capstan-parent</artifactId>
     <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>capstan-placement</artifactId>
   <name>Capstan placement: which shard owns a key, which nodes hold a shard</name>

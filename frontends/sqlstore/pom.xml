@@ -7,6 +7,7 @@
     <groupId>io.capstan</groupId>
     <artifactId>capstan-parent</artifactId>
     <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>capstan-sqlstore</artifactId>
   <name>Capstan SQL store: keeps SQL's rows in the cluster</name>

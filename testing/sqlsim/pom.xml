@@ -7,6 +7,7 @@
     <groupId>io.capstan</groupId>
     <artifactId>capstan-parent</artifactId>
     <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>capstan-sqlsim</artifactId>
   <name>Capstan SQL sim: SQL sessions in the simulated world</name>

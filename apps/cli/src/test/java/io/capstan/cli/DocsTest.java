@@ -147,7 +147,7 @@ class DocsTest {
                                 ROOT.resolve("README.md"),
                                 ROOT.resolve("CONTRIBUTING.md"),
                                 ROOT.resolve("CHANGELOG.md")));
-        for (String folder : List.of("docs", "mutants", "scenarios")) {
+        for (String folder : List.of("docs", "testing/mutants", "testing/scenarios")) {
             if (!Files.isDirectory(ROOT.resolve(folder))) continue;
             try (Stream<Path> files = Files.walk(ROOT.resolve(folder))) {
                 files.filter(file -> file.toString().endsWith(".md")).sorted().forEach(pages::add);

@@ -17,7 +17,7 @@ import java.util.Set;
 /// invariants: off
 /// seed: 17
 ///
-/// --- a/replication/src/main/java/io/capstan/replication/raft/Election.java
+/// --- a/database/replication/src/main/java/io/capstan/replication/raft/Election.java
 /// ...
 /// ```
 ///

@@ -107,7 +107,7 @@ public final class MutantsCommand implements Callable<Integer> {
     private record Row(String name, String rule, MutantResult trial) {}
 
     private List<Path> files() throws IOException {
-        Path folder = root.resolve("mutants");
+        Path folder = root.resolve("testing/mutants");
         if (!Files.isDirectory(folder)) return List.of();
         try (Stream<Path> all = Files.list(folder)) {
             return all.filter(file -> file.toString().endsWith(".patch"))
@@ -131,7 +131,7 @@ public final class MutantsCommand implements Callable<Integer> {
                         "capstan mutants: there is no mutant "
                                 + (names.isEmpty() ? "" : names + " ")
                                 + "in "
-                                + root.resolve("mutants")
+                                + root.resolve("testing/mutants")
                                 + "; mutants are files NAME.patch there");
         terminal.out().println("0 passed, 1 failed");
         return ExitCode.FAILED;

@@ -50,7 +50,7 @@ final class NodeLaunch {
 
     /// The file of this mutant; it may not exist.
     static Path mutantFile(Path root, String name) {
-        return root.resolve("mutants").resolve(name + ".patch");
+        return root.resolve("testing/mutants").resolve(name + ".patch");
     }
 
     /// Compiles this mutant and writes its classes below `folder`.

@@ -94,7 +94,7 @@ public final class VerifyCommand implements Callable<Integer> {
             names = "--mutant",
             paramLabel = "NAME",
             description =
-                    "Run nodes with the defect in mutants/NAME.patch. The checks should"
+                    "Run nodes with the defect in testing/mutants/NAME.patch. The checks should"
                             + " find it.")
     private @Nullable String mutant;
 

@@ -33,7 +33,7 @@ class MutantFilesTest {
     }
 
     private static List<Path> patches() throws IOException {
-        try (Stream<Path> files = Files.list(RepositoryRoot.path().resolve("mutants"))) {
+        try (Stream<Path> files = Files.list(RepositoryRoot.path().resolve("testing/mutants"))) {
             return files.filter(file -> file.toString().endsWith(".patch")).sorted().toList();
         }
     }

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 /// Tests that mutants are caught, missed or refused correctly.
 class MutantRunnerTest {
-    private static final String PATH = "cli/src/test/java/io/capstan/cli/mutant/Door.java";
+    private static final String PATH = "apps/cli/src/test/java/io/capstan/cli/mutant/Door.java";
     private static final String OPENS_LOCKED =
             """
             rule: A locked door does not open.

@@ -99,7 +99,7 @@ class VerifyCommandIT {
 
     @Test
     void aSimulatorScenarioRunsOnRealNodes() {
-        Path story = root.resolve("scenarios/raft/whole-cluster-loses-power.scenario");
+        Path story = root.resolve("testing/scenarios/raft/whole-cluster-loses-power.scenario");
         int code = verify("--scenario", story.toString());
         assertThat(code).as("%s%n%s", out, err).isEqualTo(ExitCode.OK);
         assertThat(out.toString()).endsWith(": matches its transcript\n");

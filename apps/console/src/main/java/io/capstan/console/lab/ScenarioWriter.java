@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/// Writes the faults of the lab as a scenario for one table (`scenarios/README.md`).
+/// Writes the faults of the lab as a scenario for one table (`testing/scenarios/README.md`).
 ///
 /// The answers to single requests depend on timing, so the scenario does not list them. It expects
 /// what must hold in every run: the table's level, and that every node serves again at the end.

@@ -19,7 +19,7 @@ class ConfigurationPageTest {
                 Files.readString(
                         Path.of(
                                 System.getProperty("basedir", "."),
-                                "../docs/reference/configuration.md"));
+                                "../../docs/reference/configuration.md"));
     }
 
     @Test

@@ -88,7 +88,7 @@ class MetricsIT {
                 Files.readString(
                         Path.of(
                                 System.getProperty("basedir", "."),
-                                "../docs/operate/operations.md"));
+                                "../../docs/operate/operations.md"));
         SortedSet<String> names =
                 NAMED.matcher(operations)
                         .results()

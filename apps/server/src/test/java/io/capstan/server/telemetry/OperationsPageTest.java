@@ -20,7 +20,7 @@ class OperationsPageTest {
                 Files.readString(
                         Path.of(
                                 System.getProperty("basedir", "."),
-                                "../docs/operate/operations.md"));
+                                "../../docs/operate/operations.md"));
     }
 
     private String rows(String beginning) {

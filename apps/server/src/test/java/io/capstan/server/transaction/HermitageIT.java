@@ -67,7 +67,7 @@ class HermitageIT {
                 table.append('\n');
             }
         }
-        assertThat(Files.readString(Path.of("../docs/use/transactions.md"))).contains(table);
+        assertThat(Files.readString(Path.of("../../docs/use/transactions.md"))).contains(table);
     }
 
     /// Three transactions over fresh rows; each anomaly's method returns whether it occurred.

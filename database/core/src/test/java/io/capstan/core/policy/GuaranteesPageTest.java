@@ -27,7 +27,7 @@ class GuaranteesPageTest {
     GuaranteesPageTest() throws IOException {
         page =
                 Files.readString(
-                        Path.of(System.getProperty("basedir", "."), "../docs/use/guarantees.md"));
+                        Path.of(System.getProperty("basedir", "."), "../../docs/use/guarantees.md"));
     }
 
     @Test

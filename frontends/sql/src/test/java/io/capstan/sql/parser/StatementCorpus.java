@@ -27,7 +27,7 @@ public final class StatementCorpus {
                 Path.of(
                         System.getProperty(
                                 "capstan.corpus",
-                                "../../shared/corpora/postgres-client-statements.json"));
+                                "../../../shared/corpora/postgres-client-statements.json"));
         assumeTrue(Files.exists(file), "skipped: there is no " + file);
         List<String> statements = new ArrayList<>();
         try (JsonParser json = new JsonFactory().createParser(ObjectReadContext.empty(), file)) {

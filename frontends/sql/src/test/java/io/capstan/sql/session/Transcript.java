@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// below it are the answer to its last statement. [TranscriptRecorder] writes those.
 record Transcript(String rule, String text) {
     static List<Path> files() {
-        Path folder = Path.of("../sql/src/test/resources/io/capstan/sql/session");
+        Path folder = Path.of("../../frontends/sql/src/test/resources/io/capstan/sql/session");
         return Stream.of(
                         "rows",
                         "foreign-keys",

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 /// change, the format needs a new version, and the old file must still be readable.
 class StoredFormatTest {
     private static final Path GOLDEN =
-            Path.of("../sql/src/test/resources/io/capstan/sql/table/format-1.txt");
+            Path.of("../../frontends/sql/src/test/resources/io/capstan/sql/table/format-1.txt");
     private static final String KEYSPACE = "sql.capstan";
     private static final String CONTENT =
             """

@@ -86,7 +86,7 @@ class LevelSeparationTest {
     @Test
     void theGuaranteesPageIsUpToDate() throws IOException {
         Path at = Path.of("").toAbsolutePath();
-        while (!Files.isDirectory(at.resolve("scenarios")))
+        while (!Files.isDirectory(at.resolve("testing/scenarios")))
             at = Objects.requireNonNull(at.getParent());
         String page = Files.readString(at.resolve("docs/use/guarantees.md"));
         assertThat(page).isEqualTo(GuaranteesPage.regenerate(page));

@@ -12,15 +12,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
-/// Every scenario in `scenarios/` must match its transcript. After an intended change, `./capstan
+/// Every scenario in `testing/scenarios/` must match its transcript. After an intended change, `./capstan
 /// sim --scenario FILE --rewrite` updates the file.
 @Tag("slow")
 class ScenarioFilesTest {
     private static Path folder() {
         Path at = Path.of("").toAbsolutePath();
-        while (!Files.isDirectory(at.resolve("scenarios")) && at.getParent() != null)
+        while (!Files.isDirectory(at.resolve("testing/scenarios")) && at.getParent() != null)
             at = at.getParent();
-        return at.resolve("scenarios");
+        return at.resolve("testing/scenarios");
     }
 
     private static List<Path> files() throws IOException {
