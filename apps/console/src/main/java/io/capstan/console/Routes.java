@@ -11,7 +11,7 @@ import io.capstan.console.cluster.ClusterSample;
 import io.capstan.console.cluster.ClusterSampler;
 import io.capstan.console.cluster.NodeFigures;
 import io.capstan.console.cluster.RoundTrips;
-import io.capstan.console.cluster.ShardPage;
+import io.capstan.console.cluster.ShardListPage;
 import io.capstan.console.cluster.Summary;
 import io.capstan.console.fault.FaultChange;
 import io.capstan.console.fault.NodeFaults;
@@ -81,8 +81,8 @@ final class Routes implements AutoCloseable {
         post(
                 "shards",
                 STATUS,
-                ShardPage.Request.class,
-                (_, body) -> ShardPage.of(sampler.current(), body));
+                ShardListPage.Request.class,
+                (_, body) -> ShardListPage.of(sampler.current(), body));
         post(
                 "card",
                 STATUS,

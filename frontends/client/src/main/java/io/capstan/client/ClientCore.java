@@ -143,7 +143,7 @@ public final class ClientCore {
     public long submit(long monotonicNanos, long wallMillis, ClientRequest request) {
         long ticket = ++lastTicket;
         Optional<Outcome.Refused> objection =
-                RequestValidator.validate(request).or(requests::overload);
+                SessionRequestCheck.validate(request).or(requests::overload);
         if (objection.isPresent()) {
             Consistency level =
                     request.levels().isEmpty() ? Consistency.EVENTUAL : request.levels().getFirst();

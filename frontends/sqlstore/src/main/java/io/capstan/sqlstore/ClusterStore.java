@@ -19,9 +19,9 @@ import io.capstan.core.request.Condition;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.Row;
+import io.capstan.core.transaction.Isolation;
 import io.capstan.core.transaction.TransactionLimits;
 import io.capstan.core.version.ConflictRule;
-import io.capstan.sql.store.Isolation;
 import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.store.KvDatabase;
 import io.capstan.sql.store.KvException;
@@ -89,8 +89,7 @@ public final class ClusterStore implements KvDatabase {
         TransactionOptions options =
                 TransactionOptions.DEFAULT
                         .withDeadline(TransactionLimits.MAX_DURATION)
-                        .withIsolation(
-                                io.capstan.core.transaction.Isolation.valueOf(isolation.name()));
+                        .withIsolation(isolation);
         if (level == null) return options;
         if (FOLLOWER_LEVEL.isAtLeast(level))
             return readOnly ? options.withStaleness(FOLLOWER_STALENESS) : options;

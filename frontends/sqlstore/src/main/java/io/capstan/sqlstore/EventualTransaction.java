@@ -3,7 +3,7 @@ package io.capstan.sqlstore;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.ClientRuntime;
 import io.capstan.core.Bytes;
-import io.capstan.sql.store.Isolation;
+import io.capstan.core.transaction.Isolation;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvScan;

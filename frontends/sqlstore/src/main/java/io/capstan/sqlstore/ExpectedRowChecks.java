@@ -6,7 +6,7 @@ import io.capstan.client.net.Transaction;
 import io.capstan.core.Bytes;
 import io.capstan.core.request.Row;
 import io.capstan.core.time.HybridTime;
-import io.capstan.sql.store.Isolation;
+import io.capstan.core.transaction.Isolation;
 import io.capstan.sql.store.KvException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -2,7 +2,7 @@ package io.capstan.sqlstore;
 
 import io.capstan.client.net.ClientRuntime;
 import io.capstan.core.Bytes;
-import io.capstan.sql.store.Isolation;
+import io.capstan.core.transaction.Isolation;
 import io.capstan.sql.store.KvDatabase;
 import io.capstan.sql.store.KvTransaction;
 import io.capstan.sql.store.WaitLimit;

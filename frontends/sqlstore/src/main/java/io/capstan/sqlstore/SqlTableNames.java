@@ -7,9 +7,9 @@ import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.wire.MalformedDataException;
-import io.capstan.sql.schema.Catalog;
 import io.capstan.sql.schema.CatalogCodec;
 import io.capstan.sql.schema.CatalogEntry;
+import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.table.transaction.KeyspaceNames;
 import io.capstan.sql.table.transaction.StorageKeys;
 import io.capstan.sql.table.transaction.StoredCatalog;
@@ -59,7 +59,7 @@ public final class SqlTableNames {
                 .toList();
     }
 
-    private static Catalog catalog(CapstanClient client, String database) {
+    private static SqlCatalog catalog(CapstanClient client, String database) {
         Bytes prefix = StorageKeys.CATALOG_ENTRIES;
         List<CatalogEntry> entries = new ArrayList<>();
         client.table(KeyspaceNames.ofDatabase(database), ANY_REPLICA)
@@ -71,6 +71,6 @@ public final class SqlTableNames {
                             if (StoredCatalog.isEntry(row.key()))
                                 entries.add(CatalogCodec.decode(row.value()));
                         });
-        return new Catalog(0, entries);
+        return new SqlCatalog(0, entries);
     }
 }

@@ -5,7 +5,7 @@ import io.capstan.core.trace.CoverageMark;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.sim.simulation.ExternalWorkload;
 import io.capstan.sim.simulation.NodesPlan;
-import io.capstan.sim.swarm.PlanOverrides;
+import io.capstan.sim.swarm.CampaignOverrides;
 import io.capstan.sim.swarm.SimulationConfig;
 import io.capstan.sim.swarm.TableSpec;
 import io.capstan.sim.swarm.TransactionPlan;
@@ -22,9 +22,9 @@ import java.util.stream.Stream;
 public record SqlPlan(Optional<Isolation> isolation) implements ExternalWorkload {
     private static final String NAME = "sql";
 
-    /// Like [PlanOverrides#withTransactions], and also accepts the workloads `sql` and `nodes`.
-    public static PlanOverrides withWorkload(
-            PlanOverrides overrides, String workload, String level) {
+    /// Like [CampaignOverrides#withTransactions], and also accepts the workloads `sql` and `nodes`.
+    public static CampaignOverrides withWorkload(
+            CampaignOverrides overrides, String workload, String level) {
         if (workload.equals(NodesPlan.NAME)) return overrides.withWorkload(new NodesPlan());
         if (!workload.equals(NAME)) return overrides.withTransactions(workload, level);
         return overrides.withWorkload(
@@ -46,7 +46,7 @@ public record SqlPlan(Optional<Isolation> isolation) implements ExternalWorkload
                 .map(name ->
                         new TableSpec(KeyspaceNames.ofDatabase(name), 1, replicas)
                                 .withOptions(
-                                        PlanOverrides.parseOptions(
+                                        CampaignOverrides.parseOptions(
                                                 "partitioning=range"
                                                         + (name.equals(SqlLoad.DATABASE)
                                                                 ? versionAge
@@ -65,7 +65,7 @@ public record SqlPlan(Optional<Isolation> isolation) implements ExternalWorkload
         Isolation drawn =
                 random.nextBoolean()
                         ? Isolation.READ_COMMITTED
-                        : random.pick(List.of(Isolation.values()));
+                        : random.pick(List.of(Isolation.values()).reversed());
         return new SqlLoad(run, new SqlRun(run, isolation.orElse(drawn), random));
     }
 

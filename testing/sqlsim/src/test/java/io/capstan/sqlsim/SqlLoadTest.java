@@ -9,7 +9,7 @@ import io.capstan.sim.invariant.ViolationCollector;
 import io.capstan.sim.simulation.Simulation;
 import io.capstan.sim.simulation.SimulationPlan;
 import io.capstan.sim.simulation.SimulationResult;
-import io.capstan.sim.swarm.PlanOverrides;
+import io.capstan.sim.swarm.CampaignOverrides;
 import io.capstan.sqlsim.program.SqlMark;
 import java.util.Optional;
 import java.util.stream.LongStream;
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 @Tag("slow")
 class SqlLoadTest {
-    private static SimulationPlan plan(long seed, PlanOverrides overrides, String isolation) {
+    private static SimulationPlan plan(long seed, CampaignOverrides overrides, String isolation) {
         return SimulationPlan.generate(
                         seed, "raft", 200, ToleratedFaults.of("raft", FaultKind.parse("all")), true)
                 .withOverrides(SqlPlan.withWorkload(overrides, "sql", isolation));
@@ -26,8 +26,8 @@ class SqlLoadTest {
 
     @Test
     void aSeedGivesTheSameRunAlthoughSessionsAreThreads() {
-        SimulationResult first = Simulation.run(plan(1, PlanOverrides.NONE, ""));
-        SimulationResult second = Simulation.run(plan(1, PlanOverrides.NONE, ""));
+        SimulationResult first = Simulation.run(plan(1, CampaignOverrides.NONE, ""));
+        SimulationResult second = Simulation.run(plan(1, CampaignOverrides.NONE, ""));
 
         assertThat(first.violation()).isEmpty();
         assertThat(first.counters().marks())
@@ -37,7 +37,7 @@ class SqlLoadTest {
 
     @Test
     void readCommittedSessionsAreFoundNotToBeSerializable() {
-        PlanOverrides claim = PlanOverrides.NONE.withClaim("isolation=serializable");
+        CampaignOverrides claim = CampaignOverrides.NONE.withClaim("isolation=serializable");
 
         assertThat(
                         LongStream.rangeClosed(1, 20)

@@ -6,7 +6,7 @@ import io.capstan.sim.invariant.InvariantViolation;
 import io.capstan.sim.invariant.ViolationCollector;
 import io.capstan.sim.simulation.Simulation;
 import io.capstan.sim.simulation.SimulationPlan;
-import io.capstan.sim.swarm.PlanOverrides;
+import io.capstan.sim.swarm.CampaignOverrides;
 import io.capstan.sqlsim.SqlPlan;
 import java.util.List;
 import java.util.Locale;
@@ -21,7 +21,7 @@ public final class MutantProbe {
 
     /// Runs seeds in order until one violates an invariant, with those `faults` ([FaultKind#parse])
     /// that the protocol claims to tolerate. `policy` is the policy of every table
-    /// ([PlanOverrides#parseOptions]) and `level` the level of every read; if empty, the seed
+    /// ([CampaignOverrides#parseOptions]) and `level` the level of every read; if empty, the seed
     /// decides. With a `workload` of transactions, `level` is their isolation level.
     ///
     /// Returns `{"caughtAtSeed":17,"law":"linearizability","seedsTried":17,"why":"…"}`, with `null`
@@ -38,10 +38,10 @@ public final class MutantProbe {
             int operations,
             boolean invariantsOff) {
         List<FaultKind> kinds = ToleratedFaults.of(protocol, FaultKind.parse(faults));
-        PlanOverrides terms =
+        CampaignOverrides terms =
                 workload.isEmpty()
-                        ? PlanOverrides.of(policy, level)
-                        : SqlPlan.withWorkload(PlanOverrides.NONE, workload, level);
+                        ? CampaignOverrides.of(policy, level)
+                        : SqlPlan.withWorkload(CampaignOverrides.NONE, workload, level);
         for (long seed = fromSeed; seed <= toSeed; seed++) {
             SimulationPlan plan =
                     SimulationPlan.generate(seed, protocol, operations, kinds, !invariantsOff)

@@ -20,7 +20,7 @@ import io.capstan.sim.run.TextReport;
 import io.capstan.sim.simulation.Simulation;
 import io.capstan.sim.simulation.SimulationPlan;
 import io.capstan.sim.simulation.SimulationResult;
-import io.capstan.sim.swarm.PlanOverrides;
+import io.capstan.sim.swarm.CampaignOverrides;
 import io.capstan.sim.trace.TraceFormatter;
 import io.capstan.sim.trace.TraceHash;
 import java.io.PrintWriter;
@@ -112,7 +112,7 @@ public final class SimCommand implements Callable<Integer> {
     }
 
     private int listPolicies() {
-        PlanOverrides.GENERATED_POLICIES.forEach(out()::println);
+        CampaignOverrides.GENERATED_POLICIES.forEach(out()::println);
         return ExitCode.OK;
     }
 

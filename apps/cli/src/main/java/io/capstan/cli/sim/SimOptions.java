@@ -7,7 +7,7 @@ import io.capstan.sim.fault.FaultSchedule;
 import io.capstan.sim.run.Campaign;
 import io.capstan.sim.run.CampaignOptions;
 import io.capstan.sim.simulation.SimulationPlan;
-import io.capstan.sim.swarm.PlanOverrides;
+import io.capstan.sim.swarm.CampaignOverrides;
 import io.capstan.sim.swarm.WorkloadOptions;
 import io.capstan.sqlsim.SqlPlan;
 import java.io.IOException;
@@ -172,11 +172,11 @@ final class SimOptions {
                 planOverrides());
     }
 
-    private PlanOverrides planOverrides() {
+    private CampaignOverrides planOverrides() {
         try {
-            PlanOverrides terms =
+            CampaignOverrides terms =
                     SqlPlan.withWorkload(
-                            PlanOverrides.of(policy, level).withClaim(claim).withAlter(alter),
+                            CampaignOverrides.of(policy, level).withClaim(claim).withAlter(alter),
                             workload,
                             isolation);
             terms.check(protocol);

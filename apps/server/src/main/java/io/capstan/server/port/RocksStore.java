@@ -111,7 +111,7 @@ public final class RocksStore implements KvStore, AutoCloseable {
                             + " node");
         // RocksDB keeps statistics for each thread, and counts every comparison of keys in them.
         db.setPerfLevel(PerfLevel.DISABLE);
-        byte[] sorted = RocksBatchFormat.encode(batch, KeyOrder.of(batch));
+        byte[] sorted = RocksBatchFormat.encode(batch, BatchSorter.of(batch));
         try (WriteBatch changes = new WriteBatch(sorted)) {
             db.write(writes, changes);
         } catch (RocksDBException e) {

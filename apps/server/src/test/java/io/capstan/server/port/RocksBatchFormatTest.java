@@ -27,7 +27,7 @@ class RocksBatchFormatTest {
             expected.put(first.toArray(), third.toArray());
             expected.delete(second.toArray());
             expected.put(third.toArray(), first.toArray());
-            assertThat(RocksBatchFormat.encode(batch, KeyOrder.of(batch)))
+            assertThat(RocksBatchFormat.encode(batch, BatchSorter.of(batch)))
                     .isEqualTo(expected.data());
         }
     }
@@ -46,7 +46,7 @@ class RocksBatchFormatTest {
             expected.put(key, field);
             expected.delete(field);
             expected.deleteRange(field, key);
-            assertThat(RocksBatchFormat.encode(batch, KeyOrder.of(batch)))
+            assertThat(RocksBatchFormat.encode(batch, BatchSorter.of(batch)))
                     .isEqualTo(expected.data());
         }
     }

@@ -83,7 +83,7 @@ final class RefusalRules {
     }
 
     /// Returns the refusal only if it holds for every attempt, else unknown.
-    static Outcome truthfulOutcome(PendingRequest each, Outcome.Refused refused) {
+    static Outcome truthfulOutcome(RoutedRequest each, Outcome.Refused refused) {
         // These describe the shard as it is now, and their callers look at it again anyway.
         if (refused.code() == ErrorCode.MEMBER_CHANGE_REFUSED
                 || refused.code() == ErrorCode.TRANSFER_REFUSED) return refused;
@@ -97,7 +97,7 @@ final class RefusalRules {
     }
 
     /// The outcome of a request whose deadline has passed.
-    static Outcome atDeadline(PendingRequest each) {
+    static Outcome atDeadline(RoutedRequest each) {
         if (each.lastRefusal != null) return truthfulOutcome(each, each.lastRefusal);
         if (needsLevelProof(each.request)) return unproven(each);
         return truthfulOutcome(
@@ -118,7 +118,7 @@ final class RefusalRules {
                 && !(request.level() instanceof Consistency.Eventual);
     }
 
-    private static Outcome unproven(PendingRequest each) {
+    private static Outcome unproven(RoutedRequest each) {
         return new Outcome.Refused(
                 ErrorCode.LEVEL_UNPROVEN,
                 "no replica of "

@@ -22,7 +22,7 @@ final class ReplicaSelector {
     /// The presumed leader for requests that only it can answer well; a local replica for a weak
     /// read; else the members in turn, first those considered alive. A digest request names its
     /// replica.
-    NodeId select(PendingRequest each, ShardDescriptor shard) {
+    NodeId select(RoutedRequest each, ShardDescriptor shard) {
         if (each.request.operation() instanceof Query.Digest digest)
             return shard.nodeOf(digest.replica()).orElseThrow();
         NodeId leader = leaders.of(shard.shard());
@@ -37,7 +37,7 @@ final class ReplicaSelector {
         return nextUnasked(each, shard);
     }
 
-    private NodeId nextUnasked(PendingRequest each, ShardDescriptor shard) {
+    private NodeId nextUnasked(RoutedRequest each, ShardDescriptor shard) {
         List<NodeId> alive = new ArrayList<>();
         List<NodeId> doubted = new ArrayList<>();
         for (Member member : shard.holders())
@@ -49,7 +49,7 @@ final class ReplicaSelector {
     }
 
     /// Whether a member considered alive has not been asked yet.
-    boolean hasUnaskedAlive(PendingRequest asked) {
+    boolean hasUnaskedAlive(RoutedRequest asked) {
         return asked.shard != null
                 && asked.shard.holders().stream()
                         .map(Member::node)
@@ -64,7 +64,7 @@ final class ReplicaSelector {
     }
 
     /// Whether a member that could answer has not been asked yet.
-    static boolean hasUnasked(PendingRequest asked) {
+    static boolean hasUnasked(RoutedRequest asked) {
         return asked.shard != null
                 && !(asked.request.operation() instanceof Query.Digest)
                 && asked.shard.holders().stream()

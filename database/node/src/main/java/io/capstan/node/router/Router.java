@@ -57,8 +57,8 @@ public final class Router {
     private final Randomness random;
     private final LeaderCache leaders = new LeaderCache();
     private final ReplicaSelector selector;
-    private final Map<RequestId, PendingRequest> pending = new LinkedHashMap<>();
-    private final List<PendingRequest> due = new ArrayList<>();
+    private final Map<RequestId, RoutedRequest> pending = new LinkedHashMap<>();
+    private final List<RoutedRequest> due = new ArrayList<>();
     private long pendingBytes;
     private long nextCheckNanos = Long.MAX_VALUE;
 
@@ -90,7 +90,7 @@ public final class Router {
     /// A request of a client, or a call from within the node. `remainingMillis`: how long its
     /// answer is useful; 0: until its expiry.
     public void requested(CurrentTime now, Request request, long remainingMillis) {
-        PendingRequest known = pending.get(request.id());
+        RoutedRequest known = pending.get(request.id());
         if (known != null) {
             addOrigin(known, request.origin());
             return;
@@ -109,7 +109,7 @@ public final class Router {
                             + " bytes are in progress; try again later");
         } else {
             long begun = now.monotonicNanos();
-            PendingRequest fresh = new PendingRequest(request, begun, begun + millis * MILLI);
+            RoutedRequest fresh = new RoutedRequest(request, begun, begun + millis * MILLI);
             pending.put(request.id(), fresh);
             pendingBytes += fresh.bytes;
             route(now, fresh);
@@ -118,7 +118,7 @@ public final class Router {
 
     /// The answer of a replica, or of the node that should have one, to an attempt.
     public void answered(CurrentTime now, NodeId from, RequestId id, Outcome outcome) {
-        PendingRequest asked = pending.get(id);
+        RoutedRequest asked = pending.get(id);
         if (asked == null || asked.shard == null) return;
         switch (outcome) {
             case Outcome.Done done -> done(now, asked, from, done);
@@ -138,17 +138,17 @@ public final class Router {
         if (now.monotonicNanos() < nextCheckNanos) return;
         nextCheckNanos = Long.MAX_VALUE;
         due.clear();
-        for (PendingRequest each : pending.values()) {
+        for (RoutedRequest each : pending.values()) {
             if (each.nextCheckNanos <= now.monotonicNanos()) due.add(each);
             else nextCheckNanos = Math.min(nextCheckNanos, each.nextCheckNanos);
         }
-        for (PendingRequest each : due) {
+        for (RoutedRequest each : due) {
             if (each.deadlineNanos <= now.monotonicNanos()) giveUp(each);
             else retry(now, each);
         }
     }
 
-    private void retry(CurrentTime now, PendingRequest each) {
+    private void retry(CurrentTime now, RoutedRequest each) {
         if (each.currentNode != null && each.shard != null) {
             leaders.invalidate(each.shard.shard(), each.currentNode);
             each.outcomeUnknown();
@@ -157,7 +157,7 @@ public final class Router {
     }
 
     /// Finds the request's shard in the newest catalog and asks there.
-    private void route(CurrentTime now, PendingRequest each) {
+    private void route(CurrentTime now, RoutedRequest each) {
         if (each.scan != null && each.shard != null) {
             each.shard = catalog.shard(each.shard.shard()).orElse(each.shard);
             ask(now, each, each.shard);
@@ -178,7 +178,7 @@ public final class Router {
         }
     }
 
-    private void ask(CurrentTime now, PendingRequest each, ShardDescriptor shard) {
+    private void ask(CurrentTime now, RoutedRequest each, ShardDescriptor shard) {
         each.shard = shard;
         if (each.scan == null && each.request.shard().isNone() && spansShards(each.request))
             each.scan = new MultiShardScan((Query.Scan) each.request.operation());
@@ -195,7 +195,7 @@ public final class Router {
                 && catalog.shardsOf(request.table()).size() > 1;
     }
 
-    private void done(CurrentTime now, PendingRequest asked, NodeId from, Outcome.Done answer) {
+    private void done(CurrentTime now, RoutedRequest asked, NodeId from, Outcome.Done answer) {
         Outcome.Done done = answer.withEvidence(answer.evidence().withAsked(asked.askedNodes));
         if (asked.changesState()) leaders.put(done.shard(), from);
         MultiShardScan scan = asked.scan;
@@ -218,7 +218,7 @@ public final class Router {
     }
 
     private void redirected(
-            CurrentTime now, PendingRequest asked, NodeId from, Outcome.Redirected redirected) {
+            CurrentTime now, RoutedRequest asked, NodeId from, Outcome.Redirected redirected) {
         if (redirected.leader().isNone() || redirected.leader().equals(from))
             leaders.invalidate(redirected.shard(), from);
         else leaders.put(redirected.shard(), redirected.leader());
@@ -235,7 +235,7 @@ public final class Router {
     }
 
     private void refused(
-            CurrentTime now, PendingRequest asked, NodeId from, Outcome.Refused refused) {
+            CurrentTime now, RoutedRequest asked, NodeId from, Outcome.Refused refused) {
         if (!from.equals(asked.currentNode)) return;
         asked.failedCleanly();
         asked.lastRefusal = refused;
@@ -253,7 +253,7 @@ public final class Router {
     /// Whether too few replicas are alive to hold a client's write or to elect a leader, and all
     /// live ones have said so. Asking the others would bring no answer, and would make uncertain
     /// what is certain now: that nothing was written. Member changes requested by nodes may wait.
-    private boolean isQuorumLost(PendingRequest asked, Outcome.Refused refused) {
+    private boolean isQuorumLost(RoutedRequest asked, Outcome.Refused refused) {
         boolean isNeeded =
                 refused.code() == ErrorCode.NO_QUORUM
                         || (refused.code() == ErrorCode.NO_LEADER
@@ -266,22 +266,22 @@ public final class Router {
                 && !selector.hasUnaskedAlive(asked);
     }
 
-    private void giveUp(PendingRequest each) {
+    private void giveUp(RoutedRequest each) {
         finish(each, RefusalRules.atDeadline(each));
     }
 
-    private void pause(CurrentTime now, PendingRequest each) {
+    private void pause(CurrentTime now, RoutedRequest each) {
         long pause = MIN_PAUSE_NANOS << Math.min(each.attempts, MAX_DOUBLINGS);
         each.redirects = 0;
         checkAfter(now, each, pause + random.below(pause));
     }
 
-    private void checkAfter(CurrentTime now, PendingRequest each, long nanos) {
+    private void checkAfter(CurrentTime now, RoutedRequest each, long nanos) {
         each.checkAt(now.monotonicNanos() + nanos);
         nextCheckNanos = Math.min(nextCheckNanos, each.nextCheckNanos);
     }
 
-    private void finish(PendingRequest each, Outcome outcome) {
+    private void finish(RoutedRequest each, Outcome outcome) {
         pending.remove(each.request.id());
         pendingBytes -= each.bytes;
         context.finished(each.request, each.startNanos, outcome);
@@ -295,8 +295,8 @@ public final class Router {
     }
 
     /// The same request came through another path: both origins get the outcome.
-    private static void addOrigin(PendingRequest known, NodeId origin) {
-        if (!known.origins.contains(origin) && known.origins.size() < PendingRequest.MAX_ORIGINS)
+    private static void addOrigin(RoutedRequest known, NodeId origin) {
+        if (!known.origins.contains(origin) && known.origins.size() < RoutedRequest.MAX_ORIGINS)
             known.origins.add(origin);
     }
 

@@ -46,22 +46,21 @@ final class LeadershipTransfer {
                         + " is handing its leadership over; retry");
     }
 
-    void request(Request request, AdminOperation.TransferLeadership readOptions) {
+    void request(Request request, AdminOperation.TransferLeadership transfer) {
         if (!(state.role instanceof Leader leader)) {
             state.redirect(request.id());
             return;
         }
-        Progress target = leader.peer(readOptions.to());
+        Progress target = leader.peer(transfer.to());
         String shard = "shard " + state.configurations.descriptor().shard();
-        if (readOptions.to().equals(state.self)) {
-            refuse(request.id(), readOptions.to() + " leads " + shard + " already");
+        if (transfer.to().equals(state.self)) {
+            refuse(request.id(), transfer.to() + " leads " + shard + " already");
         } else if (pendingTransfer != null) {
             refuse(
                     request.id(),
                     shard + " is being handed to " + pendingTransfer.target() + " already");
-        } else if (target == null
-                || !state.configurations.configuration().isVoter(readOptions.to())) {
-            refuse(request.id(), readOptions.to() + " is not a voter of " + shard);
+        } else if (target == null || !state.configurations.configuration().isVoter(transfer.to())) {
+            refuse(request.id(), transfer.to() + " is not a voter of " + shard);
         } else {
             begin(leader, target, request.id());
         }

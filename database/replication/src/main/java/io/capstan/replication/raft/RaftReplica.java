@@ -176,8 +176,8 @@ final class RaftReplica implements Replica<RaftMessage> {
             case Command command -> replication.propose(command);
             case Query query -> reads.query(request);
             case AdminOperation.ChangeMembers change -> reconfiguration.request(request, change);
-            case AdminOperation.TransferLeadership readOptions ->
-                    transfer.request(request, readOptions);
+            case AdminOperation.TransferLeadership operation ->
+                    transfer.request(request, operation);
             case AdminOperation.ClusterAdminOperation _, CommitRequest _ ->
                     state.refuse(
                             request.id(),

@@ -58,12 +58,12 @@ final class Reconfiguration {
 
     // ------------------------------------------------------------------ requests
 
-    void request(Request request, AdminOperation.ChangeMembers readOptions) {
+    void request(Request request, AdminOperation.ChangeMembers change) {
         if (!(state.role instanceof Leader leader)) {
             state.redirect(request.id());
             return;
         }
-        String obstacle = findObstacle(leader, readOptions);
+        String obstacle = findObstacle(leader, change);
         if (obstacle != null) {
             state.mark(RaftMark.CHANGE_REFUSED);
             state.refuse(
@@ -73,25 +73,24 @@ final class Reconfiguration {
             return;
         }
         pendingChange =
-                new PendingChange(
-                        request.id(), request.tag().expiry(), readOptions.changes(), false);
+                new PendingChange(request.id(), request.tag().expiry(), change.changes(), false);
         advance(leader);
     }
 
     /// Why the change cannot be made now, or null.
-    private @Nullable String findObstacle(Leader leader, AdminOperation.ChangeMembers readOptions) {
+    private @Nullable String findObstacle(Leader leader, AdminOperation.ChangeMembers change) {
         ShardDescriptor now = state.configurations.descriptor();
-        if (readOptions.expectedEpoch() != now.epoch())
+        if (change.expectedEpoch() != now.epoch())
             return "is at epoch "
                     + now.epoch()
                     + ", not "
-                    + readOptions.expectedEpoch()
+                    + change.expectedEpoch()
                     + "; look up the shard and retry";
         if (isPending()) return "is changing its members already (epoch " + now.epoch() + ")";
         if (!replica.reads.readIndex().hasCommittedInTerm(leader))
             return "has a new leader that has committed nothing yet; retry";
         if (replica.transfer.isPending()) return "is handing its leadership over; retry";
-        return MembershipRequest.findProblem(now, readOptions.changes());
+        return MembershipRequest.findProblem(now, change.changes());
     }
 
     // ------------------------------------------------------------------ steps
@@ -132,18 +131,18 @@ final class Reconfiguration {
         }
     }
 
-    private void step(Leader leader, Configuration now, PendingChange readOptions) {
+    private void step(Leader leader, Configuration now, PendingChange change) {
         List<ConfigurationChange.Step> newcomers =
-                MembershipRequest.newVotersAsLearners(now, readOptions.changes());
+                MembershipRequest.newVotersAsLearners(now, change.changes());
         if (!newcomers.isEmpty()) {
             append(leader, ConfigurationChange.simple(now, newcomers));
             return;
         }
-        List<ConfigurationChange.Step> steps = MembershipRequest.steps(readOptions.changes());
+        List<ConfigurationChange.Step> steps = MembershipRequest.steps(change.changes());
         ConfigurationChange.Transition verdict = ConfigurationChange.simpleOrJoint(now, steps);
         if (verdict instanceof ConfigurationChange.Transition.Next(Configuration next)) {
             if (next.equals(now)) {
-                finish(readOptions);
+                finish(change);
                 return;
             }
             if (!haveCaughtUp(leader, now, next)) return;
@@ -201,10 +200,10 @@ final class Reconfiguration {
         state.out.publish(new ActorEvent.DescriptorInForce(next, false));
     }
 
-    private void finish(PendingChange readOptions) {
+    private void finish(PendingChange change) {
         pendingChange = null;
         state.out.reply(
-                readOptions.id(),
+                change.id(),
                 new Outcome.Done(
                         new Result.AdminCompleted(state.configurations.descriptor().epoch()),
                         state.configurations.descriptor().shard(),

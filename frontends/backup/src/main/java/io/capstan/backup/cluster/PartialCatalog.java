@@ -1,12 +1,12 @@
 package io.capstan.backup.cluster;
 
-import io.capstan.sql.schema.Catalog;
 import io.capstan.sql.schema.ColumnDefault;
 import io.capstan.sql.schema.ForeignKey;
 import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.ObjectComment;
 import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.SequenceDefinition;
+import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.ViewDefinition;
 import java.util.ArrayList;
@@ -19,10 +19,10 @@ public final class PartialCatalog {
     private final List<TableDefinition> lostTables = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
     private final Set<Integer> removedOids = new TreeSet<>();
-    private Catalog catalog;
+    private SqlCatalog catalog;
 
     /// `keyspaces` are those whose rows are at hand.
-    public PartialCatalog(Catalog saved, Set<String> keyspaces) {
+    public PartialCatalog(SqlCatalog saved, Set<String> keyspaces) {
         catalog = saved;
         for (TableDefinition table : saved.tables())
             if (!keyspaces.contains(table.storage().keyspace().name())) lostTables.add(table);
@@ -33,7 +33,7 @@ public final class PartialCatalog {
         catalog.properties().forEach(this::removeIfOrphan);
     }
 
-    public Catalog catalog() {
+    public SqlCatalog catalog() {
         return catalog;
     }
 
@@ -60,7 +60,7 @@ public final class PartialCatalog {
         remove(table);
         removedOids.addAll(table.constraintOids().values());
         table.allIndexes().forEach(index -> removedOids.add(index.oid()));
-        for (Catalog.Reference reference : catalog.referencesTo(table.oid())) {
+        for (SqlCatalog.Reference reference : catalog.referencesTo(table.oid())) {
             ForeignKey key = reference.key();
             warnings.add("foreign key " + key.name() + " is missing: it refers to " + name);
             removedOids.add(key.oid());
@@ -111,7 +111,7 @@ public final class PartialCatalog {
         };
     }
 
-    public static String name(Catalog catalog, RelationDefinition relation) {
+    public static String name(SqlCatalog catalog, RelationDefinition relation) {
         return catalog.schema(relation.schemaOid()).name() + "." + relation.name();
     }
 }

@@ -43,7 +43,8 @@ public final class SqlDatabase {
 
     public StoredCatalog read() {
         return client.transact(
-                TransactionOptions.READ_ONLY.asLinearizable(), tx -> SqlCatalog.read(tx, main));
+                TransactionOptions.READ_ONLY.asLinearizable(),
+                tx -> SavedSqlCatalog.read(tx, main));
     }
 
     /// Waits for a running schema change, for as long as a transaction may.
@@ -129,7 +130,7 @@ public final class SqlDatabase {
                     Map<String, Table> tables = new TreeMap<>();
                     tables().forEach(table -> tables.put(table.name(), client.table(table.name())));
                     tx.beginStatement();
-                    StoredCatalog present = SqlCatalog.read(tx, main);
+                    StoredCatalog present = SavedSqlCatalog.read(tx, main);
                     requireSameName(present, tables.get(main.name()));
                     return step.apply(
                             new CatalogRestore(

@@ -2,9 +2,9 @@ package io.capstan.backup.job;
 
 import io.capstan.backup.BackupException;
 import io.capstan.backup.cluster.PartialCatalog;
+import io.capstan.backup.cluster.SavedSqlCatalog;
 import io.capstan.backup.cluster.SavedUsers;
 import io.capstan.backup.cluster.Snapshot;
-import io.capstan.backup.cluster.SqlCatalog;
 import io.capstan.backup.cluster.TableSelection;
 import io.capstan.backup.format.BackupWriter;
 import io.capstan.backup.format.DamagedFileException;
@@ -167,8 +167,8 @@ public final class BackupJob {
     public static List<String> warnings(Manifest backup, BackupLocation target) {
         Set<String> names = new TreeSet<>(backup.tables().stream().map(SavedTable::name).toList());
         return backup.tables().stream()
-                .filter(table -> SqlCatalog.isIn(table.name()))
-                .map(table -> SqlCatalog.read(table.read(target), table.name()).catalog())
+                .filter(table -> SavedSqlCatalog.isIn(table.name()))
+                .map(table -> SavedSqlCatalog.read(table.read(target), table.name()).catalog())
                 .flatMap(catalog -> new PartialCatalog(catalog, names).warnings().stream())
                 .toList();
     }
@@ -202,8 +202,8 @@ public final class BackupJob {
     }
 
     private Optional<String> runningRestore(SavedTable table) {
-        if (!SqlCatalog.isIn(table.name())
-                || SqlCatalog.read(table.read(target), table.name()).stage()
+        if (!SavedSqlCatalog.isIn(table.name())
+                || SavedSqlCatalog.read(table.read(target), table.name()).stage()
                         != StoredCatalog.Stage.OVERWRITING) return Optional.empty();
         return Optional.of(
                 table.name()

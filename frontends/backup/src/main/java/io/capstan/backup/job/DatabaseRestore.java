@@ -8,7 +8,7 @@ import io.capstan.client.net.CapstanClient;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.shard.Partitioning;
-import io.capstan.sql.schema.Catalog;
+import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.table.transaction.StoredCatalog;
 import java.util.ArrayList;
@@ -184,7 +184,7 @@ final class DatabaseRestore {
         return tablesOnlyIn(saved.catalog(), present.catalog());
     }
 
-    private static List<String> tablesOnlyIn(Catalog one, Catalog other) {
+    private static List<String> tablesOnlyIn(SqlCatalog one, SqlCatalog other) {
         return one.tables().stream()
                 .filter(table -> other.entry(table.oid()).isEmpty())
                 .map(table -> PartialCatalog.name(one, table))

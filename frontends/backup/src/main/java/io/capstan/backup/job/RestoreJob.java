@@ -2,7 +2,7 @@ package io.capstan.backup.job;
 
 import io.capstan.backup.BackupException;
 import io.capstan.backup.cluster.CurrentRows;
-import io.capstan.backup.cluster.SqlCatalog;
+import io.capstan.backup.cluster.SavedSqlCatalog;
 import io.capstan.backup.cluster.TableSelection;
 import io.capstan.backup.cluster.TableWriter;
 import io.capstan.backup.cluster.UndoPoint;
@@ -89,8 +89,8 @@ public final class RestoreJob {
     }
 
     private void addDatabase(String name, SavedTable saved) {
-        if (!SqlCatalog.isIn(name)) return;
-        StoredCatalog catalog = SqlCatalog.read(saved.read(target), name);
+        if (!SavedSqlCatalog.isIn(name)) return;
+        StoredCatalog catalog = SavedSqlCatalog.read(saved.read(target), name);
         databases.put(
                 name,
                 new DatabaseRestore(client, catalog, tables.keySet(), existing.containsKey(name)));

@@ -1,7 +1,7 @@
 package io.capstan.backup.job;
 
 import io.capstan.backup.BackupException;
-import io.capstan.backup.cluster.SqlCatalog;
+import io.capstan.backup.cluster.SavedSqlCatalog;
 import io.capstan.backup.cluster.TableSelection;
 import io.capstan.backup.format.SavedTable;
 import io.capstan.core.consistency.TablePolicy;
@@ -50,7 +50,9 @@ public record RestoreOptions(
     public static void checkName(String old, String name) {
         Optional<Outcome.Refused> refusal = RequestLimits.nameRefusal(name);
         if (refusal.isPresent()) throw new BackupException("%s", refusal.get().message());
-        if (SqlCatalog.isIn(old) ? !SqlCatalog.isIn(name) : KeyspaceNames.belongsToSql(name))
+        if (SavedSqlCatalog.isIn(old)
+                ? !SavedSqlCatalog.isIn(name)
+                : KeyspaceNames.belongsToSql(name))
             throw new BackupException(
                     "%s cannot become %s; SQL databases, and only they, are named sql.NAME, with at"
                             + " most 40 letters, digits, '_' and '-'",

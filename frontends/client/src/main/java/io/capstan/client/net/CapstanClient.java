@@ -463,8 +463,8 @@ public final class CapstanClient implements AutoCloseable {
 
     /// @deprecated use [AdminOperation.CreateTable]
     @Deprecated
-    public void createTable(Administer.CreateTable readOptions) {
-        createTable(readOptions.toAdminOperation());
+    public void createTable(Administer.CreateTable creation) {
+        createTable(creation.toAdminOperation());
     }
 
     /// @deprecated use [#catalog]

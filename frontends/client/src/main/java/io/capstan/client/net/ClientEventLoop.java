@@ -117,7 +117,7 @@ final class ClientEventLoop implements NodeConnection.Listener, AutoCloseable {
                 new Bootstrap()
                         .group(group)
                         .channel(channel(epoll))
-                        .resolver(new BackgroundResolver())
+                        .resolver(new HostNameResolver())
                         .option(ChannelOption.TCP_NODELAY, true)
                         .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, 2_000);
         SessionSecret secret = SessionSecret.random();

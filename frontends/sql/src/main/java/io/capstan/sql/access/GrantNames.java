@@ -2,12 +2,12 @@ package io.capstan.sql.access;
 
 import io.capstan.core.access.Grant;
 import io.capstan.sql.relation.Relation;
-import io.capstan.sql.schema.Catalog;
 import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.ObjectComment;
 import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.SequenceDefinition;
+import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.syntax.QualifiedName;
 import io.capstan.sql.table.CatalogNamespace;
@@ -71,7 +71,7 @@ record GrantNames(String database, CatalogNamespace names) {
         List<String> found =
                 Stream.concat(
                                 names.find(name).stream(),
-                                names.findIndex(name).map(Catalog.TableIndex::table).stream())
+                                names.findIndex(name).map(SqlCatalog.TableIndex::table).stream())
                         .map(this::ofRelation)
                         .toList();
         return found.isEmpty() ? List.of(ofNew(name)) : found;

@@ -3,7 +3,7 @@ package io.capstan.sql.activity;
 import io.capstan.core.Bytes;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.TablePolicy;
-import io.capstan.sql.store.Isolation;
+import io.capstan.core.transaction.Isolation;
 import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.store.KvDatabase;
 import io.capstan.sql.store.KvPage;

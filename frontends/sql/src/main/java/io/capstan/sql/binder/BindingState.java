@@ -47,7 +47,7 @@ final class BindingState {
     private final List<SlotValue> references = new ArrayList<>();
     private final Map<Integer, Relation> relations = new LinkedHashMap<>();
     private final Map<Integer, Integer> virtualTableSlots = new LinkedHashMap<>();
-    private final Map<Integer, Modification> modifications = new LinkedHashMap<>();
+    private final Map<Integer, WriteInWith> modifications = new LinkedHashMap<>();
     private final Map<Integer, Relation> namedRelations = new LinkedHashMap<>();
     private final List<Source.Stored> storedSources = new ArrayList<>();
     private final BitSet workingTableSlots = new BitSet();
@@ -195,7 +195,7 @@ final class BindingState {
     }
 
     /// Returns the slot for the rows that the modification returns.
-    int addModification(Modification modification) {
+    int addModification(WriteInWith modification) {
         modifications.put(slots.count(), modification);
         return slots.allocate();
     }

@@ -20,14 +20,14 @@ public final class BoundStatement {
     private final List<SqlType> parameterTypes;
     private final List<Relation> relations;
     private final boolean locksRows;
-    private final Map<Integer, Modification> modificationsBySlot;
+    private final Map<Integer, WriteInWith> modificationsBySlot;
     private final int slotCount;
 
     BoundStatement(
             List<SqlType> parameterTypes,
             List<Relation> relations,
             boolean locksRows,
-            Map<Integer, Modification> modificationsBySlot,
+            Map<Integer, WriteInWith> modificationsBySlot,
             int slotCount,
             List<Requirement> requirements) {
         this.requirements = requirements;

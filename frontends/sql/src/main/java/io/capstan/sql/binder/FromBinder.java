@@ -9,9 +9,9 @@ import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.SlotList;
 import io.capstan.sql.expression.SlotValue;
 import io.capstan.sql.plan.Source;
+import io.capstan.sql.relation.BaseTable;
 import io.capstan.sql.relation.Column;
 import io.capstan.sql.relation.Relation;
-import io.capstan.sql.relation.Table;
 import io.capstan.sql.relation.View;
 import io.capstan.sql.relation.VirtualTable;
 import io.capstan.sql.syntax.FromItem;
@@ -102,7 +102,7 @@ final class FromBinder {
         state.viewText(outer).ifPresent(text -> text.table(name, relation));
         return switch (relation) {
             case VirtualTable table -> virtualTable(table, alias, place);
-            case Table table -> storedTable(table, alias, place);
+            case BaseTable table -> storedTable(table, alias, place);
             case View view -> view(view, alias, place);
         };
     }
@@ -125,7 +125,7 @@ final class FromBinder {
         }
     }
 
-    BoundFrom storedTable(Table table, FromItem.Alias alias, Place place) {
+    BoundFrom storedTable(BaseTable table, FromItem.Alias alias, Place place) {
         List<SlotValue> values = state.newColumns(alias.name(), table.columns());
         var source = new Source.Stored(table, alias.name(), values, SlotList.of(values).toSet());
         locking.lock(source, place.nullable());

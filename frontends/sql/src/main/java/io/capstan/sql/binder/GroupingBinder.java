@@ -10,7 +10,7 @@ import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.Expressions;
 import io.capstan.sql.expression.SlotValue;
 import io.capstan.sql.function.FunctionKind;
-import io.capstan.sql.plan.Condition;
+import io.capstan.sql.plan.Conjunct;
 import io.capstan.sql.plan.LogicalQuery;
 import io.capstan.sql.plan.Source;
 import java.util.ArrayList;
@@ -67,7 +67,7 @@ final class GroupingBinder {
                 computedKeys,
                 targets.values(keyIndexes),
                 calls.aggregates(),
-                Condition.split(having));
+                Conjunct.split(having));
     }
 
     /// `GROUP BY 1` can name an output that contains an aggregate or a window function.

@@ -5,8 +5,8 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.plan.LogicalQuery;
 import io.capstan.sql.plan.Source;
+import io.capstan.sql.relation.BaseTable;
 import io.capstan.sql.relation.RowLock;
-import io.capstan.sql.relation.Table;
 import io.capstan.sql.relation.VirtualTable;
 import io.capstan.sql.syntax.QualifiedName;
 import io.capstan.sql.syntax.Query;
@@ -131,7 +131,7 @@ final class LockingClauses {
         return applying;
     }
 
-    private static SqlException cannotLock(Table table) {
+    private static SqlException cannotLock(BaseTable table) {
         return SqlException.unsupported("locking rows of \"" + table.name() + "\"");
     }
 

@@ -5,5 +5,5 @@ import io.capstan.sql.syntax.Statement;
 /// Binds INSERT, UPDATE and DELETE inside WITH, which this package does not know.
 @FunctionalInterface
 public interface ModificationBinder {
-    Modification bind(Statement dml, StatementBinder binder);
+    WriteInWith bind(Statement dml, StatementBinder binder);
 }

@@ -5,8 +5,8 @@ import io.capstan.sql.error.SqlState;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.SlotList;
 import io.capstan.sql.expression.SlotValue;
+import io.capstan.sql.relation.BaseTable;
 import io.capstan.sql.relation.Column;
-import io.capstan.sql.relation.Table;
 import io.capstan.sql.syntax.Dml;
 import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.syntax.SelectItem;
@@ -36,7 +36,7 @@ public final class RowScope {
         return and(alias, null, columns);
     }
 
-    RowScope and(String alias, @Nullable Table table, List<Column> columns) {
+    RowScope and(String alias, @Nullable BaseTable table, List<Column> columns) {
         List<SlotValue> values = state.newColumns(alias, columns);
         List<NamedValue> visible =
                 ScopeTable.visible(columns, values, table == null ? 0 : table.oid());
@@ -86,7 +86,7 @@ public final class RowScope {
                         + column.type().displayName());
     }
 
-    public Assignments assignments(Table table, List<Dml.Assignment> clauses) {
+    public Assignments assignments(BaseTable table, List<Dml.Assignment> clauses) {
         return new AssignmentBinder(binder(Clause.UPDATE), table).bind(clauses, slots);
     }
 

@@ -6,9 +6,9 @@ import io.capstan.sql.expression.Conditional;
 import io.capstan.sql.expression.Constant;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.LogicalExpression;
+import io.capstan.sql.relation.BaseTable;
 import io.capstan.sql.relation.Column;
 import io.capstan.sql.relation.Relation;
-import io.capstan.sql.relation.Table;
 import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.type.SqlType;
 import java.util.ArrayList;
@@ -79,7 +79,7 @@ record ScopeTable(
     Optional<NamedValue> systemColumn(Expr.ColumnRef reference) {
         if (!reference.name().equals("tableoid")
                 || wholeRow != WholeRow.RECORD
-                || !(relation instanceof Table table)) {
+                || !(relation instanceof BaseTable table)) {
             return Optional.empty();
         }
         return Optional.of(

@@ -8,7 +8,7 @@ import io.capstan.sql.execution.Ordering;
 import io.capstan.sql.execution.ProjectSet;
 import io.capstan.sql.expression.Constant;
 import io.capstan.sql.expression.Expression;
-import io.capstan.sql.plan.Condition;
+import io.capstan.sql.plan.Conjunct;
 import io.capstan.sql.plan.LogicalQuery;
 import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.syntax.Exprs;
@@ -71,7 +71,7 @@ final class SelectBinder {
     }
 
     private BoundQuery bindClauses(ExpressionBinder binder, BoundFrom from, TargetList targets) {
-        List<Condition> where = Condition.split(binder.in(Clause.WHERE).condition(select.where()));
+        List<Conjunct> where = Conjunct.split(binder.in(Clause.WHERE).condition(select.where()));
         Expression having = binder.in(Clause.HAVING).condition(select.having());
         List<Integer> sortKeys = sortKeys(targets);
         List<Integer> groupKeys = targets.resolve(flatten(select.groupBy()), Clause.GROUP_BY);

@@ -4,13 +4,13 @@ import io.capstan.core.access.Privilege;
 import io.capstan.sql.execution.Operator;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.SlotList;
-import io.capstan.sql.plan.Condition;
+import io.capstan.sql.plan.Conjunct;
 import io.capstan.sql.plan.QueryPlan;
 import io.capstan.sql.plan.Source;
+import io.capstan.sql.relation.BaseTable;
 import io.capstan.sql.relation.Column;
 import io.capstan.sql.relation.Namespace;
 import io.capstan.sql.relation.Relation;
-import io.capstan.sql.relation.Table;
 import io.capstan.sql.relation.View;
 import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.syntax.FromItem;
@@ -77,7 +77,7 @@ public final class StatementBinder {
 
     /// The rows that UPDATE or DELETE changes.
     public TargetPlan target(
-            Table table, @Nullable String alias, List<FromItem> from, @Nullable Expr where) {
+            BaseTable table, @Nullable String alias, List<FromItem> from, @Nullable Expr where) {
         state.descend(1);
         var fromBinder = new FromBinder(state, scope, new LockingClauses(state, List.of()));
         BoundFrom target =
@@ -95,13 +95,13 @@ public final class StatementBinder {
         row.stream().forEach(state.slots::markUsed);
         Operator rows =
                 state.planner.planTarget(
-                        (Source.Stored) target.source(), all.source(), Condition.split(condition));
+                        (Source.Stored) target.source(), all.source(), Conjunct.split(condition));
         return new TargetPlan(
                 rows, SlotList.of(row), new RowScope(state, scope, all.names(), SlotList.of(row)));
     }
 
     /// Makes each run of the statement check the privilege.
-    public void require(Privilege privilege, Table table) {
+    public void require(Privilege privilege, BaseTable table) {
         state.require(privilege, table);
     }
 
@@ -109,7 +109,7 @@ public final class StatementBinder {
         return new RowScope(state, scope, VisibleNames.NONE, SlotList.of(List.of()));
     }
 
-    public RowScope scope(String alias, Table table) {
+    public RowScope scope(String alias, BaseTable table) {
         return emptyScope().and(alias, table, table.columns());
     }
 

@@ -249,7 +249,7 @@ final class WithBinder {
                     .at(table.position());
         }
         Scope scope = scopeWithoutRecursion(table, "must not contain data-modifying statements");
-        Modification modification =
+        WriteInWith modification =
                 state.modificationBinder.bind(table.statement(), new StatementBinder(state, scope));
         int slot = state.addModification(modification);
         if (modification.columns().isEmpty()) {

@@ -5,7 +5,6 @@ import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.parser.Identifiers;
-import io.capstan.sql.schema.Catalog;
 import io.capstan.sql.schema.CheckConstraint;
 import io.capstan.sql.schema.ColumnDefault;
 import io.capstan.sql.schema.ForeignKey;
@@ -13,6 +12,7 @@ import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.SequenceDefinition;
+import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.ViewDefinition;
@@ -137,7 +137,7 @@ final class CascadingDrop {
     }
 
     private void removeReferences(int parentOid, Predicate<ForeignKey> affected, String cause) {
-        for (Catalog.Reference reference : edit.catalog().referencesTo(parentOid)) {
+        for (SqlCatalog.Reference reference : edit.catalog().referencesTo(parentOid)) {
             if (!affected.test(reference.key())) continue;
             edit.requireNoDeferredChecks(reference.child(), "ALTER TABLE");
             dependents.add(

@@ -2,11 +2,11 @@ package io.capstan.sql.ddl;
 
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.relation.Column;
-import io.capstan.sql.schema.Catalog;
 import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.ObjectComment;
 import io.capstan.sql.schema.ObjectProperty;
 import io.capstan.sql.schema.RelationDefinition;
+import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.syntax.Ddl;
 import io.capstan.sql.syntax.QualifiedName;
@@ -59,7 +59,7 @@ record Comments(SchemaEdit edit) {
 
     /// Removes the comments and properties of objects that were dropped.
     void removeOrphans() {
-        Catalog catalog = edit.catalog();
+        SqlCatalog catalog = edit.catalog();
         Set<Integer> parts = new TreeSet<>();
         for (TableDefinition table : catalog.tables()) {
             table.allIndexes().forEach(index -> parts.add(index.oid()));

@@ -2,8 +2,8 @@ package io.capstan.sql.ddl;
 
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlState;
-import io.capstan.sql.schema.Catalog;
 import io.capstan.sql.schema.RelationDefinition;
+import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.syntax.Ddl;
 import io.capstan.sql.syntax.QualifiedName;
 import java.util.List;
@@ -45,7 +45,7 @@ record DropStatement(SchemaEdit edit, Ddl.Drop drop) {
     }
 
     private void dropIndex(QualifiedName name, CascadingDrop removal) {
-        Catalog.TableIndex found = edit.context().names().findIndex(name).orElse(null);
+        SqlCatalog.TableIndex found = edit.context().names().findIndex(name).orElse(null);
         if (found == null) {
             if (edit.find(name).isPresent()) throw SchemaEdit.wrongKind(name, drop.kind());
             reportMissing(SqlState.UNDEFINED_OBJECT, name);

@@ -3,8 +3,8 @@ package io.capstan.sql.ddl;
 import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
-import io.capstan.sql.schema.Catalog;
 import io.capstan.sql.schema.IndexDefinition;
+import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.syntax.Ddl;
 import io.capstan.sql.syntax.QualifiedName;
@@ -40,7 +40,7 @@ record Reindexing(SchemaEdit edit, Ddl.Reindex statement) {
     /// The entries of a primary key are the rows. Only its copy for foreign keys can be rebuilt.
     private void rebuildIndex(QualifiedName name) {
         if (edit.find(name).isPresent()) throw SchemaEdit.wrongKind(name, Ddl.ObjectKind.INDEX);
-        Catalog.TableIndex found =
+        SqlCatalog.TableIndex found =
                 edit.context()
                         .names()
                         .findIndex(name)

@@ -4,12 +4,12 @@ import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.parser.StoredExpressions;
-import io.capstan.sql.schema.Catalog;
 import io.capstan.sql.schema.CheckConstraint;
 import io.capstan.sql.schema.ColumnDefault;
 import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.SchemaDefinition;
+import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.StoredExpression;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
@@ -47,7 +47,7 @@ record Renames(SchemaEdit edit) {
         // As in PostgreSQL, ALTER TABLE and ALTER INDEX rename any kind of relation.
         boolean anyKind =
                 rename.kind() == Ddl.ObjectKind.TABLE || rename.kind() == Ddl.ObjectKind.INDEX;
-        Optional<Catalog.TableIndex> index = edit.context().names().findIndex(rename.name());
+        Optional<SqlCatalog.TableIndex> index = edit.context().names().findIndex(rename.name());
         if (anyKind && index.isPresent()) {
             renameIndex(index.get().table(), index.get().index(), rename.newName());
             return;

@@ -5,10 +5,10 @@ import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
-import io.capstan.sql.schema.Catalog;
 import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.RelationDefinition;
+import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.Keyspace;
@@ -32,7 +32,7 @@ final class SchemaEdit {
     private final SchemaChange change;
     private final SessionAccess access;
     private final CatalogNamespace namesBefore;
-    private Catalog matchingStorage;
+    private SqlCatalog matchingStorage;
 
     SchemaEdit(WriteContext context, SessionAccess access, Consumer<Notice> notices) {
         this.context = context;
@@ -55,12 +55,12 @@ final class SchemaEdit {
         return context.transaction().database();
     }
 
-    Catalog catalog() {
+    SqlCatalog catalog() {
         return context.transaction().catalog();
     }
 
     /// The last catalog whose indexes and constraints the stored rows are known to match.
-    Catalog catalogOfStorage() {
+    SqlCatalog catalogOfStorage() {
         return matchingStorage;
     }
 

@@ -2,9 +2,9 @@ package io.capstan.sql.ddl;
 
 import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.parser.Parser;
-import io.capstan.sql.schema.Catalog;
 import io.capstan.sql.schema.ColumnDefault;
 import io.capstan.sql.schema.SequenceDefinition;
+import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.StoredExpression;
 import io.capstan.sql.syntax.QualifiedName;
 import java.util.List;
@@ -41,18 +41,18 @@ record SequenceCalls(SchemaEdit edit) {
 
     /// The default with the names that its sequences have after the statement's renames.
     ColumnDefault withCurrentNames(ColumnDefault.Value value) {
-        Catalog now = edit.catalog();
+        SqlCatalog now = edit.catalog();
         if (value.sequenceOid() != 0)
             return TableExpressions.nextValueOf(now.sequence(value.sequenceOid()), now);
         String sql = value.expression().sql();
         if (!CALL.matcher(sql).find()) return value;
-        Catalog before = edit.catalogOfStorage();
+        SqlCatalog before = edit.catalogOfStorage();
         for (SequenceDefinition old : before.sequences())
             sql = sql.replace(callOf(old, before), callOf(now.sequence(old.oid()), now));
         return new ColumnDefault.Value(new StoredExpression(sql, List.of()), 0);
     }
 
-    private static String callOf(SequenceDefinition sequence, Catalog catalog) {
+    private static String callOf(SequenceDefinition sequence, SqlCatalog catalog) {
         String name =
                 Identifiers.quote(catalog.schema(sequence.schemaOid()).name())
                         + "."

@@ -1,10 +1,10 @@
 package io.capstan.sql.ddl;
 
 import io.capstan.sql.relation.RowCursor;
-import io.capstan.sql.schema.Catalog;
 import io.capstan.sql.schema.CheckConstraint;
 import io.capstan.sql.schema.ForeignKey;
 import io.capstan.sql.schema.IndexDefinition;
+import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.table.StoredTable;
@@ -28,7 +28,7 @@ final class StorageUpdate {
 
     private final SchemaEdit edit;
     private final WriteContext context;
-    private final Catalog before;
+    private final SqlCatalog before;
     private final @Nullable Recomputation recomputation;
 
     StorageUpdate(SchemaEdit edit) {

@@ -4,7 +4,7 @@ import io.capstan.sql.binder.TypeResolver;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
-import io.capstan.sql.schema.Catalog;
+import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.ViewDefinition;
@@ -54,7 +54,7 @@ record TableAlteration(SchemaEdit edit, TableDefinition table) {
     /// Sets or resets options if the statement names an index, and tells whether it does.
     private static boolean alterIndex(Ddl.AlterTable alter, SchemaEdit edit) {
         if (edit.find(alter.name()).isPresent()) return false;
-        Optional<Catalog.TableIndex> found = edit.context().names().findIndex(alter.name());
+        Optional<SqlCatalog.TableIndex> found = edit.context().names().findIndex(alter.name());
         if (found.isEmpty()) return false;
         int oid = found.get().index().oid();
         for (AlterAction action : alter.actions()) {

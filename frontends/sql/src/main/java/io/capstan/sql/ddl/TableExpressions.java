@@ -10,10 +10,10 @@ import io.capstan.sql.expression.Execution;
 import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.parser.Parser;
 import io.capstan.sql.relation.Column;
-import io.capstan.sql.schema.Catalog;
 import io.capstan.sql.schema.ColumnDefault;
 import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.SequenceDefinition;
+import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.StoredExpression;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
@@ -77,7 +77,7 @@ final class TableExpressions {
                         new ColumnDefault.Value(new SequenceCalls(edit).qualify(store(bound)), 0));
     }
 
-    static ColumnDefault nextValueOf(SequenceDefinition sequence, Catalog catalog) {
+    static ColumnDefault nextValueOf(SequenceDefinition sequence, SqlCatalog catalog) {
         String schema = catalog.schema(sequence.schemaOid()).name();
         String prefix =
                 schema.equals(SchemaDefinition.PUBLIC.name())

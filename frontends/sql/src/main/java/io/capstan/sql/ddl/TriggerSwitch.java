@@ -2,9 +2,9 @@ package io.capstan.sql.ddl;
 
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlState;
-import io.capstan.sql.schema.Catalog;
 import io.capstan.sql.schema.ForeignKey;
 import io.capstan.sql.schema.ObjectProperty;
+import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.syntax.AlterAction;
 import java.util.List;
@@ -34,12 +34,12 @@ record TriggerSwitch(SchemaEdit edit, TableDefinition table) {
     }
 
     private List<String> keysToDisable() {
-        List<Catalog.Reference> references = edit.catalog().referencesTo(table.oid());
+        List<SqlCatalog.Reference> references = edit.catalog().referencesTo(table.oid());
         // This can leave other tables with orphans, so it takes the right to change those tables.
         references.forEach(reference -> edit.put(reference.child()));
         return Stream.concat(
                         table.foreignKeys().stream(),
-                        references.stream().map(Catalog.Reference::key))
+                        references.stream().map(SqlCatalog.Reference::key))
                 .map(ForeignKey::oid)
                 .distinct()
                 .map(String::valueOf)

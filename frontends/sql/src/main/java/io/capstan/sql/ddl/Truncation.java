@@ -4,8 +4,8 @@ import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
-import io.capstan.sql.schema.Catalog;
 import io.capstan.sql.schema.SequenceDefinition;
+import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.syntax.Ddl;
 import java.util.ArrayList;
@@ -30,7 +30,8 @@ record Truncation(SchemaEdit edit) {
                 new ArrayList<>(
                         truncate.tables().stream().map(edit::requireTable).distinct().toList());
         for (int i = 0; i < tables.size(); i++) {
-            for (Catalog.Reference reference : edit.catalog().referencesTo(tables.get(i).oid())) {
+            for (SqlCatalog.Reference reference :
+                    edit.catalog().referencesTo(tables.get(i).oid())) {
                 TableDefinition child = reference.child();
                 if (tables.contains(child)) continue;
                 if (!truncate.cascade()) throw referenced(tables.get(i), child);

@@ -8,11 +8,11 @@ import io.capstan.sql.error.SqlState;
 import io.capstan.sql.expression.Execution;
 import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.parser.Parser;
-import io.capstan.sql.schema.Catalog;
 import io.capstan.sql.schema.ColumnDefault;
 import io.capstan.sql.schema.ForeignKey;
 import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.SequenceDefinition;
+import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.StoredExpression;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
@@ -150,7 +150,7 @@ record TypeChange(SchemaEdit edit, TableDefinition table, TableColumn column) {
         TableDefinition changed = edit.table(table.oid());
         for (ForeignKey key : changed.foreignKeys())
             ForeignKeys.requireMatchingTypes(changed, key, edit.table(key.parentOid()));
-        for (Catalog.Reference reference : edit.catalog().referencesTo(table.oid()))
+        for (SqlCatalog.Reference reference : edit.catalog().referencesTo(table.oid()))
             ForeignKeys.requireMatchingTypes(reference.child(), reference.key(), changed);
     }
 

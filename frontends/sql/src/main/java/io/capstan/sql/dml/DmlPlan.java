@@ -1,9 +1,9 @@
 package io.capstan.sql.dml;
 
 import io.capstan.core.access.Privilege;
-import io.capstan.sql.binder.Modification;
 import io.capstan.sql.binder.ModificationBinder;
 import io.capstan.sql.binder.StatementBinder;
+import io.capstan.sql.binder.WriteInWith;
 import io.capstan.sql.expression.Execution;
 import io.capstan.sql.syntax.Dml;
 import io.capstan.sql.syntax.FromItem;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The plan of an INSERT, UPDATE or DELETE. Its writes reach the transaction when the session
 /// finishes the statement.
-public sealed interface DmlPlan extends Modification permits InsertPlan, ChangePlan {
+public sealed interface DmlPlan extends WriteInWith permits InsertPlan, ChangePlan {
     /// Plans a statement of its own.
     static DmlPlan bind(Dml statement, StatementBinder binder, WriteContext context) {
         return bind(statement, binder, context, statement.with() == null);

@@ -3,7 +3,7 @@ package io.capstan.sql.execution;
 import io.capstan.sql.expression.Execution;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.relation.Index;
-import io.capstan.sql.relation.KeyRange;
+import io.capstan.sql.relation.IndexRange;
 import io.capstan.sql.relation.TableReader;
 import io.capstan.sql.type.Values;
 import java.util.Arrays;
@@ -27,8 +27,8 @@ public record IndexScan(
 
     @Override
     public Cursor newCursor(Execution execution, int demand) {
-        KeyRange.Bound from = evaluate(lower, execution);
-        KeyRange.Bound to = evaluate(upper, execution);
+        IndexRange.Bound from = evaluate(lower, execution);
+        IndexRange.Bound to = evaluate(upper, execution);
         if ((lower != null && from == null)
                 || (upper != null && to == null)
                 || isInverted(from, to)) {
@@ -46,7 +46,7 @@ public record IndexScan(
                     if (values == null) {
                         return false;
                     }
-                    var keys = new KeyRange(Arrays.asList(values), from, to);
+                    var keys = new IndexRange(Arrays.asList(values), from, to);
                     range =
                             Cursor.over(
                                     reader.scan(index, keys, table.used(), demand),
@@ -58,7 +58,7 @@ public record IndexScan(
         };
     }
 
-    private boolean isInverted(KeyRange.@Nullable Bound from, KeyRange.@Nullable Bound to) {
+    private boolean isInverted(IndexRange.@Nullable Bound from, IndexRange.@Nullable Bound to) {
         if (lower == null || from == null || to == null) {
             return false;
         }
@@ -66,12 +66,12 @@ public record IndexScan(
         return (from.inclusive() && to.inclusive()) ? order > 0 : order >= 0;
     }
 
-    private static KeyRange.@Nullable Bound evaluate(@Nullable Bound bound, Execution execution) {
+    private static IndexRange.@Nullable Bound evaluate(@Nullable Bound bound, Execution execution) {
         if (bound == null) {
             return null;
         }
         Object value = bound.value().evaluate(execution);
-        return value == null ? null : new KeyRange.Bound(value, bound.inclusive());
+        return value == null ? null : new IndexRange.Bound(value, bound.inclusive());
     }
 
     @Override

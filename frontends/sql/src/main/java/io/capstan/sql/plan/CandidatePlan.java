@@ -14,11 +14,11 @@ public record CandidatePlan(Operator operator, double rows, double cost, boolean
         return new CandidatePlan(replacement, rows, cost, sorted);
     }
 
-    CandidatePlan filter(List<Condition> conditions) {
+    CandidatePlan filter(List<Conjunct> conditions) {
         return conditions.isEmpty()
                 ? this
                 : new CandidatePlan(
-                        Filter.of(operator, Condition.expressions(conditions)),
+                        Filter.of(operator, Conjunct.expressions(conditions)),
                         Costs.rowsAfter(rows, conditions),
                         cost,
                         sorted);

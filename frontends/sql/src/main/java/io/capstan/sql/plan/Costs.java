@@ -31,9 +31,9 @@ final class Costs {
 
     private Costs() {}
 
-    static double rowsAfter(double rows, List<Condition> conditions) {
+    static double rowsAfter(double rows, List<Conjunct> conditions) {
         double remaining = rows;
-        for (Condition condition : conditions) {
+        for (Conjunct condition : conditions) {
             remaining *= selectivity(condition.expression());
         }
         return Math.min(rows, Math.max(FEW_ROWS, remaining));

@@ -21,10 +21,10 @@ import org.jspecify.annotations.Nullable;
 final class IndexMatch {
     private final TableColumns table;
     private final Index index;
-    private final List<Condition> conditions;
+    private final List<Conjunct> conditions;
     private final List<KeyValues> prefix = new ArrayList<>();
-    private final Set<Condition> matched = new LinkedHashSet<>();
-    private final Set<Condition> exact = new LinkedHashSet<>();
+    private final Set<Conjunct> matched = new LinkedHashSet<>();
+    private final Set<Conjunct> exact = new LinkedHashSet<>();
 
     /// The slots of the columns that have the same value in all selected rows.
     private final BitSet fixedSlots = new BitSet();
@@ -33,7 +33,7 @@ final class IndexMatch {
     private IndexScan.@Nullable Bound upper;
     private double prefixCount = 1;
 
-    IndexMatch(Source.Stored source, TableColumns table, Index index, List<Condition> conditions) {
+    IndexMatch(Source.Stored source, TableColumns table, Index index, List<Conjunct> conditions) {
         this.table = table;
         this.index = index;
         this.conditions = conditions;
@@ -89,7 +89,7 @@ final class IndexMatch {
     private CandidatePlan lookup(boolean sorted) {
         var lookup =
                 new KeyLookup(
-                        table, index, prefix, Condition.expressions(List.copyOf(matched)), null);
+                        table, index, prefix, Conjunct.expressions(List.copyOf(matched)), null);
         double cost = Costs.ROUND_TRIP + prefixCount * rowCost();
         return new CandidatePlan(lookup, prefixCount, cost, sorted || lookup.hasOneKey())
                 .filter(conditionsWithout(exact));
@@ -108,7 +108,7 @@ final class IndexMatch {
                         prefix,
                         lower,
                         upper,
-                        Condition.expressions(List.copyOf(matched)));
+                        Conjunct.expressions(List.copyOf(matched)));
         return new CandidatePlan(
                         scan, rows, prefixCount * Costs.ROUND_TRIP + rows * rowCost(), sorted)
                 .filter(conditionsWithout(matched));
@@ -118,8 +118,8 @@ final class IndexMatch {
         return index.primary() ? 1 : Costs.FETCHED_ROW;
     }
 
-    private List<Condition> conditionsWithout(Set<Condition> checked) {
-        List<Condition> remaining = new ArrayList<>(conditions);
+    private List<Conjunct> conditionsWithout(Set<Conjunct> checked) {
+        List<Conjunct> remaining = new ArrayList<>(conditions);
         remaining.removeAll(checked);
         return remaining;
     }

@@ -8,11 +8,11 @@ import java.util.List;
 /// each comes after the slots that it needs.
 ///
 /// @param conditions those of WHERE and of the inner joins
-record JoinList(List<Member> members, List<Condition> conditions, BitSet slots) {
+record JoinList(List<Member> members, List<Conjunct> conditions, BitSet slots) {
     /// One source. With `outer`, it is the right side of a left join with the conditions `on`.
-    record Member(Source source, boolean outer, List<Condition> on, BitSet needs) {}
+    record Member(Source source, boolean outer, List<Conjunct> on, BitSet needs) {}
 
-    static JoinList of(Source from, List<Condition> where) {
+    static JoinList of(Source from, List<Conjunct> where) {
         var list = new JoinList(new ArrayList<>(), new ArrayList<>(where), from.slots());
         list.add(from);
         return list;
@@ -36,7 +36,7 @@ record JoinList(List<Member> members, List<Condition> conditions, BitSet slots) 
                 .anyMatch(condition -> condition.rejectsNulls(join.right().slots()));
     }
 
-    private void addMember(Source source, boolean outer, List<Condition> on) {
+    private void addMember(Source source, boolean outer, List<Conjunct> on) {
         var needs = (BitSet) source.dependencies().clone();
         on.forEach(condition -> needs.or(condition.slots()));
         needs.and(slots);

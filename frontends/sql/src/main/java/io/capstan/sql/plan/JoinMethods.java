@@ -37,7 +37,7 @@ final class JoinMethods {
     }
 
     /// Plans the first member of a join. In a correlated subquery, even that is read repeatedly.
-    CandidatePlan first(Source source, List<Condition> conditions, WantedOrder goal) {
+    CandidatePlan first(Source source, List<Conjunct> conditions, WantedOrder goal) {
         CandidatePlan direct = planner.planSource(source, conditions, goal);
         boolean correlated = conditions.stream().anyMatch(condition -> !isLocal(condition, source));
         if (!correlated || !source.dependencies().isEmpty() || !planner.comparesCandidates()) {
@@ -55,7 +55,7 @@ final class JoinMethods {
             CandidatePlan left,
             BitSet leftSlots,
             JoinList.Member member,
-            List<Condition> conditions,
+            List<Conjunct> conditions,
             WantedOrder goal) {
         Source source = member.source();
         boolean lateral = source.dependencies().intersects(leftSlots);
@@ -91,7 +91,7 @@ final class JoinMethods {
             case Source.Join join ->
                     isRepeatable(join.left())
                             && isRepeatable(join.right())
-                            && join.conditions().stream().noneMatch(Condition::isVolatile);
+                            && join.conditions().stream().noneMatch(Conjunct::isVolatile);
             case Source.Derived(LogicalQuery query, _, _) ->
                     !query.isVolatile() && query.acceptsConditions() && isRepeatable(query.from());
         };
@@ -137,14 +137,14 @@ final class JoinMethods {
     }
 
     private Access hashed(
-            Source source, List<Condition> conditions, @Nullable CandidatePlan direct) {
-        List<Condition> joining = new ArrayList<>(conditions);
+            Source source, List<Conjunct> conditions, @Nullable CandidatePlan direct) {
+        List<Conjunct> joining = new ArrayList<>(conditions);
         CandidatePlan input =
                 planner.planSource(
                         source,
-                        Condition.take(joining, condition -> isLocal(condition, source)),
+                        Conjunct.take(joining, condition -> isLocal(condition, source)),
                         WantedOrder.ALL_ROWS);
-        HashMatch match = match(source.slots(), Condition.expressions(joining));
+        HashMatch match = match(source.slots(), Conjunct.expressions(joining));
         var lookup =
                 new HashLookup(
                         input.operator(),
@@ -167,7 +167,7 @@ final class JoinMethods {
     /// serves another condition, such as `<`, does not count.
     private boolean usesIndex(
             Source source,
-            List<Condition> conditions,
+            List<Conjunct> conditions,
             HashMatch match,
             CandidatePlan direct,
             CandidatePlan input) {
@@ -179,7 +179,7 @@ final class JoinMethods {
                 || match.residual().isEmpty()) {
             return true;
         }
-        List<Condition> keys = new ArrayList<>(conditions);
+        List<Conjunct> keys = new ArrayList<>(conditions);
         keys.removeIf(condition -> match.residual().contains(condition.expression()));
         return planner.planSource(source, keys, WantedOrder.ALL_ROWS).cost() < input.cost();
     }
@@ -187,7 +187,7 @@ final class JoinMethods {
     CandidatePlan fullJoin(Source.Join join) {
         CandidatePlan left = planner.planSource(join.left(), List.of(), WantedOrder.ALL_ROWS);
         CandidatePlan right = planner.planSource(join.right(), List.of(), WantedOrder.ALL_ROWS);
-        HashMatch match = match(join.right().slots(), Condition.expressions(join.conditions()));
+        HashMatch match = match(join.right().slots(), Conjunct.expressions(join.conditions()));
         var operator =
                 new FullJoin(
                         left.operator(),
@@ -203,7 +203,7 @@ final class JoinMethods {
                 false);
     }
 
-    private static boolean isLocal(Condition condition, Source source) {
+    private static boolean isLocal(Conjunct condition, Source source) {
         return !condition.isVolatile() && SlotSets.isSubset(condition.slots(), source.slots());
     }
 

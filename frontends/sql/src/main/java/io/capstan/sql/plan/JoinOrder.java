@@ -24,7 +24,7 @@ final class JoinOrder {
             CandidatePlan joined,
             List<JoinList.Member> remaining,
             BitSet missing,
-            List<Condition> unchecked) {
+            List<Conjunct> unchecked) {
         /// Each row also costs something in the joins that follow.
         double weight() {
             return joined.cost() + joined.rows() * Costs.FETCHED_ROW;
@@ -39,18 +39,17 @@ final class JoinOrder {
     }
 
     CandidatePlan plan() {
-        List<Condition> conditions = new ArrayList<>(list.conditions());
-        List<Condition> last = Condition.take(conditions, Condition::isVolatile);
-        List<Condition> once =
-                Condition.take(
-                        conditions, condition -> !condition.slots().intersects(list.slots()));
+        List<Conjunct> conditions = new ArrayList<>(list.conditions());
+        List<Conjunct> last = Conjunct.take(conditions, Conjunct::isVolatile);
+        List<Conjunct> once =
+                Conjunct.take(conditions, condition -> !condition.slots().intersects(list.slots()));
         CandidatePlan best = bestOrder(conditions).filter(last);
         return once.isEmpty()
                 ? best
-                : best.with(new OneTimeFilter(best.operator(), Condition.expressions(once)));
+                : best.with(new OneTimeFilter(best.operator(), Conjunct.expressions(once)));
     }
 
-    private CandidatePlan bestOrder(List<Condition> conditions) {
+    private CandidatePlan bestOrder(List<Conjunct> conditions) {
         CandidatePlan best = complete(start(0, conditions));
         for (int i = 1; i < Math.min(list.members().size(), MAX_FIRST_MEMBERS); i++) {
             JoinList.Member member = list.members().get(i);
@@ -61,13 +60,13 @@ final class JoinOrder {
         return best;
     }
 
-    private Partial start(int member, List<Condition> conditions) {
+    private Partial start(int member, List<Conjunct> conditions) {
         List<JoinList.Member> remaining = new ArrayList<>(list.members());
         Source source = remaining.remove(member).source();
         BitSet missing = SlotSets.difference(list.slots(), source.slots());
-        List<Condition> unchecked = new ArrayList<>(conditions);
-        List<Condition> ready =
-                Condition.take(unchecked, condition -> !condition.slots().intersects(missing));
+        List<Conjunct> unchecked = new ArrayList<>(conditions);
+        List<Conjunct> ready =
+                Conjunct.take(unchecked, condition -> !condition.slots().intersects(missing));
         boolean canSort =
                 goal.order().stream()
                         .allMatch(key ->
@@ -105,9 +104,9 @@ final class JoinOrder {
         List<JoinList.Member> remaining = new ArrayList<>(partial.remaining());
         JoinList.Member member = remaining.remove(next);
         BitSet missing = SlotSets.difference(partial.missing(), member.source().slots());
-        List<Condition> unchecked = new ArrayList<>(partial.unchecked());
-        List<Condition> ready =
-                Condition.take(unchecked, condition -> !condition.slots().intersects(missing));
+        List<Conjunct> unchecked = new ArrayList<>(partial.unchecked());
+        List<Conjunct> ready =
+                Conjunct.take(unchecked, condition -> !condition.slots().intersects(missing));
         BitSet leftSlots = SlotSets.difference(list.slots(), partial.missing());
         CandidatePlan joined =
                 methods.join(

@@ -13,7 +13,7 @@ import java.util.List;
 /// Adds row locks to a plan. A lock returns the row, so a lookup by primary key locks without
 /// reading first and saves a round trip.
 record LockPlanner(
-        Planner planner, Source from, List<Condition> where, List<LogicalQuery.TableLock> locks) {
+        Planner planner, Source from, List<Conjunct> where, List<LogicalQuery.TableLock> locks) {
     /// For UPDATE and DELETE. A row that is named by its key is locked even if it then fails
     /// another condition.
     Operator forWrite(Operator rows) {
@@ -46,7 +46,7 @@ record LockPlanner(
                         .filter(JoinList.Member::outer)
                         .map(this::outerJoin)
                         .toList();
-        var recheck = new LockRows.Recheck(outerJoins, Condition.expressions(joins.conditions()));
+        var recheck = new LockRows.Recheck(outerJoins, Conjunct.expressions(joins.conditions()));
         return new LockRows(
                 rows,
                 slots,
@@ -57,7 +57,7 @@ record LockPlanner(
 
     private LockRows.OuterJoin outerJoin(JoinList.Member member) {
         return new LockRows.OuterJoin(
-                Condition.expressions(member.on()),
+                Conjunct.expressions(member.on()),
                 planner.slots().usedAmong(member.source().slots()));
     }
 

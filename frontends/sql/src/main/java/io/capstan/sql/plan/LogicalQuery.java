@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// @param isVolatile whether any part calls a volatile function or locks rows
 public record LogicalQuery(
         Source from,
-        List<Condition> where,
+        List<Conjunct> where,
         @Nullable Grouping grouping,
         List<Windowing> windows,
         List<List<ProjectSet.SetCall>> setCalls,
@@ -35,7 +35,7 @@ public record LogicalQuery(
             List<Compute.Output> computedKeys,
             List<Expression> keys,
             List<AggregateCall> aggregates,
-            List<Condition> having) {}
+            List<Conjunct> having) {}
 
     /// The window functions with one partitioning and order.
     public record Windowing(

@@ -15,7 +15,7 @@ import java.util.Optional;
 /// Plans the input of a query whose only aggregates are `min` and `max` of indexed columns. Each
 /// needs just one row from an end of its index, and the rows of the others do not change its
 /// result.
-record MinMaxPlanner(Planner planner, LogicalQuery query, List<Condition> where) {
+record MinMaxPlanner(Planner planner, LogicalQuery query, List<Conjunct> where) {
     Optional<CandidatePlan> plan() {
         LogicalQuery.Grouping grouping = query.grouping();
         if (grouping == null

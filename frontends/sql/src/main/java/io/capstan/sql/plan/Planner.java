@@ -13,9 +13,9 @@ import io.capstan.sql.expression.Call;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.LogicalExpression;
 import io.capstan.sql.expression.SlotList;
+import io.capstan.sql.relation.BaseTable;
 import io.capstan.sql.relation.Index;
 import io.capstan.sql.relation.RowLock;
-import io.capstan.sql.relation.Table;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -64,7 +64,7 @@ public final class Planner {
     }
 
     /// Plans the rows that UPDATE or DELETE changes in `target`, which is part of `from`.
-    public Operator planTarget(Source.Stored target, Source from, List<Condition> where) {
+    public Operator planTarget(Source.Stored target, Source from, List<Conjunct> where) {
         var locking =
                 new LockPlanner(
                         this,
@@ -85,13 +85,13 @@ public final class Planner {
         return candidates < MAX_COMPARED_CANDIDATES;
     }
 
-    CandidatePlan planFrom(Source from, List<Condition> conditions, WantedOrder goal) {
+    CandidatePlan planFrom(Source from, List<Conjunct> conditions, WantedOrder goal) {
         return new JoinOrder(this, JoinList.of(from, conditions), goal).plan();
     }
 
     /// Plans one pass over the rows of `source` for which `conditions` hold. They may read slots
     /// outside the source, which stay the same during the pass.
-    CandidatePlan planSource(Source source, List<Condition> conditions, WantedOrder goal) {
+    CandidatePlan planSource(Source source, List<Conjunct> conditions, WantedOrder goal) {
         if (candidates++ > 0) {
             interruptCheck.run();
         }
@@ -108,11 +108,11 @@ public final class Planner {
     }
 
     private CandidatePlan planTable(
-            Source.Stored source, List<Condition> conditions, WantedOrder goal) {
+            Source.Stored source, List<Conjunct> conditions, WantedOrder goal) {
         TableColumns table = columnsOf(source);
         // A cached plan outlives the time when a table was small.
         double rows =
-                (double) Math.max(source.table().estimatedRows(), Table.DEFAULT_ESTIMATED_ROWS);
+                (double) Math.max(source.table().estimatedRows(), BaseTable.DEFAULT_ESTIMATED_ROWS);
         CandidatePlan best = null;
         for (Index index : indexesFor(source.table(), goal)) {
             Optional<CandidatePlan> candidate =
@@ -132,7 +132,7 @@ public final class Planner {
     }
 
     /// Reading backwards takes more round trips, so it pays only for a query that stops early.
-    private static List<Index> indexesFor(Table table, WantedOrder goal) {
+    private static List<Index> indexesFor(BaseTable table, WantedOrder goal) {
         if (goal.order().isEmpty() || Double.isInfinite(goal.rows())) {
             return table.indexes();
         }
@@ -151,12 +151,12 @@ public final class Planner {
     }
 
     private CandidatePlan planDerived(
-            Source.Derived source, List<Condition> conditions, WantedOrder goal) {
+            Source.Derived source, List<Conjunct> conditions, WantedOrder goal) {
         LogicalQuery query = source.query();
         BitSet computed = SlotSets.difference(source.slots(), query.from().slots());
-        List<Condition> outside = new ArrayList<>(conditions);
-        List<Condition> inside =
-                Condition.take(
+        List<Conjunct> outside = new ArrayList<>(conditions);
+        List<Conjunct> inside =
+                Conjunct.take(
                         outside,
                         condition ->
                                 query.acceptsConditions()

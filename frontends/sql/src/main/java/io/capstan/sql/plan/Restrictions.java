@@ -31,18 +31,18 @@ final class Restrictions {
     /// The column has one of some values.
     ///
     /// @param exact whether that is all that the condition says
-    record Equality(KeyValues values, Condition condition, boolean exact) {}
+    record Equality(KeyValues values, Conjunct condition, boolean exact) {}
 
     /// The column is above or below a value.
-    record Range(IndexScan.Bound bound, Condition condition) {}
+    record Range(IndexScan.Bound bound, Conjunct condition) {}
 
     /// `column operator value`.
     private record Comparison(String operator, Expression value) {}
 
-    Restrictions(SlotValue column, BitSet tableSlots, List<Condition> conditions) {
+    Restrictions(SlotValue column, BitSet tableSlots, List<Conjunct> conditions) {
         this.column = column;
         this.tableSlots = tableSlots;
-        for (Condition condition : conditions) {
+        for (Conjunct condition : conditions) {
             if (condition.slots().get(column.slot()) && !condition.isVolatile()) {
                 add(condition);
             }
@@ -61,7 +61,7 @@ final class Restrictions {
         return upper;
     }
 
-    private void add(Condition condition) {
+    private void add(Conjunct condition) {
         Expression expression = condition.expression();
         Comparison comparison = comparison(expression);
         if (comparison != null) {
@@ -82,7 +82,7 @@ final class Restrictions {
         }
     }
 
-    private void addComparison(Comparison comparison, Condition condition) {
+    private void addComparison(Comparison comparison, Conjunct condition) {
         String operator = comparison.operator();
         var range =
                 new Range(
@@ -96,14 +96,14 @@ final class Restrictions {
         }
     }
 
-    private void addEquality(KeyValues values, Condition condition, boolean exact) {
+    private void addEquality(KeyValues values, Conjunct condition, boolean exact) {
         if (equality == null || values instanceof KeyValues.One) {
             equality = new Equality(values, condition, exact);
         }
     }
 
     /// Finds the values of `a` in `a = 1 OR (a = 2 AND b = 3)`.
-    private void addAlternatives(LogicalExpression.Or or, Condition condition) {
+    private void addAlternatives(LogicalExpression.Or or, Conjunct condition) {
         List<Expression> values = new ArrayList<>();
         for (Expression alternative : or.operands()) {
             Expression value = requiredValue(alternative);
@@ -132,7 +132,7 @@ final class Restrictions {
     }
 
     /// `LIKE 'ab%'` lies between 'ab' and 'ac', because text is ordered by its bytes.
-    private void addLikePrefix(Expression pattern, Condition condition) {
+    private void addLikePrefix(Expression pattern, Conjunct condition) {
         if (!isPlainText(column.type()) || !(pattern instanceof Constant(String text, _))) {
             return;
         }

@@ -39,8 +39,8 @@ final class SelectPlanner {
     }
 
     /// Plans the query with further conditions and a goal, both from the query around it.
-    CandidatePlan plan(List<Condition> pushedDown, WantedOrder outerGoal) {
-        List<Condition> where = new ArrayList<>(query.where());
+    CandidatePlan plan(List<Conjunct> pushedDown, WantedOrder outerGoal) {
+        List<Conjunct> where = new ArrayList<>(query.where());
         where.addAll(pushedDown);
         boolean keepsOrder =
                 query.grouping() == null && query.windows().isEmpty() && query.setCalls().isEmpty();
@@ -102,7 +102,7 @@ final class SelectPlanner {
                         grouping.aggregates(),
                         slots.allocate());
         grouping.aggregates().forEach(call -> written.set(call.slot()));
-        return Filter.of(groups, Condition.expressions(grouping.having()));
+        return Filter.of(groups, Conjunct.expressions(grouping.having()));
     }
 
     private Operator addWindows(Operator input) {
@@ -133,7 +133,7 @@ final class SelectPlanner {
 
     /// Outputs that are no sort keys are computed last: only for the rows within the limit, and
     /// from the newest version of a locked row.
-    private Operator sortAndLock(Operator input, boolean needsSort, List<Condition> where) {
+    private Operator sortAndLock(Operator input, boolean needsSort, List<Conjunct> where) {
         Operator rows = input;
         if (needsSort) {
             var keySlots = new BitSet();

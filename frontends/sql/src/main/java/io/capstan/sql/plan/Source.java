@@ -5,7 +5,7 @@ import io.capstan.sql.execution.Operator;
 import io.capstan.sql.execution.SourceOperator;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.SlotValue;
-import io.capstan.sql.relation.Table;
+import io.capstan.sql.relation.BaseTable;
 import java.util.BitSet;
 import java.util.List;
 
@@ -18,7 +18,7 @@ public sealed interface Source {
     BitSet dependencies();
 
     /// A stored table, with one value for each of its columns.
-    record Stored(Table table, String alias, List<SlotValue> columns, BitSet slots)
+    record Stored(BaseTable table, String alias, List<SlotValue> columns, BitSet slots)
             implements Source {
         @Override
         public BitSet dependencies() {
@@ -53,7 +53,7 @@ public sealed interface Source {
             JoinKind kind,
             Source left,
             Source right,
-            List<Condition> conditions,
+            List<Conjunct> conditions,
             BitSet slots,
             BitSet dependencies)
             implements Source {}
@@ -77,7 +77,7 @@ public sealed interface Source {
                 kind,
                 left,
                 right,
-                Condition.split(condition),
+                Conjunct.split(condition),
                 slots,
                 SlotSets.difference(read, slots));
     }

@@ -3,7 +3,7 @@ package io.capstan.sql.relation;
 import java.util.List;
 
 /// Something that a query can name in FROM. It is immutable, because cached plans refer to it.
-public sealed interface Relation permits Table, View {
+public sealed interface Relation permits BaseTable, View {
     String schema();
 
     String name();

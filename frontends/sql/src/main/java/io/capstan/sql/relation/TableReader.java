@@ -15,7 +15,7 @@ public interface TableReader {
     RowCursor scan(BitSet columns, int expectedRows);
 
     /// The rows in a range of an ordered index, in the order of the index.
-    RowCursor scan(Index index, KeyRange range, BitSet columns, int expectedRows);
+    RowCursor scan(Index index, IndexRange range, BitSet columns, int expectedRows);
 
     /// For each key of a unique index, its row or null.
     List<@Nullable Object @Nullable []> lookup(Index index, List<Object[]> keys, BitSet columns);

@@ -4,7 +4,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// A table whose rows are computed in memory, like those of `pg_catalog`.
-public interface VirtualTable extends Table {
+public interface VirtualTable extends BaseTable {
     /// All rows. A statement asks at most once.
     List<@Nullable Object[]> rows(StatementContext context);
 

@@ -27,12 +27,12 @@ public enum ObjectProperty {
     }
 
     /// The words; none if the object does not have the property.
-    public List<String> of(Catalog catalog, int objectOid) {
+    public List<String> of(SqlCatalog catalog, int objectOid) {
         return entries(catalog, objectOid).stream().flatMap(entry -> entry.text().lines()).toList();
     }
 
     /// The entry that holds the words, if there is one.
-    public List<ObjectComment> entries(Catalog catalog, int objectOid) {
+    public List<ObjectComment> entries(SqlCatalog catalog, int objectOid) {
         return catalog.propertiesOf(objectOid).stream()
                 .filter(entry -> entry.column() == column)
                 .toList();

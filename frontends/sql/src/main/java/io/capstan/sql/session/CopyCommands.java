@@ -19,7 +19,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// COPY in both directions. Once data flows, the statement is not repeated.
-record CopyCommands(Session session) {
+record CopyCommands(EngineSession session) {
     StatementResult copyIn(Command.CopyFrom copy) {
         session.context().requireReadWrite("COPY FROM");
         var load = new CopyIn(copy, session.context());

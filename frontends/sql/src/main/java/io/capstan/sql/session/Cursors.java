@@ -5,7 +5,7 @@ import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.relation.RowCursor;
-import io.capstan.sql.schema.Catalog;
+import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.syntax.Command;
 import io.capstan.sql.system.SystemSession;
@@ -86,7 +86,7 @@ final class Cursors {
     }
 
     /// Fails a schema change that has removed or rewritten the unread rows of a locking cursor.
-    void requireRowsInPlace(Catalog changed, String command) {
+    void requireRowsInPlace(SqlCatalog changed, String command) {
         for (Detached result : detached)
             if (result.rows().hasUnreadRows())
                 result.rows().lockedRows().requireInPlace(changed, command);

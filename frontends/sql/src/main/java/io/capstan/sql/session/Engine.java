@@ -73,7 +73,7 @@ public final class Engine {
         StoreErrors.run(() -> defaults.load(keyspaces));
         activity.follow(context.state().tableLocks());
         directory.register(activity);
-        return new Session(context, client, defaults);
+        return new EngineSession(context, client, defaults);
     }
 
     /// Removes the stored settings of roles that were dropped without SQL. Can be repeated after a

@@ -14,7 +14,7 @@ import io.capstan.sql.expression.Execution;
 import io.capstan.sql.plan.QueryPlan;
 import io.capstan.sql.relation.Index;
 import io.capstan.sql.relation.RowCursor;
-import io.capstan.sql.schema.Catalog;
+import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.table.StoredTable;
 import java.util.ArrayDeque;
@@ -95,7 +95,7 @@ final class LockedRows {
     }
 
     /// The keys of the rows are only good for the storage that they were read from.
-    void requireInPlace(Catalog changed, String command) {
+    void requireInPlace(SqlCatalog changed, String command) {
         for (TableColumns use : tables) {
             TableDefinition read = ((StoredTable) use.table()).definition();
             if (read.storage().isKeyValueTable()

@@ -20,7 +20,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// PREPARE, EXECUTE and DEALLOCATE. They share their names with the protocol's statements.
-record NamedStatements(Session session) {
+record NamedStatements(EngineSession session) {
     /// With more prepared statements, PREPARE fails with 54000.
     private static final int MAX_STATEMENTS = 10_000;
 

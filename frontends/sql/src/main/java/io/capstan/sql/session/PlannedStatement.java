@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// A statement with its cached plan. It plans again when the catalog or the search path has
 /// changed. Its parameter types stay, and so do its result columns once the client has seen them.
 final class PlannedStatement implements PreparedStatement {
-    private final Session session;
+    private final EngineSession session;
     private final SessionContext context;
     private final Statement statement;
     private final String query;
@@ -32,7 +32,7 @@ final class PlannedStatement implements PreparedStatement {
     private boolean columnsFixed;
 
     private PlannedStatement(
-            Session session, Statement statement, @Nullable List<SqlType> declaredTypes) {
+            EngineSession session, Statement statement, @Nullable List<SqlType> declaredTypes) {
         this.session = session;
         this.context = session.context();
         this.statement = statement;
@@ -42,7 +42,7 @@ final class PlannedStatement implements PreparedStatement {
 
     /// `declaredTypes` is null if the statement must have no parameters.
     static PlannedStatement of(
-            Session session, Statement statement, @Nullable List<SqlType> declaredTypes) {
+            EngineSession session, Statement statement, @Nullable List<SqlType> declaredTypes) {
         var prepared = new PlannedStatement(session, statement, declaredTypes);
         prepared.requireAllowed();
         Plan plan =

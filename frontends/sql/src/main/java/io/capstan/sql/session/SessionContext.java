@@ -16,7 +16,7 @@ import io.capstan.sql.function.FunctionContext;
 import io.capstan.sql.memory.StatementMemory;
 import io.capstan.sql.relation.Namespace;
 import io.capstan.sql.relation.Relation;
-import io.capstan.sql.schema.Catalog;
+import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.session.setting.Settings;
 import io.capstan.sql.system.SystemCatalog;
@@ -56,7 +56,7 @@ final class SessionContext implements WriteContext {
     private final Map<TableDefinition, WritableTable> writableTables = new LinkedHashMap<>();
     private @Nullable CatalogNamespace names;
     private @Nullable StatementWrites writes;
-    private @Nullable Catalog shownCatalog;
+    private @Nullable SqlCatalog shownCatalog;
     private @Nullable ClusterActivity clusterActivity;
     private boolean functionUsedCatalog;
     private boolean repeatable;
@@ -174,7 +174,7 @@ final class SessionContext implements WriteContext {
     }
 
     /// The catalog for system tables and their functions, which ask for it once per row.
-    Catalog shownCatalog() {
+    SqlCatalog shownCatalog() {
         CatalogNamespace current = namesForFunction();
         if (shownCatalog == null) shownCatalog = current.catalogWithKeyValueTables();
         return shownCatalog;
@@ -195,7 +195,7 @@ final class SessionContext implements WriteContext {
     @Override
     public CatalogNamespace names() {
         SqlTransaction transaction = state.started();
-        Catalog catalog = transaction == null ? database.cachedCatalog() : transaction.catalog();
+        SqlCatalog catalog = transaction == null ? database.cachedCatalog() : transaction.catalog();
         List<String> searchPath = settings.parsed().searchPath();
         if (names == null || !names.isFor(catalog, searchPath)) {
             writableTables.clear();

@@ -8,9 +8,9 @@ import io.capstan.sql.binder.ExplicitViewText;
 import io.capstan.sql.function.FunctionCatalog;
 import io.capstan.sql.function.FunctionContext;
 import io.capstan.sql.relation.View;
-import io.capstan.sql.schema.Catalog;
 import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.SequenceDefinition;
+import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.ViewDefinition;
 import io.capstan.sql.system.ObjectNames;
 import io.capstan.sql.system.SystemSession;
@@ -106,7 +106,7 @@ final class SessionValues implements FunctionContext, SystemSession {
     }
 
     @Override
-    public Catalog catalog() {
+    public SqlCatalog catalog() {
         return context.shownCatalog();
     }
 

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// Makes the plan of any statement.
 ///
 /// @param parameterTypes those that are known so far; null if the statement must have no parameters
-record StatementPlanner(Session session, @Nullable List<SqlType> parameterTypes) {
+record StatementPlanner(EngineSession session, @Nullable List<SqlType> parameterTypes) {
     /// Whether the statement uses the catalog or rows. Others run without the store.
     static boolean needsStore(Statement statement) {
         return switch (statement) {

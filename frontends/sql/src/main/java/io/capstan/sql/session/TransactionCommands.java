@@ -5,8 +5,8 @@ import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
-import io.capstan.sql.schema.Catalog;
 import io.capstan.sql.schema.ForeignKey;
+import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.session.setting.Setting;
 import io.capstan.sql.session.setting.Settings;
@@ -17,11 +17,11 @@ import java.util.List;
 
 /// BEGIN, COMMIT, ROLLBACK, savepoints, and the modes of transactions and constraints.
 final class TransactionCommands {
-    private final Session session;
+    private final EngineSession session;
     private final TransactionState state;
     private final Settings settings;
 
-    TransactionCommands(Session session) {
+    TransactionCommands(EngineSession session) {
         this.session = session;
         this.state = session.context().state();
         this.settings = session.context().settings();
@@ -107,7 +107,7 @@ final class TransactionCommands {
     }
 
     private List<Integer> constraintsNamed(QualifiedName name, boolean deferred) {
-        Catalog catalog = session.context().names().catalog();
+        SqlCatalog catalog = session.context().names().catalog();
         List<String> schemas =
                 name.schema() == null ? settings.parsed().searchPath() : List.of(name.schema());
         List<Integer> oids = new ArrayList<>();

@@ -1,12 +1,12 @@
 package io.capstan.sql.session;
 
 import io.capstan.core.consistency.Consistency;
+import io.capstan.core.transaction.Isolation;
 import io.capstan.sql.api.TransactionStatus;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.session.setting.Settings;
-import io.capstan.sql.store.Isolation;
 import io.capstan.sql.table.transaction.AdvisoryLocks;
 import io.capstan.sql.table.transaction.Database;
 import io.capstan.sql.table.transaction.SqlTransaction;

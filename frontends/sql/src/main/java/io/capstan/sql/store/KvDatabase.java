@@ -3,6 +3,7 @@ package io.capstan.sql.store;
 import io.capstan.core.Bytes;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.transaction.Isolation;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -3,7 +3,6 @@ package io.capstan.sql.system;
 import io.capstan.core.access.Privilege;
 import io.capstan.sql.function.FunctionContext;
 import io.capstan.sql.parser.Identifiers;
-import io.capstan.sql.schema.Catalog;
 import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.CheckConstraint;
 import io.capstan.sql.schema.ColumnDefault;
@@ -13,6 +12,7 @@ import io.capstan.sql.schema.ObjectComment;
 import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.SequenceDefinition;
+import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.ViewDefinition;
 import io.capstan.sql.syntax.QualifiedName;
@@ -22,7 +22,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /// Lists and finds the objects that a session sees: the user's and those of the system schemas.
-record CatalogObjects(SystemSession session, Catalog catalog) {
+record CatalogObjects(SystemSession session, SqlCatalog catalog) {
     static final SchemaDefinition PG_CATALOG = new SchemaDefinition(Oids.PG_CATALOG, "pg_catalog");
     static final SchemaDefinition INFORMATION_SCHEMA =
             new SchemaDefinition(Oids.INFORMATION_SCHEMA, "information_schema");
@@ -196,7 +196,7 @@ record CatalogObjects(SystemSession session, Catalog catalog) {
                 .map(type::cast);
     }
 
-    private RelationInfo indexInfo(Catalog.TableIndex found) {
+    private RelationInfo indexInfo(SqlCatalog.TableIndex found) {
         return new RelationInfo.Index(table(found.table().oid()), found.index());
     }
 

@@ -103,7 +103,7 @@ final class ConstraintTables {
 
     private static List<Integer> ofKeyTypes(
             CatalogObjects objects, Index index, Function<SqlType, Integer> property) {
-        return ColumnInfo.of(objects, index).map(ColumnInfo::type).map(property).toList();
+        return PgAttributeRow.of(objects, index).map(PgAttributeRow::type).map(property).toList();
     }
 
     private static List<Integer> orderFlags(Index index) {

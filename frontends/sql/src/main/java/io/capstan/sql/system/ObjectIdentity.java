@@ -59,7 +59,7 @@ record ObjectIdentity(
         return Optional.of(
                 orMissing(
                         kind + " column",
-                        ColumnInfo.of(objects, relation)
+                        PgAttributeRow.of(objects, relation)
                                 .filter(column -> column.number() == number)
                                 .findFirst()
                                 .map(column ->

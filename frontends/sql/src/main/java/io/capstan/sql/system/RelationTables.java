@@ -72,7 +72,7 @@ final class RelationTables {
                 .flags(false, "relisshared")
                 .constant("relpersistence", CHAR, 'p')
                 .column("relkind", CHAR, row -> row.kind().code)
-                .lookup("relnatts", INT2, (objects, row) -> ColumnInfo.of(objects, row).count())
+                .lookup("relnatts", INT2, (objects, row) -> PgAttributeRow.of(objects, row).count())
                 .column("relchecks", INT2, RelationTables::checkCount)
                 .flags(false, "relhasrules")
                 .lookup("relhastriggers", BOOL, RelationTables::hasTriggers)
@@ -90,13 +90,13 @@ final class RelationTables {
     }
 
     private static SystemTable<?> pgAttribute() {
-        return inPgCatalog("pg_attribute", 1249, ColumnInfo::all)
+        return inPgCatalog("pg_attribute", 1249, PgAttributeRow::all)
                 .column("attrelid", OID, row -> row.relation().oid())
-                .column("attname", NAME, ColumnInfo::name)
+                .column("attname", NAME, PgAttributeRow::name)
                 .column("atttypid", OID, row -> row.type().oid())
                 .constant("attstattarget", INT4, -1)
                 .column("attlen", INT2, row -> row.type().length())
-                .column("attnum", INT2, ColumnInfo::number)
+                .column("attnum", INT2, PgAttributeRow::number)
                 .column("attndims", INT4, row -> row.type().isArray() ? 1 : 0)
                 .constant("attcacheoff", INT4, -1)
                 .column("atttypmod", INT4, row -> row.type().typmod())
@@ -122,8 +122,8 @@ final class RelationTables {
         return inPgCatalog("pg_attrdef", 2604, RelationTables::columnsWithDefault)
                 .column("oid", OID, RelationTables::defaultOid)
                 .column("adrelid", OID, row -> row.relation().oid())
-                .column("adnum", INT2, ColumnInfo::number)
-                .column("adbin", PG_NODE_TREE, ColumnInfo::expression)
+                .column("adnum", INT2, PgAttributeRow::number)
+                .column("adbin", PG_NODE_TREE, PgAttributeRow::expression)
                 .build();
     }
 
@@ -201,18 +201,18 @@ final class RelationTables {
         return options.isEmpty() ? null : options;
     }
 
-    private static String identityCode(ColumnInfo column) {
+    private static String identityCode(PgAttributeRow column) {
         return column.identity().map(identity -> identity.always() ? "a" : "d").orElse("");
     }
 
-    private static Stream<ColumnInfo> columnsWithDefault(CatalogObjects objects) {
+    private static Stream<PgAttributeRow> columnsWithDefault(CatalogObjects objects) {
         return objects.tables()
-                .flatMap(table -> ColumnInfo.of(objects, table))
+                .flatMap(table -> PgAttributeRow.of(objects, table))
                 .filter(column -> column.expression() != null);
     }
 
     /// The catalog gives a default no oid, so this derives one from its column.
-    private static long defaultOid(ColumnInfo column) {
+    private static long defaultOid(PgAttributeRow column) {
         return Integer.toUnsignedLong(
                 (column.relation().oid() << COLUMN_NUMBER_BITS) + column.number());
     }

@@ -66,9 +66,9 @@ final class StandardRelationViews {
 
     private static SystemTable<?> columns() {
         return inInformationSchema("columns", 13_004, StandardRelationViews::allColumns)
-                .fullName("table", ColumnInfo::relation)
-                .column("column_name", NAME, ColumnInfo::name)
-                .column("ordinal_position", INT4, ColumnInfo::number)
+                .fullName("table", PgAttributeRow::relation)
+                .column("column_name", NAME, PgAttributeRow::name)
+                .column("ordinal_position", INT4, PgAttributeRow::number)
                 .column(
                         "column_default",
                         VARCHAR,
@@ -94,7 +94,7 @@ final class StandardRelationViews {
                 .column("udt_name", NAME, ofType(SqlType::name))
                 .nulls(NAME, "scope_catalog", "scope_schema", "scope_name")
                 .nulls(INT4, "maximum_cardinality")
-                .column("dtd_identifier", NAME, ColumnInfo::number)
+                .column("dtd_identifier", NAME, PgAttributeRow::number)
                 .constant("is_self_referencing", VARCHAR, false)
                 .column("is_identity", VARCHAR, row -> row.identity().isPresent())
                 .column("identity_generation", VARCHAR, StandardRelationViews::identityGeneration)
@@ -140,26 +140,26 @@ final class StandardRelationViews {
                                 || row.kind() == RelationInfo.Kind.VIEW);
     }
 
-    private static Stream<ColumnInfo> allColumns(CatalogObjects objects) {
-        return tablesAndViews(objects).flatMap(relation -> ColumnInfo.of(objects, relation));
+    private static Stream<PgAttributeRow> allColumns(CatalogObjects objects) {
+        return tablesAndViews(objects).flatMap(relation -> PgAttributeRow.of(objects, relation));
     }
 
     private static Stream<RelationInfo.Sequence> plainSequences(CatalogObjects objects) {
         return objects.sequences().filter(sequence -> !objects.servesIdentityColumn(sequence));
     }
 
-    private static @Nullable String identityGeneration(ColumnInfo column) {
+    private static @Nullable String identityGeneration(PgAttributeRow column) {
         return column.identity()
                 .map(identity -> identity.always() ? "ALWAYS" : "BY DEFAULT")
                 .orElse(null);
     }
 
-    private static Function<ColumnInfo, @Nullable Object> ofType(
+    private static Function<PgAttributeRow, @Nullable Object> ofType(
             Function<SqlType, @Nullable Object> property) {
         return column -> property.apply(column.type());
     }
 
-    private static BiFunction<CatalogObjects, ColumnInfo, @Nullable Object> ofIdentity(
+    private static BiFunction<CatalogObjects, PgAttributeRow, @Nullable Object> ofIdentity(
             Function<Options, Object> option, @Nullable Object otherwise) {
         return (objects, column) ->
                 column.identity()

@@ -176,8 +176,10 @@ public final class SystemFunctions {
     private static Optional<String> serialSequence(CatalogObjects objects, Arguments a) {
         RelationInfo table = objects.relation(relationOid(objects, a.text(0))).orElseThrow();
         String name = a.text(1);
-        Optional<ColumnInfo> column =
-                ColumnInfo.of(objects, table).filter(each -> each.name().equals(name)).findFirst();
+        Optional<PgAttributeRow> column =
+                PgAttributeRow.of(objects, table)
+                        .filter(each -> each.name().equals(name))
+                        .findFirst();
         if (column.isEmpty()) {
             throw ObjectNames.missing(
                     SqlState.UNDEFINED_COLUMN, "column \"" + name + "\" of relation", table.name());

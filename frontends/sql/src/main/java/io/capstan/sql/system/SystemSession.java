@@ -4,9 +4,9 @@ import io.capstan.core.access.Privilege;
 import io.capstan.core.access.Roles;
 import io.capstan.sql.activity.ClusterActivity;
 import io.capstan.sql.function.FunctionCatalog;
-import io.capstan.sql.schema.Catalog;
 import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.SequenceDefinition;
+import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.ViewDefinition;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +23,7 @@ public interface SystemSession {
     record Cursor(String name, String statement, boolean held, long createdUnixMicros) {}
 
     /// The catalog as the running statement sees it.
-    Catalog catalog();
+    SqlCatalog catalog();
 
     /// The schemas of `search_path` that exist, in order. `pg_catalog` is always searched first.
     List<String> searchPath();

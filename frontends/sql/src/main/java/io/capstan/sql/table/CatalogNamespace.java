@@ -9,11 +9,11 @@ import io.capstan.sql.relation.Column;
 import io.capstan.sql.relation.Namespace;
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.relation.View;
-import io.capstan.sql.schema.Catalog;
 import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.SequenceDefinition;
+import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.ViewDefinition;
 import io.capstan.sql.store.Keyspace;
@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 public final class CatalogNamespace implements Namespace {
     public static final String SYSTEM_SCHEMA = "pg_catalog";
 
-    private final Catalog catalog;
+    private final SqlCatalog catalog;
     private final List<String> searchPath;
     private final Database database;
     private final Namespace builtIns;
@@ -44,7 +44,7 @@ public final class CatalogNamespace implements Namespace {
 
     /// `builtIns` has the functions and the relations of the system schemas.
     public CatalogNamespace(
-            Catalog catalog, List<String> searchPath, Database database, Namespace builtIns) {
+            SqlCatalog catalog, List<String> searchPath, Database database, Namespace builtIns) {
         this.catalog = catalog;
         this.searchPath = searchPath;
         this.database = database;
@@ -55,24 +55,24 @@ public final class CatalogNamespace implements Namespace {
         return SYSTEM_SCHEMA.equals(name) || "information_schema".equals(name);
     }
 
-    public boolean isFor(Catalog otherCatalog, List<String> otherPath) {
+    public boolean isFor(SqlCatalog otherCatalog, List<String> otherPath) {
         return catalog.equals(otherCatalog) && searchPath.equals(otherPath);
     }
 
-    public CatalogNamespace with(Catalog otherCatalog) {
+    public CatalogNamespace with(SqlCatalog otherCatalog) {
         return new CatalogNamespace(otherCatalog, searchPath, database, builtIns);
     }
 
-    public Catalog catalog() {
+    public SqlCatalog catalog() {
         return catalog;
     }
 
     /// The catalog as the system tables show it.
-    public Catalog catalogWithKeyValueTables() {
+    public SqlCatalog catalogWithKeyValueTables() {
         List<CatalogEntry> entries = new ArrayList<>(keyValueTables());
         if (entries.isEmpty()) return catalog;
         entries.addAll(catalog.entries());
-        return new Catalog(catalog.version(), entries);
+        return new SqlCatalog(catalog.version(), entries);
     }
 
     /// The schemas of the search path that exist.
@@ -128,7 +128,7 @@ public final class CatalogNamespace implements Namespace {
         return definition(found.schema(), found.name());
     }
 
-    public Optional<Catalog.TableIndex> findIndex(QualifiedName name) {
+    public Optional<SqlCatalog.TableIndex> findIndex(QualifiedName name) {
         List<String> schemas = name.schema() == null ? searchPath : List.of(name.schema());
         return schemas.stream()
                 .flatMap(schema -> catalog.schema(schema).stream())

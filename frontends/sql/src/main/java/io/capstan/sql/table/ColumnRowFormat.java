@@ -4,7 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.wire.MalformedDataException;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
-import io.capstan.sql.relation.KeyRange;
+import io.capstan.sql.relation.IndexRange;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.table.transaction.StorageKeys;
@@ -94,7 +94,7 @@ final class ColumnRowFormat implements RowFormat {
     }
 
     @Override
-    public KeyFormat.Span span(KeyRange range) {
+    public KeyFormat.Span span(IndexRange range) {
         return primaryKey == null ? KeyFormat.Span.ofPrefix(prefix) : primaryKey.span(range);
     }
 }

@@ -3,7 +3,7 @@ package io.capstan.sql.table;
 import io.capstan.core.Bytes;
 import io.capstan.core.request.RequestLimits;
 import io.capstan.core.wire.WireWriter;
-import io.capstan.sql.relation.KeyRange;
+import io.capstan.sql.relation.IndexRange;
 import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.KvCursor;
@@ -51,13 +51,13 @@ public record KeyFormat(int storageId, List<IndexDefinition.Part> parts, List<Sq
         return out.take();
     }
 
-    Span span(KeyRange range) {
+    Span span(IndexRange range) {
         Bytes prefix = key(range.prefix().toArray());
         if (range.lower() == null && range.upper() == null) return Span.ofPrefix(prefix);
         int part = range.prefix().size();
         boolean descending = parts.get(part).descending();
-        KeyRange.Bound first = descending ? range.upper() : range.lower();
-        KeyRange.Bound last = descending ? range.lower() : range.upper();
+        IndexRange.Bound first = descending ? range.upper() : range.lower();
+        IndexRange.Bound last = descending ? range.lower() : range.upper();
         return new Span(
                 first == null ? prefix : boundary(prefix, part, first.value(), !first.inclusive()),
                 last == null

@@ -1,7 +1,7 @@
 package io.capstan.sql.table;
 
 import io.capstan.core.Bytes;
-import io.capstan.sql.relation.KeyRange;
+import io.capstan.sql.relation.IndexRange;
 import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
@@ -57,7 +57,7 @@ final class KeyValueRowFormat implements RowFormat {
 
     /// Includes both bounds; the query checks its conditions again.
     @Override
-    public KeyFormat.Span span(KeyRange range) {
+    public KeyFormat.Span span(IndexRange range) {
         if (!range.prefix().isEmpty()) {
             Bytes key = key(range.prefix().toArray());
             return new KeyFormat.Span(key, successor(key));

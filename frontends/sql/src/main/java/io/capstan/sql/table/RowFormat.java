@@ -1,7 +1,7 @@
 package io.capstan.sql.table;
 
 import io.capstan.core.Bytes;
-import io.capstan.sql.relation.KeyRange;
+import io.capstan.sql.relation.IndexRange;
 import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
@@ -21,5 +21,5 @@ public sealed interface RowFormat permits ColumnRowFormat, KeyValueRowFormat {
     }
 
     /// The keys of a range of the primary key.
-    KeyFormat.Span span(KeyRange range);
+    KeyFormat.Span span(IndexRange range);
 }

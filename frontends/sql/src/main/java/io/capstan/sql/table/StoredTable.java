@@ -1,11 +1,11 @@
 package io.capstan.sql.table;
 
 import io.capstan.core.Bytes;
+import io.capstan.sql.relation.BaseTable;
 import io.capstan.sql.relation.Column;
 import io.capstan.sql.relation.Index;
 import io.capstan.sql.relation.RowCursor;
 import io.capstan.sql.relation.StatementContext;
-import io.capstan.sql.relation.Table;
 import io.capstan.sql.relation.TableReader;
 import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.TableColumn;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// column, its row id.
 ///
 /// The value of an index entry is the key of its row, without the storage id.
-public final class StoredTable implements Table {
+public final class StoredTable implements BaseTable {
     private static final Column ROW_ID = new Column("row id", SqlType.BYTEA, 0, true, true);
 
     private final String schema;

@@ -6,7 +6,7 @@ import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.memory.StatementMemory;
 import io.capstan.sql.relation.Index;
-import io.capstan.sql.relation.KeyRange;
+import io.capstan.sql.relation.IndexRange;
 import io.capstan.sql.relation.RowCursor;
 import io.capstan.sql.relation.RowLock;
 import io.capstan.sql.relation.TableReader;
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 record StoredTableReader(
         StoredTable table, RowStore store, FetchSize fetchSize, StatementMemory memory)
         implements TableReader {
-    private static final KeyRange EVERYTHING = new KeyRange(new ArrayList<>(), null, null);
+    private static final IndexRange EVERYTHING = new IndexRange(new ArrayList<>(), null, null);
 
     @Override
     public RowCursor scan(BitSet columns, int expectedRows) {
@@ -39,7 +39,7 @@ record StoredTableReader(
     }
 
     @Override
-    public RowCursor scan(Index index, KeyRange range, BitSet columns, int expectedRows) {
+    public RowCursor scan(Index index, IndexRange range, BitSet columns, int expectedRows) {
         KeyFormat.Span span =
                 index.primary() ? table.format().span(range) : table.keyFormat(index).span(range);
         KvScan scan = span.scan(table.definition(), expectedRows);

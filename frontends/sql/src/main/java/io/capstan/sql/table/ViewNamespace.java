@@ -4,8 +4,8 @@ import io.capstan.sql.function.FunctionCatalog;
 import io.capstan.sql.relation.Namespace;
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.relation.View;
-import io.capstan.sql.schema.Catalog;
 import io.capstan.sql.schema.RelationDefinition;
+import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.ViewDefinition;
 import io.capstan.sql.type.TypeContext;
 import java.util.Optional;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 record ViewNamespace(CatalogNamespace names, ViewDefinition view) implements Namespace {
     @Override
     public Optional<Relation> relation(@Nullable String schema, String name) {
-        Catalog catalog = names.catalog();
+        SqlCatalog catalog = names.catalog();
         for (ViewDefinition.Dependency dependency : view.dependencies()) {
             if (catalog.entry(dependency.oid()).orElse(null) instanceof RelationDefinition found
                     && found.name().equals(name)

@@ -11,6 +11,7 @@ import io.capstan.core.policy.Guarantees;
 import io.capstan.core.policy.PolicyCheck;
 import io.capstan.core.policy.PolicyOptions;
 import io.capstan.core.request.RequestLimits;
+import io.capstan.core.transaction.Isolation;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

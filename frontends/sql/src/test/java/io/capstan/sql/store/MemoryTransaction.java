@@ -2,6 +2,7 @@ package io.capstan.sql.store;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
+import io.capstan.core.transaction.Isolation;
 import io.capstan.sql.store.MemoryKvDatabase.Address;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -88,7 +88,7 @@ public final class CausalChecker {
             if (node % NODES_BETWEEN_LOOKS == 0 && limits.cancellation().isRequested()) {
                 return new Verdict.Unknown(OUT_OF_TIME);
             }
-            Optional<BadPattern> pattern =
+            Optional<CausalAnomaly> pattern =
                     order.isRead(node) ? findStaleRead(order, writes, node) : Optional.empty();
             if (pattern.isPresent()) {
                 return violated(order, pattern.get());
@@ -103,23 +103,25 @@ public final class CausalChecker {
 
     /// The steps of a cycle. The first `causal` edges of the graph belong to the causal order; each
     /// other edge follows from one read.
-    static List<BadPattern.CycleStep> steps(
+    static List<CausalAnomaly.CycleStep> steps(
             DirectedGraph graph, int[] cycle, int causal, IntColumn because) {
-        List<BadPattern.CycleStep> steps = new ArrayList<>();
+        List<CausalAnomaly.CycleStep> steps = new ArrayList<>();
         for (int edge : cycle) {
             int read =
-                    edge < causal ? BadPattern.CycleStep.CAUSAL_ORDER : because.cell(edge - causal);
-            steps.add(new BadPattern.CycleStep(graph.tail(edge), read));
+                    edge < causal
+                            ? CausalAnomaly.CycleStep.CAUSAL_ORDER
+                            : because.cell(edge - causal);
+            steps.add(new CausalAnomaly.CycleStep(graph.tail(edge), read));
         }
         return steps;
     }
 
-    private Verdict violated(CausalOrder order, BadPattern pattern) {
+    private Verdict violated(CausalOrder order, CausalAnomaly pattern) {
         return new Verdict.Violated(CausalExplanation.of(history, order, pattern));
     }
 
     /// The violation that a read shows by the causal order alone, if any.
-    private static Optional<BadPattern> findStaleRead(
+    private static Optional<CausalAnomaly> findStaleRead(
             CausalOrder order, WritesByKey writes, int read) {
         int origin = order.origin(read);
         IntColumn replaced = new IntColumn();
@@ -136,8 +138,8 @@ public final class CausalChecker {
         int by = replaced.cell(0);
         return Optional.of(
                 origin == ReadsFrom.INITIAL
-                        ? new BadPattern.WriteCOInitRead(by, read)
-                        : new BadPattern.WriteCORead(origin, by, read));
+                        ? new CausalAnomaly.WriteCOInitRead(by, read)
+                        : new CausalAnomaly.WriteCORead(origin, by, read));
     }
 
     /// Checks for one order of all writes in which every read found the latest write to its key
@@ -169,7 +171,7 @@ public final class CausalChecker {
         if (cycle.length == 0) {
             return new Verdict.Valid();
         }
-        return violated(order, new BadPattern.CyclicCF(steps(settled, cycle, causal, because)));
+        return violated(order, new CausalAnomaly.CyclicCF(steps(settled, cycle, causal, because)));
     }
 
     /// Checks that each session has an order of operations that explains all its reads.

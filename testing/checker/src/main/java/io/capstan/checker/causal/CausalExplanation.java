@@ -39,7 +39,7 @@ final class CausalExplanation {
         return CounterexampleBuilder.of(history, List.of(story), List.of(row));
     }
 
-    static Counterexample of(History history, CausalOrder order, BadPattern pattern) {
+    static Counterexample of(History history, CausalOrder order, CausalAnomaly pattern) {
         CausalExplanation story = new CausalExplanation(history, order);
         story.explain(pattern);
         return CounterexampleBuilder.of(history, story.sentences, story.proofRows());
@@ -53,17 +53,21 @@ final class CausalExplanation {
         return Stream.concat(proof.stream(), sources).map(order::row).toList();
     }
 
-    private void explain(BadPattern pattern) {
+    private void explain(CausalAnomaly pattern) {
         switch (pattern) {
-            case BadPattern.WriteCOInitRead(int write, int read) -> explainInitialRead(write, read);
-            case BadPattern.WriteCORead(int first, int second, int read) ->
+            case CausalAnomaly.WriteCOInitRead(int write, int read) ->
+                    explainInitialRead(write, read);
+            case CausalAnomaly.WriteCORead(int first, int second, int read) ->
                     explainReplacedRead(first, second, read);
-            case BadPattern.CyclicCF(List<BadPattern.CycleStep> steps) -> explainConflicts(steps);
-            case BadPattern.WriteHBInitRead(int write, int read, List<Integer> premises) -> {
+            case CausalAnomaly.CyclicCF(List<CausalAnomaly.CycleStep> steps) ->
+                    explainConflicts(steps);
+            case CausalAnomaly.WriteHBInitRead(int write, int read, List<Integer> premises) -> {
                 explainImpossibleInitialRead(write, read);
                 proof.addAll(premises);
             }
-            case BadPattern.CyclicHB(List<BadPattern.CycleStep> steps, List<Integer> premises) -> {
+            case CausalAnomaly.CyclicHB(
+                            List<CausalAnomaly.CycleStep> steps,
+                            List<Integer> premises) -> {
                 explainSessionCycle(steps);
                 proof.addAll(premises);
             }
@@ -90,7 +94,7 @@ final class CausalExplanation {
         chain(path(second, read));
     }
 
-    private void explainConflicts(List<BadPattern.CycleStep> steps) {
+    private void explainConflicts(List<CausalAnomaly.CycleStep> steps) {
         sentences.add(
                 "No single order of the writes explains all reads. These constraints form a"
                         + " cycle:");
@@ -108,7 +112,7 @@ final class CausalExplanation {
                         + ".");
     }
 
-    private void explainSessionCycle(List<BadPattern.CycleStep> steps) {
+    private void explainSessionCycle(List<CausalAnomaly.CycleStep> steps) {
         sentences.add(
                 "No single order explains all reads of one process. These constraints form a"
                         + " cycle:");
@@ -116,11 +120,11 @@ final class CausalExplanation {
     }
 
     /// Explains each edge of a cycle; `why` explains the edges that a read forces.
-    private void explainCycle(List<BadPattern.CycleStep> steps, ForcedOrderExplainer why) {
+    private void explainCycle(List<CausalAnomaly.CycleStep> steps, ForcedOrderExplainer why) {
         for (int i = 0; i < steps.size(); i++) {
-            BadPattern.CycleStep step = steps.get(i);
+            CausalAnomaly.CycleStep step = steps.get(i);
             int next = steps.get((i + 1) % steps.size()).node();
-            if (step.forcingRead() == BadPattern.CycleStep.CAUSAL_ORDER)
+            if (step.forcingRead() == CausalAnomaly.CycleStep.CAUSAL_ORDER)
                 chain(List.of(step.node(), next));
             else why.explain(step.node(), next, step.forcingRead());
         }

@@ -42,7 +42,7 @@ final class SessionHappenedBefore {
     ///
     /// @param pattern the violation found, if any
     /// @param steps how many steps it took
-    record SaturationResult(Optional<BadPattern> pattern, long steps) {}
+    record SaturationResult(Optional<CausalAnomaly> pattern, long steps) {}
 
     /// @param before the direct edges of the causal order, reversed
     private SessionHappenedBefore(
@@ -71,11 +71,11 @@ final class SessionHappenedBefore {
         return new SaturationResult(view.pattern(), maxSteps - view.stepsLeft);
     }
 
-    private Optional<BadPattern> pattern() {
+    private Optional<CausalAnomaly> pattern() {
         for (int i = 0; i < reads.length; i++) {
             moveBefore(reads[i], i);
         }
-        Optional<BadPattern> initial = Optional.empty();
+        Optional<CausalAnomaly> initial = Optional.empty();
         do {
             changed = false;
             for (int i = 0; i < reads.length && initial.isEmpty() && stepsLeft > 0; i++) {
@@ -111,7 +111,7 @@ final class SessionHappenedBefore {
         }
     }
 
-    private Optional<BadPattern> checkRead(int i) {
+    private Optional<CausalAnomaly> checkRead(int i) {
         int read = reads[i];
         int origin = order.origin(read);
         IntColumn others = new IntColumn();
@@ -153,9 +153,9 @@ final class SessionHappenedBefore {
         return whole;
     }
 
-    private BadPattern initialRead(int write, int read) {
+    private CausalAnomaly initialRead(int write, int read) {
         DirectedGraph whole = graph();
-        return new BadPattern.WriteHBInitRead(
+        return new CausalAnomaly.WriteHBInitRead(
                 write, read, premises(whole, whole.path(write, read)));
     }
 
@@ -180,7 +180,7 @@ final class SessionHappenedBefore {
         return List.copyOf(nodes);
     }
 
-    private Optional<BadPattern> cycle() {
+    private Optional<CausalAnomaly> cycle() {
         if (older.size() == 0) {
             return Optional.empty();
         }
@@ -190,7 +190,7 @@ final class SessionHappenedBefore {
             return Optional.empty();
         }
         return Optional.of(
-                new BadPattern.CyclicHB(
+                new CausalAnomaly.CyclicHB(
                         CausalChecker.steps(whole, cycle, before.edges(), forcingReads),
                         premises(whole, cycle)));
     }

@@ -75,7 +75,7 @@ public final class SessionChecker {
         countUnjudged(rows, versioned);
         if (versioned) {
             versionedKeys++;
-            return VersionedKeyChecker.check(history, origins, rows, guarantees);
+            return VersionedSessionChecker.check(history, origins, rows, guarantees);
         }
         UnversionedKeyChecker.KeyResult answer =
                 UnversionedKeyChecker.check(history, origins, rows, guarantees);

@@ -7,7 +7,7 @@ import io.capstan.core.policy.Guarantees;
 import io.capstan.core.policy.LevelReplicas;
 import io.capstan.core.policy.PolicyCheck;
 import io.capstan.core.policy.PolicyOptions;
-import io.capstan.sim.swarm.PlanOverrides;
+import io.capstan.sim.swarm.CampaignOverrides;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -80,7 +80,7 @@ public final class GuaranteesPage {
     }
 
     private static Guarantees guaranteesOf(String options) {
-        if (PolicyOptions.parse(PlanOverrides.parseOptions(options))
+        if (PolicyOptions.parse(CampaignOverrides.parseOptions(options))
                         instanceof PolicyCheck.Accepted accepted
                 && Guarantees.of(accepted.policy())
                         instanceof ParseResult.Value<Guarantees> promised) return promised.value();

@@ -2,7 +2,7 @@ package io.capstan.sim.run;
 
 import io.capstan.core.Invariant;
 import io.capstan.sim.fault.FaultKind;
-import io.capstan.sim.swarm.PlanOverrides;
+import io.capstan.sim.swarm.CampaignOverrides;
 import java.util.List;
 
 /// The seeds of a campaign, `fromSeed` to `toSeed` inclusive, and how to run them: the operations
@@ -15,7 +15,7 @@ public record CampaignOptions(
         List<FaultKind> faults,
         boolean invariants,
         int threads,
-        PlanOverrides overrides) {
+        CampaignOverrides overrides) {
     /// Options that override nothing.
     public CampaignOptions(
             String protocol,
@@ -33,7 +33,7 @@ public record CampaignOptions(
                 faults,
                 invariants,
                 threads,
-                PlanOverrides.NONE);
+                CampaignOverrides.NONE);
     }
 
     public CampaignOptions {

@@ -7,7 +7,7 @@ import io.capstan.sim.simulation.RunCounters;
 import io.capstan.sim.simulation.Simulation;
 import io.capstan.sim.simulation.SimulationPlan;
 import io.capstan.sim.simulation.SimulationResult;
-import io.capstan.sim.swarm.PlanOverrides;
+import io.capstan.sim.swarm.CampaignOverrides;
 import io.capstan.sim.workload.ClientOperation;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -184,7 +184,7 @@ public final class LevelMatrix {
                         faults.equals("none") ? List.of() : FaultKind.ofWordOrGroup(faults),
                         true,
                         1,
-                        PlanOverrides.ofPolicy(table.policy).withLevel(level));
+                        CampaignOverrides.ofPolicy(table.policy).withLevel(level));
         return LongStream.rangeClosed(options.fromSeed(), options.toSeed())
                 .mapToObj(
                         seed -> MatrixCell.of(Simulation.run(Campaign.plan(options, seed)), level))

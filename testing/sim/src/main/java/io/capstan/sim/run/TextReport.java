@@ -5,7 +5,7 @@ import io.capstan.sim.fault.FaultKind;
 import io.capstan.sim.invariant.InvariantViolation;
 import io.capstan.sim.simulation.SimulationPlan;
 import io.capstan.sim.simulation.SimulationResult;
-import io.capstan.sim.swarm.PlanOverrides;
+import io.capstan.sim.swarm.CampaignOverrides;
 import io.capstan.sim.swarm.WorkloadOptions;
 import io.capstan.sim.swarm.WorkloadPlan;
 import io.capstan.sim.workload.ClientOperation;
@@ -188,7 +188,7 @@ public final class TextReport {
                         + (faults.equals("all") ? "" : " --faults " + faults)
                         + (load.clients() == drawn.clients() ? "" : " --clients " + load.clients())
                         + (plan.invariants() ? "" : " --invariants off")
-                        + (plan.overrides().equals(PlanOverrides.NONE)
+                        + (plan.overrides().equals(CampaignOverrides.NONE)
                                 ? ""
                                 : " " + plan.overrides())
                         + " --trace --schedule - <<'END'");

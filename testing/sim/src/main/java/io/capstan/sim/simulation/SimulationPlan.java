@@ -2,8 +2,8 @@ package io.capstan.sim.simulation;
 
 import io.capstan.sim.fault.FaultKind;
 import io.capstan.sim.fault.FaultSchedule;
+import io.capstan.sim.swarm.CampaignOverrides;
 import io.capstan.sim.swarm.FaultScheduleGenerator;
-import io.capstan.sim.swarm.PlanOverrides;
 import io.capstan.sim.swarm.SimulationConfig;
 import io.capstan.sim.swarm.SimulationConfigGenerator;
 import java.util.List;
@@ -21,7 +21,7 @@ public record SimulationPlan(
         FaultSchedule schedule,
         boolean invariants,
         boolean withoutToleranceCheck,
-        PlanOverrides overrides) {
+        CampaignOverrides overrides) {
 
     /// The plan that the seed generates.
     public static SimulationPlan generate(
@@ -43,11 +43,11 @@ public record SimulationPlan(
                 FaultScheduleGenerator.generate(simulationConfig),
                 invariants,
                 false,
-                PlanOverrides.NONE);
+                CampaignOverrides.NONE);
     }
 
     /// The same plan with these overrides.
-    public SimulationPlan withOverrides(PlanOverrides planOverrides) {
+    public SimulationPlan withOverrides(CampaignOverrides planOverrides) {
         return new SimulationPlan(
                 seed,
                 planOverrides.applyTo(config),

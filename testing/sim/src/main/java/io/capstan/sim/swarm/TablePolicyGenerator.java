@@ -72,7 +72,8 @@ final class TablePolicyGenerator {
         String ordered = strict.pick(LINEARIZABLE);
         if (strict.nextBoolean()) ordered = REGISTERS;
         boolean isStrict = strict.chance(LINEARIZABLE_SHARE);
-        SortedMap<String, String> options = PlanOverrides.parseOptions(isStrict ? ordered : corner);
+        SortedMap<String, String> options =
+                CampaignOverrides.parseOptions(isStrict ? ordered : corner);
         double share = conflict.nextDouble();
         long life = conflict.between(1_000, 6_000);
         if (!isStrict && share < SIBLINGS_SHARE) options.put("conflict", "siblings");

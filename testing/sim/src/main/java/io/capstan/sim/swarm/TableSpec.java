@@ -70,7 +70,7 @@ public record TableSpec(String name, TablePolicy policy) {
     /// A small table with the same policy.
     public TableSpec smallCopy(String other) {
         return new TableSpec(other, policy)
-                .withOptions(PlanOverrides.parseOptions("replicas=3,shards=1"));
+                .withOptions(CampaignOverrides.parseOptions("replicas=3,shards=1"));
     }
 
     /// Whether it supports linearizable reads.

@@ -67,9 +67,9 @@ public record TransactionPlan(List<Program> programs, Isolation isolation) imple
         String age = random.chance(0.3) ? "version_age=5s" : "version_age=10m";
         return List.of(
                 new TableSpec("t1", (int) random.between(2, 3), replicas)
-                        .withOptions(PlanOverrides.parseOptions(age)),
+                        .withOptions(CampaignOverrides.parseOptions(age)),
                 new TableSpec("t2", 1, 3)
-                        .withOptions(PlanOverrides.parseOptions(age + ",partitioning=range")));
+                        .withOptions(CampaignOverrides.parseOptions(age + ",partitioning=range")));
     }
 
     /// The command-line options.

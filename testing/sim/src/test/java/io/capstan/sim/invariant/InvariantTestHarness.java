@@ -3,7 +3,7 @@ package io.capstan.sim.invariant;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.quorum.ReplicaCount;
 import io.capstan.core.time.HybridTime;
-import io.capstan.sim.swarm.PlanOverrides;
+import io.capstan.sim.swarm.CampaignOverrides;
 import io.capstan.sim.swarm.TableSpec;
 import io.capstan.sim.workload.ClientOperation;
 import io.capstan.sim.workload.OperationObserver;
@@ -27,7 +27,7 @@ final class InvariantTestHarness {
     /// Creates a table with these options.
     void createTable(String table, String options) {
         TableSpec plan =
-                new TableSpec(table, 1, 3).withOptions(PlanOverrides.parseOptions(options));
+                new TableSpec(table, 1, 3).withOptions(CampaignOverrides.parseOptions(options));
         checks.forEach(law -> law.tableAdded(table, plan.guarantees()));
     }
 

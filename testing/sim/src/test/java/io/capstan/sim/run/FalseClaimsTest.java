@@ -7,7 +7,7 @@ import io.capstan.sim.fault.FaultKind;
 import io.capstan.sim.invariant.InvariantViolation;
 import io.capstan.sim.invariant.ViolationCollector;
 import io.capstan.sim.simulation.Simulation;
-import io.capstan.sim.swarm.PlanOverrides;
+import io.capstan.sim.swarm.CampaignOverrides;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -19,8 +19,8 @@ import org.junit.jupiter.api.Test;
 /// command: `./capstan sim quorum --policy … --claim …`.
 @Tag("slow")
 class FalseClaimsTest {
-    private static final PlanOverrides ONE_REPLICA_QUORUMS =
-            PlanOverrides.ofPolicy("read_quorum=one,write_quorum=one");
+    private static final CampaignOverrides ONE_REPLICA_QUORUMS =
+            CampaignOverrides.ofPolicy("read_quorum=one,write_quorum=one");
 
     @Test
     void quorumsThatDoNotOverlapMissAcknowledgedWrites() {
@@ -36,7 +36,7 @@ class FalseClaimsTest {
     /// together with a spare.
     @Test
     void readsMissWritesHeldOnlyBySpares() {
-        PlanOverrides sloppy = PlanOverrides.ofPolicy("sloppy=on").withClaim("sloppy=off");
+        CampaignOverrides sloppy = CampaignOverrides.ofPolicy("sloppy=on").withClaim("sloppy=off");
         InvariantViolation breach = findViolation("quorum", "long-isolation", sloppy);
         assertThat(breach.invariant()).isEqualTo(ViolationCollector.LEVELS);
         assertThat(breach.explanation()).contains("It is older than", "That breaks R + W > N");
@@ -52,7 +52,7 @@ class FalseClaimsTest {
 
     @Test
     void anEventualReadMissesWhatItsSessionWrote() {
-        PlanOverrides eventual = ONE_REPLICA_QUORUMS.withLevel(Consistency.EVENTUAL);
+        CampaignOverrides eventual = ONE_REPLICA_QUORUMS.withLevel(Consistency.EVENTUAL);
         InvariantViolation breach =
                 findViolation(eventual.withClaim("consistency=read_your_writes"));
         assertThat(breach.explanation()).contains("eventual", "That breaks read your writes");
@@ -60,7 +60,7 @@ class FalseClaimsTest {
 
     @Test
     void boundedReadsAreAsStaleAsTheirBoundAllows() {
-        PlanOverrides bounded =
+        CampaignOverrides bounded =
                 ONE_REPLICA_QUORUMS.withLevel(new Consistency.Bounded(Duration.ofSeconds(2)));
         InvariantViolation breach = findViolation(bounded.withClaim("consistency=bounded(100ms)"));
         assertThat(breach.explanation()).contains("That breaks bounded(100ms)");
@@ -68,18 +68,18 @@ class FalseClaimsTest {
 
     @Test
     void aRaftTablesEventualReadsAreNotLinearizable() {
-        PlanOverrides eventual = PlanOverrides.NONE.withLevel(Consistency.EVENTUAL);
+        CampaignOverrides eventual = CampaignOverrides.NONE.withLevel(Consistency.EVENTUAL);
         InvariantViolation breach =
                 findViolation("raft", "network", eventual.withClaim("consistency=linearizable"));
         assertThat(breach.invariant()).isEqualTo(ViolationCollector.LINEARIZABILITY);
     }
 
-    private static InvariantViolation findViolation(PlanOverrides terms) {
+    private static InvariantViolation findViolation(CampaignOverrides terms) {
         return findViolation("quorum", "network", terms);
     }
 
     private static InvariantViolation findViolation(
-            String protocol, String amid, PlanOverrides terms) {
+            String protocol, String amid, CampaignOverrides terms) {
         List<FaultKind> faults = FaultKind.ofWordOrGroup(amid);
         CampaignOptions options = new CampaignOptions(protocol, 1, 8, 300, faults, false, 1, terms);
         return LongStream.rangeClosed(options.fromSeed(), options.toSeed())

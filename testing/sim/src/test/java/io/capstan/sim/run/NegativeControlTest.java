@@ -9,7 +9,7 @@ import io.capstan.sim.invariant.InvariantViolation;
 import io.capstan.sim.invariant.ViolationCollector;
 import io.capstan.sim.simulation.Simulation;
 import io.capstan.sim.simulation.SimulationPlan;
-import io.capstan.sim.swarm.PlanOverrides;
+import io.capstan.sim.swarm.CampaignOverrides;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -42,7 +42,7 @@ class NegativeControlTest {
     /// continue. The last reads of the run must notice it.
     @Test
     void aLostAcknowledgedWriteIsDetected() {
-        PlanOverrides one = PlanOverrides.ofPolicy("read_quorum=one,write_quorum=one");
+        CampaignOverrides one = CampaignOverrides.ofPolicy("read_quorum=one,write_quorum=one");
         InvariantViolation breach =
                 LongStream.rangeClosed(1, 16)
                         .mapToObj(seed ->

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.capstan.core.protocol.ReplicationProtocol;
 import io.capstan.node.Protocols;
 import io.capstan.sim.fault.FaultKind;
-import io.capstan.sim.swarm.PlanOverrides;
+import io.capstan.sim.swarm.CampaignOverrides;
 import java.util.List;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -42,7 +42,7 @@ class ProtocolInvariantsTest {
     /// Policies that the seeds above may not have generated.
     @TestFactory
     Stream<DynamicTest> invariantsHoldForEveryTablePolicy() {
-        return PlanOverrides.GENERATED_POLICIES.stream()
+        return CampaignOverrides.GENERATED_POLICIES.stream()
                 .flatMap(corner ->
                         LongStream.rangeClosed(3_001, 3_002)
                                 .mapToObj(seed ->
@@ -50,15 +50,15 @@ class ProtocolInvariantsTest {
                                                 "quorum",
                                                 seed,
                                                 List.of(FaultKind.values()),
-                                                PlanOverrides.ofPolicy(corner))));
+                                                CampaignOverrides.ofPolicy(corner))));
     }
 
     private static DynamicTest test(String protocol, long seed, List<FaultKind> faults) {
-        return test(protocol, seed, faults, PlanOverrides.NONE);
+        return test(protocol, seed, faults, CampaignOverrides.NONE);
     }
 
     private static DynamicTest test(
-            String protocol, long seed, List<FaultKind> faults, PlanOverrides terms) {
+            String protocol, long seed, List<FaultKind> faults, CampaignOverrides terms) {
         CampaignOptions options =
                 new CampaignOptions(protocol, seed, seed, OPERATIONS, faults, true, 1, terms);
         return DynamicTest.dynamicTest(

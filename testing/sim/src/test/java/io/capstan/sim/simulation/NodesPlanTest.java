@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.sim.fault.FaultKind;
 import io.capstan.sim.fault.ToleratedFaults;
-import io.capstan.sim.swarm.PlanOverrides;
+import io.capstan.sim.swarm.CampaignOverrides;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,7 +19,7 @@ class NodesPlanTest {
         List<FaultKind> faults = ToleratedFaults.of("raft", FaultKind.parse("all"));
         SimulationPlan plan =
                 SimulationPlan.generate(seed, "raft", 400, faults, true)
-                        .withOverrides(PlanOverrides.NONE.withWorkload(new NodesPlan()));
+                        .withOverrides(CampaignOverrides.NONE.withWorkload(new NodesPlan()));
         assertThat(Simulation.run(plan).violation()).isEmpty();
     }
 }

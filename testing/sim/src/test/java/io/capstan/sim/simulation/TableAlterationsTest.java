@@ -3,7 +3,7 @@ package io.capstan.sim.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.sim.fault.FaultKind;
-import io.capstan.sim.swarm.PlanOverrides;
+import io.capstan.sim.swarm.CampaignOverrides;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,7 +29,8 @@ class TableAlterationsTest {
                                         300,
                                         List.of(FaultKind.PARTITION, FaultKind.CRASH),
                                         true)
-                                .withOverrides(PlanOverrides.ofPolicy(policy).withAlter(alter)));
+                                .withOverrides(
+                                        CampaignOverrides.ofPolicy(policy).withAlter(alter)));
         assertThat(result.violation()).isEmpty();
         assertThat(result.changesDone()).isGreaterThan(1);
     }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.capstan.sim.invariant.InvariantViolation;
 import io.capstan.sim.simulation.Simulation;
 import io.capstan.sim.simulation.SimulationPlan;
-import io.capstan.sim.swarm.PlanOverrides;
+import io.capstan.sim.swarm.CampaignOverrides;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
@@ -26,8 +26,8 @@ class IsolationControlsTest {
     })
     void aLevelViolatesTheNextStrongerOne(
             String workload, String level, String claim, String anomaly) {
-        PlanOverrides overrides =
-                PlanOverrides.NONE
+        CampaignOverrides overrides =
+                CampaignOverrides.NONE
                         .withTransactions(workload, level)
                         .withClaim("isolation=" + claim);
         Optional<InvariantViolation> first =

@@ -1,5 +1,6 @@
 package io.capstan.sql.session.setting;
 
+import io.capstan.core.transaction.Isolation;
 import io.capstan.sql.activity.SessionActivity;
 import io.capstan.sql.api.OpenSessionRequest;
 import io.capstan.sql.api.SqlClient;
@@ -7,7 +8,6 @@ import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
-import io.capstan.sql.store.Isolation;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

@@ -2,11 +2,11 @@ package io.capstan.sql.table.transaction;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.consistency.Durations;
+import io.capstan.core.transaction.Isolation;
 import io.capstan.core.transaction.TransactionLimits;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
-import io.capstan.sql.store.Isolation;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvTransaction;
 import io.capstan.sql.store.KvTransaction.LockMode;

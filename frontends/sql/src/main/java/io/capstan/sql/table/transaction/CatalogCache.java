@@ -1,6 +1,6 @@
 package io.capstan.sql.table.transaction;
 
-import io.capstan.sql.schema.Catalog;
+import io.capstan.sql.schema.SqlCatalog;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -12,13 +12,13 @@ public final class CatalogCache {
     /// Beyond this many databases, the one that changed longest ago is forgotten.
     private static final int MAX_DATABASES = 256;
 
-    private volatile Map<String, Catalog> newest = new LinkedHashMap<>();
+    private volatile Map<String, SqlCatalog> newest = new LinkedHashMap<>();
 
-    Catalog get(String database) {
-        return newest.getOrDefault(database, Catalog.INITIAL);
+    SqlCatalog get(String database) {
+        return newest.getOrDefault(database, SqlCatalog.INITIAL);
     }
 
-    void offer(String database, Catalog catalog) {
+    void offer(String database, SqlCatalog catalog) {
         if (catalog.version() <= get(database).version()) return;
         var changed = new LinkedHashMap<>(newest);
         changed.putLast(database, catalog);

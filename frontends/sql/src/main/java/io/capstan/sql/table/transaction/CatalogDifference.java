@@ -1,12 +1,12 @@
 package io.capstan.sql.table.transaction;
 
 import io.capstan.core.Bytes;
-import io.capstan.sql.schema.Catalog;
 import io.capstan.sql.schema.CatalogCodec;
 import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.ForeignKey;
 import io.capstan.sql.schema.ObjectProperty;
 import io.capstan.sql.schema.SequenceDefinition;
+import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.KvTransaction;
 import java.util.ArrayList;
@@ -14,13 +14,13 @@ import java.util.List;
 
 /// Writes the rows that turn one stored catalog into another.
 final class CatalogDifference {
-    private final Catalog before;
-    private final Catalog after;
+    private final SqlCatalog before;
+    private final SqlCatalog after;
     private final String keyspace;
     private final KvTransaction transaction;
 
     private CatalogDifference(
-            Catalog before, Catalog after, String keyspace, KvTransaction transaction) {
+            SqlCatalog before, SqlCatalog after, String keyspace, KvTransaction transaction) {
         this.before = before;
         this.after = after;
         this.keyspace = keyspace;
@@ -28,9 +28,9 @@ final class CatalogDifference {
     }
 
     /// Returns `edited` with the new versions, as it is stored once the transaction commits.
-    static Catalog write(
-            Database database, KvTransaction transaction, Catalog before, Catalog edited) {
-        Catalog after = withVersions(before, edited, database.versionAfter(before));
+    static SqlCatalog write(
+            Database database, KvTransaction transaction, SqlCatalog before, SqlCatalog edited) {
+        SqlCatalog after = withVersions(before, edited, database.versionAfter(before));
         var difference = new CatalogDifference(before, after, database.keyspace(), transaction);
         before.entries().forEach(difference::removeUnused);
         after.entries().forEach(difference::writeIfChanged);
@@ -39,7 +39,7 @@ final class CatalogDifference {
         return after;
     }
 
-    private static Catalog withVersions(Catalog before, Catalog edited, long version) {
+    private static SqlCatalog withVersions(SqlCatalog before, SqlCatalog edited, long version) {
         List<CatalogEntry> entries = new ArrayList<>(edited.entries());
         for (TableDefinition table : edited.tables()) {
             CatalogEntry old = before.entry(table.oid()).orElse(null);
@@ -55,7 +55,7 @@ final class CatalogDifference {
                 if (!known) entries.add(edited.table(key.parentOid()).withVersion(version));
             }
         }
-        return new Catalog(version, entries);
+        return new SqlCatalog(version, entries);
     }
 
     private void writeIfChanged(CatalogEntry entry) {

@@ -1,9 +1,9 @@
 package io.capstan.sql.table.transaction;
 
 import io.capstan.core.Bytes;
-import io.capstan.sql.schema.Catalog;
+import io.capstan.core.transaction.Isolation;
 import io.capstan.sql.schema.CatalogEntry;
-import io.capstan.sql.store.Isolation;
+import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.store.KvCursor;
 import io.capstan.sql.store.KvDatabase;
 import io.capstan.sql.store.KvException;
@@ -80,7 +80,7 @@ public final class Database {
     }
 
     /// The newest catalog known without a read. It may be out of date.
-    public Catalog cachedCatalog() {
+    public SqlCatalog cachedCatalog() {
         return cache.get(name);
     }
 
@@ -96,11 +96,11 @@ public final class Database {
 
     /// Drops the reserved ids unless this session made the catalog. Otherwise the database may have
     /// been dropped and created again, and have given them to others.
-    void beginSchemaChange(Catalog base) {
+    void beginSchemaChange(SqlCatalog base) {
         if (base.version() != publishedVersion) nextId = reservedUntil;
     }
 
-    void endSchemaChange(Catalog published) {
+    void endSchemaChange(SqlCatalog published) {
         publishedVersion = published.version();
         cache.offer(name, published);
     }
@@ -118,20 +118,20 @@ public final class Database {
     }
 
     /// The catalog in the transaction's snapshot.
-    Catalog readCatalog(KvTransaction transaction) {
+    SqlCatalog readCatalog(KvTransaction transaction) {
         return readCatalog(transaction, transaction.get(keyspace, StorageKeys.CATALOG_VERSION));
     }
 
     /// The catalog whose version row has this value in the transaction's snapshot.
-    Catalog readCatalog(KvTransaction transaction, @Nullable Bytes versionRow) {
-        if (versionRow == null) return Catalog.INITIAL;
-        Catalog cached = cachedCatalog();
+    SqlCatalog readCatalog(KvTransaction transaction, @Nullable Bytes versionRow) {
+        if (versionRow == null) return SqlCatalog.INITIAL;
+        SqlCatalog cached = cachedCatalog();
         if (cached.version() == version(versionRow)) return cached;
         KvScan scan =
                 KvScan.ofPrefix(keyspace, StorageKeys.CATALOG_ENTRIES, KvCursor.MAX_PAGE_ROWS);
         List<CatalogEntry> entries =
                 StoredCatalog.entries(new KvCursor(transaction::scan, scan).readAll(), this);
-        var catalog = new Catalog(version(versionRow), entries);
+        var catalog = new SqlCatalog(version(versionRow), entries);
         cache.offer(name, catalog);
         return catalog;
     }
@@ -160,7 +160,7 @@ public final class Database {
 
     /// Versions follow the clock, so a database that is dropped and created again does not repeat a
     /// version that some node has cached.
-    long versionAfter(Catalog catalog) {
+    long versionAfter(SqlCatalog catalog) {
         return Math.max(catalog.version() + 1, unixMicros.getAsLong());
     }
 

@@ -2,8 +2,8 @@ package io.capstan.sql.table.transaction;
 
 import io.capstan.core.Bytes;
 import io.capstan.sql.error.SqlException;
-import io.capstan.sql.schema.Catalog;
 import io.capstan.sql.schema.RelationDefinition;
+import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvTransaction;
 import io.capstan.sql.store.KvTransaction.LockMode;
@@ -133,7 +133,7 @@ final class Fences {
     }
 
     private boolean allHold(KvTransaction separate) {
-        Catalog newest = database.readCatalog(separate);
+        SqlCatalog newest = database.readCatalog(separate);
         for (LockedDefinition locked : definitions) {
             TableLockMode change = SchemaLocks.modeFor(locked.relation(), newest);
             if (change != null && change.conflictsWith(locked.mode())) return false;

@@ -1,11 +1,11 @@
 package io.capstan.sql.table.transaction;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.transaction.Isolation;
 import io.capstan.sql.error.SqlException;
-import io.capstan.sql.schema.Catalog;
 import io.capstan.sql.schema.RelationDefinition;
+import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
-import io.capstan.sql.store.Isolation;
 import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvTransaction;
@@ -25,7 +25,7 @@ public final class SchemaChange {
 
     private final Database database;
     private final KvTransaction transaction;
-    private final Catalog base;
+    private final SqlCatalog base;
     private final boolean seesLaterCommits;
     private final TableLocks locks;
     private final Set<Integer> fencedOids = new TreeSet<>();
@@ -38,7 +38,7 @@ public final class SchemaChange {
     SchemaChange(
             Database database,
             KvTransaction transaction,
-            Catalog base,
+            SqlCatalog base,
             Isolation isolation,
             TableLocks locks) {
         this.locks = locks;
@@ -86,7 +86,7 @@ public final class SchemaChange {
 
     /// Locks the tables and views that `edited` changes. That stops only those who hold or ask for
     /// a table lock.
-    void lockChanged(Catalog edited) {
+    void lockChanged(SqlCatalog edited) {
         SchemaLocks.modesFor(base, edited)
                 .forEach((oid, mode) ->
                         locks.lock(
@@ -97,14 +97,14 @@ public final class SchemaChange {
 
     /// [#excludeWriters] if `edited` has changed or dropped the table, or renamed its schema.
     /// Quorum tables are left out, since no transaction includes their rows.
-    void excludeWritersIfChanged(int tableOid, Catalog edited) {
+    void excludeWritersIfChanged(int tableOid, SqlCatalog edited) {
         if (base.entry(tableOid).orElse(null) instanceof TableDefinition table
                 && TableVersionRow.existsFor(table)
                 && (differs(tableOid, edited) || differs(table.schemaOid(), edited)))
             excludeWriters(table);
     }
 
-    private boolean differs(int oid, Catalog edited) {
+    private boolean differs(int oid, SqlCatalog edited) {
         return !base.entry(oid).equals(edited.entry(oid));
     }
 
@@ -121,7 +121,7 @@ public final class SchemaChange {
     }
 
     /// Buffers the writes that publish `edited`, and returns the catalog that they store.
-    Catalog publish(Catalog edited) {
+    SqlCatalog publish(SqlCatalog edited) {
         Map<Integer, String> unused = new LinkedHashMap<>(newStorage);
         unused.putAll(storageOf(base));
         for (int id : storageOf(edited).keySet()) {
@@ -136,7 +136,7 @@ public final class SchemaChange {
     }
 
     /// The keyspace of every storage id in use.
-    static Map<Integer, String> storageOf(Catalog catalog) {
+    static Map<Integer, String> storageOf(SqlCatalog catalog) {
         Map<Integer, String> storage = new LinkedHashMap<>();
         for (TableDefinition table : catalog.tables()) {
             table.storageIds().forEach(id -> storage.put(id, table.storage().keyspace().name()));

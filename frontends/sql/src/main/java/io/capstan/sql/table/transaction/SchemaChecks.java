@@ -1,9 +1,9 @@
 package io.capstan.sql.table.transaction;
 
 import io.capstan.core.Bytes;
-import io.capstan.sql.schema.Catalog;
+import io.capstan.core.transaction.Isolation;
+import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
-import io.capstan.sql.store.Isolation;
 import io.capstan.sql.store.KvTransaction;
 import io.capstan.sql.syntax.TableLockMode;
 import java.util.ArrayList;
@@ -109,7 +109,7 @@ final class SchemaChecks {
     }
 
     /// Whether rows of this table can be locked without a check.
-    boolean isTrusted(TableVersionRow table, Catalog catalog) {
+    boolean isTrusted(TableVersionRow table, SqlCatalog catalog) {
         return written.contains(table)
                 && verified.containsAll(written)
                 && isRecent()
@@ -122,7 +122,7 @@ final class SchemaChecks {
 
     /// Runs a read that also verifies the catalog and the newly written tables.
     <T extends @Nullable Object> T verifyWith(
-            Catalog catalog, boolean inBlock, Function<KvTransaction, T> read) {
+            SqlCatalog catalog, boolean inBlock, Function<KvTransaction, T> read) {
         if (isUpToDate()) return read.apply(store);
         if (!verifiedInStatement)
             store.expect(
@@ -142,7 +142,7 @@ final class SchemaChecks {
         return result;
     }
 
-    private void expectTables(Catalog catalog, boolean inBlock) {
+    private void expectTables(SqlCatalog catalog, boolean inBlock) {
         for (TableVersionRow row : written)
             if (!verified.contains(row) && !isLocked(row)) row.expect(store);
         if (!inBlock || !mayGuess) return;

@@ -1,11 +1,11 @@
 package io.capstan.sql.table.transaction;
 
-import io.capstan.sql.schema.Catalog;
 import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.ForeignKey;
 import io.capstan.sql.schema.ObjectComment;
 import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.SequenceDefinition;
+import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.syntax.TableLockMode;
 import java.util.Map;
@@ -24,7 +24,7 @@ final class SchemaLocks {
     private SchemaLocks() {}
 
     /// The mode for each table and view of `base` that needs a lock, by oid.
-    static Map<Integer, TableLockMode> modesFor(Catalog base, Catalog edited) {
+    static Map<Integer, TableLockMode> modesFor(SqlCatalog base, SqlCatalog edited) {
         Map<Integer, TableLockMode> modes = new TreeMap<>();
         for (RelationDefinition relation : base.relations()) {
             TableLockMode mode = modeFor(relation, edited);
@@ -45,7 +45,7 @@ final class SchemaLocks {
 
     /// The mode that it takes to turn the relation into what it is in `after`; null if it is the
     /// same.
-    static @Nullable TableLockMode modeFor(RelationDefinition before, Catalog after) {
+    static @Nullable TableLockMode modeFor(RelationDefinition before, SqlCatalog after) {
         CatalogEntry now = after.entry(before.oid()).orElse(null);
         if (before.equals(now)) return null;
         return before instanceof TableDefinition old
@@ -68,7 +68,8 @@ final class SchemaLocks {
                 && constraints.equals(old.constraintOids());
     }
 
-    private static void addComments(Catalog one, Catalog other, Map<Integer, TableLockMode> modes) {
+    private static void addComments(
+            SqlCatalog one, SqlCatalog other, Map<Integer, TableLockMode> modes) {
         for (ObjectComment comment : one.comments()) {
             if (!comment.equals(other.entry(comment.oid()).orElse(null)))
                 modes.putIfAbsent(comment.objectOid(), TableLockMode.SHARE_UPDATE_EXCLUSIVE);

@@ -3,10 +3,10 @@ package io.capstan.sql.table.transaction;
 import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
 import io.capstan.core.consistency.Consistency;
-import io.capstan.sql.schema.Catalog;
+import io.capstan.core.transaction.Isolation;
 import io.capstan.sql.schema.RelationDefinition;
+import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
-import io.capstan.sql.store.Isolation;
 import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvTransaction;
@@ -32,7 +32,7 @@ public final class SqlTransaction {
         private final int writes;
         private final int dependencies;
         private final boolean hadTableLocks;
-        private final @Nullable Catalog edited;
+        private final @Nullable SqlCatalog edited;
 
         private Savepoint(SqlTransaction transaction) {
             writes = transaction.store.savepoint();
@@ -51,8 +51,8 @@ public final class SqlTransaction {
     private final Set<Integer> writtenTableOids = new LinkedHashSet<>();
     private final Map<Keyspace, QuorumRows> quorumRows = new LinkedHashMap<>();
     private final Set<Integer> usedTableOids = new LinkedHashSet<>();
-    private Catalog committed;
-    private @Nullable Catalog edited;
+    private SqlCatalog committed;
+    private @Nullable SqlCatalog edited;
     private @Nullable SchemaChange schemaChange;
     private boolean verifiedAtAnyReplica;
     private boolean holdsLocks;
@@ -83,7 +83,7 @@ public final class SqlTransaction {
     }
 
     /// The catalog, with the transaction's own changes.
-    public Catalog catalog() {
+    public SqlCatalog catalog() {
         return edited == null ? committed : edited;
     }
 
@@ -307,7 +307,7 @@ public final class SqlTransaction {
     private boolean adopt(@Nullable Bytes versionRow) {
         if (Database.version(versionRow) == committed.version()) return false;
         if (schemaChange != null) throw SchemaChange.conflict();
-        Catalog found = database.readCatalog(store, versionRow);
+        SqlCatalog found = database.readCatalog(store, versionRow);
         if (!checks.written().stream().allMatch(row -> row.isCurrentIn(found)))
             throw SchemaChange.conflict();
         committed = found;
@@ -332,7 +332,7 @@ public final class SqlTransaction {
     /// The version row of a table that has changed may be gone, with its keyspace.
     private List<TableVersionRow> stillCurrent(List<TableVersionRow> rows, KvTransaction separate) {
         if (rows.isEmpty()) return rows;
-        Catalog newest = database.readCatalog(separate);
+        SqlCatalog newest = database.readCatalog(separate);
         return rows.stream().filter(row -> row.isCurrentIn(newest)).toList();
     }
 
@@ -355,7 +355,7 @@ public final class SqlTransaction {
         return schemaChange;
     }
 
-    public void editCatalog(Catalog changed) {
+    public void editCatalog(SqlCatalog changed) {
         Invariant.check(schemaChange != null, "the catalog is edited without its lock");
         edited = changed;
     }
@@ -402,7 +402,7 @@ public final class SqlTransaction {
                     .requireVersion(
                             row, Objects.requireNonNull(tableLocks.mode(row.tableOid())), store);
         tableLocks.fences().endWithCommit(store);
-        Catalog published = change.publish(catalog());
+        SqlCatalog published = change.publish(catalog());
         store.commit();
         database.endSchemaChange(published);
     }

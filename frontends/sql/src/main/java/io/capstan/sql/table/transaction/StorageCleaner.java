@@ -4,7 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
-import io.capstan.sql.schema.Catalog;
+import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.store.KvCursor;
 import io.capstan.sql.store.KvDatabase;
 import io.capstan.sql.store.KvException;
@@ -41,7 +41,7 @@ public final class StorageCleaner {
     }
 
     /// The garbage records, and the catalog and the epoch at the same moment.
-    private record Garbage(List<KvPage.Entry> records, Catalog catalog, Bytes epoch) {}
+    private record Garbage(List<KvPage.Entry> records, SqlCatalog catalog, Bytes epoch) {}
 
     /// The right to remove the storage that one record names.
     private record Claim(KvPage.Entry record, Bytes epoch) {
@@ -129,8 +129,8 @@ public final class StorageCleaner {
                         StorageKeys.CATALOG_VERSION,
                         KvTransaction.LockMode.EXCLUSIVE);
         transaction.beginStatement();
-        Catalog catalog = database.readCatalog(transaction, version);
-        Catalog raised = CatalogDifference.write(database, transaction, catalog, catalog);
+        SqlCatalog catalog = database.readCatalog(transaction, version);
+        SqlCatalog raised = CatalogDifference.write(database, transaction, catalog, catalog);
         Bytes epoch = transaction.get(database.keyspace(), EPOCH);
         if (epoch == null) {
             epoch = Bytes.ofLong(raised.version());

@@ -5,10 +5,10 @@ import io.capstan.core.wire.WireWriter;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
-import io.capstan.sql.schema.Catalog;
 import io.capstan.sql.schema.CatalogCodec;
 import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.SequenceDefinition;
+import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.TableStorage;
 import io.capstan.sql.store.Keyspace;
@@ -53,7 +53,7 @@ public final class StoredCatalog {
 
     private final String keyspace;
     private final SortedMap<Bytes, Bytes> rows;
-    private final Catalog catalog;
+    private final SqlCatalog catalog;
 
     /// `keyspace` is the database's main one.
     public StoredCatalog(String keyspace, Map<Bytes, Bytes> rows) {
@@ -65,7 +65,7 @@ public final class StoredCatalog {
                     if (isEntry(key)) entries.add(moved(CatalogCodec.decode(value), keyspace));
                 });
         long version = Database.version(rows.get(StorageKeys.CATALOG_VERSION));
-        catalog = version == 0 ? Catalog.INITIAL : new Catalog(version, entries);
+        catalog = version == 0 ? SqlCatalog.INITIAL : new SqlCatalog(version, entries);
     }
 
     /// Whether this key among the entries is a definition.
@@ -90,7 +90,7 @@ public final class StoredCatalog {
         return keyspace;
     }
 
-    public Catalog catalog() {
+    public SqlCatalog catalog() {
         return catalog;
     }
 
@@ -168,7 +168,7 @@ public final class StoredCatalog {
     }
 
     /// The same with other definitions. The storage that these no longer use becomes garbage.
-    public StoredCatalog with(Catalog edited) {
+    public StoredCatalog with(SqlCatalog edited) {
         SortedMap<Bytes, Bytes> changed = new TreeMap<>(rows);
         catalog.entries().forEach(entry -> changed.remove(StorageKeys.catalogEntry(entry.oid())));
         for (CatalogEntry entry : edited.entries())
@@ -187,7 +187,7 @@ public final class StoredCatalog {
         Bytes settings = other.row(StorageKeys.SETTINGS);
         if (settings != null && !Objects.equals(settings, row(StorageKeys.SETTINGS))) return false;
         for (CatalogEntry entry : other.catalog.entries()) {
-            if (Catalog.INITIAL.entries().contains(entry)) continue;
+            if (SqlCatalog.INITIAL.entries().contains(entry)) continue;
             CatalogEntry own = catalog.entry(entry.oid()).orElse(null);
             if (own == null || !comparable(own).equals(other.comparable(entry))) return false;
         }

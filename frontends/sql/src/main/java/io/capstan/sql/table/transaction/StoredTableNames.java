@@ -1,7 +1,7 @@
 package io.capstan.sql.table.transaction;
 
 import io.capstan.core.access.Grant;
-import io.capstan.sql.schema.Catalog;
+import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,7 +29,7 @@ public final class StoredTableNames {
     }
 
     /// By keyspace.
-    public static Map<String, String> of(String database, Catalog catalog) {
+    public static Map<String, String> of(String database, SqlCatalog catalog) {
         Map<String, List<String>> tables = new TreeMap<>();
         for (TableDefinition table : catalog.tables()) {
             String keyspace = table.storage().keyspace().name();

@@ -1,7 +1,7 @@
 package io.capstan.sql.table.transaction;
 
 import io.capstan.core.Bytes;
-import io.capstan.sql.store.Isolation;
+import io.capstan.core.transaction.Isolation;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvTransaction;
 import io.capstan.sql.store.KvTransaction.LockMode;

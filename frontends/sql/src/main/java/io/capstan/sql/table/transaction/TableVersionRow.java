@@ -2,7 +2,7 @@ package io.capstan.sql.table.transaction;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.wire.WireWriter;
-import io.capstan.sql.schema.Catalog;
+import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.KvTransaction;
 import io.capstan.sql.syntax.TableLockMode;
@@ -30,7 +30,7 @@ record TableVersionRow(int tableOid, String keyspace, long version) {
         return table.storage().keyspace().transactional() && !table.storage().isKeyValueTable();
     }
 
-    boolean isCurrentIn(Catalog catalog) {
+    boolean isCurrentIn(SqlCatalog catalog) {
         return catalog.entry(tableOid).orElse(null) instanceof TableDefinition table
                 && table.version() == version;
     }

@@ -3,9 +3,9 @@ package io.capstan.sql.table.write;
 import io.capstan.core.Bytes;
 import io.capstan.core.wire.WireWriter;
 import io.capstan.sql.error.SqlException;
-import io.capstan.sql.schema.Catalog;
 import io.capstan.sql.schema.ForeignKey;
 import io.capstan.sql.schema.IndexDefinition;
+import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.KvScan;
 import io.capstan.sql.table.KeyFormat;
@@ -26,7 +26,7 @@ final class TableLink {
     private final KeyFormat childIndex;
     private final KeyFormat parentIndex;
 
-    TableLink(Catalog catalog, TableDefinition child, ForeignKey key) {
+    TableLink(SqlCatalog catalog, TableDefinition child, ForeignKey key) {
         this.key = key;
         this.child = child;
         this.parent = catalog.table(key.parentOid());

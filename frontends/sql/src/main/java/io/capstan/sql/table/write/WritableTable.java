@@ -10,9 +10,9 @@ import io.capstan.sql.expression.Execution;
 import io.capstan.sql.parser.Parser;
 import io.capstan.sql.relation.Column;
 import io.capstan.sql.relation.Namespace;
-import io.capstan.sql.schema.Catalog;
 import io.capstan.sql.schema.CheckConstraint;
 import io.capstan.sql.schema.ColumnDefault;
+import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.table.CatalogNamespace;
@@ -62,7 +62,7 @@ public final class WritableTable {
             throw error.withoutPosition();
         }
         expressions = binder.finish();
-        Catalog catalog = names.catalog();
+        SqlCatalog catalog = names.catalog();
         parents =
                 table.foreignKeys().stream()
                         .map(key -> new TableLink(catalog, table, key))

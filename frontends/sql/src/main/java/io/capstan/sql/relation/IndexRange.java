@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A reader may return more rows, such as those with NULL in the bounded column: the query checks
 /// its conditions again.
-public record KeyRange(
+public record IndexRange(
         List<@Nullable Object> prefix, @Nullable Bound lower, @Nullable Bound upper) {
     /// One end of the range.
     public record Bound(Object value, boolean inclusive) {}

@@ -12,9 +12,9 @@ import java.util.TreeMap;
 
 /// All definitions of the database at one moment. It is immutable, so sessions share it, and a plan
 /// is valid for as long as its session uses the same instance. Lists are in the order of oids.
-public final class Catalog {
+public final class SqlCatalog {
     /// The catalog of a database in which nothing was ever created.
-    public static final Catalog INITIAL = new Catalog(0, List.of(SchemaDefinition.PUBLIC));
+    public static final SqlCatalog INITIAL = new SqlCatalog(0, List.of(SchemaDefinition.PUBLIC));
 
     /// An index with its table.
     public record TableIndex(TableDefinition table, IndexDefinition index) {}
@@ -31,7 +31,7 @@ public final class Catalog {
     private final Map<Integer, List<ObjectComment>> properties = new LinkedHashMap<>();
 
     /// Of several entries with one oid, the last one counts.
-    public Catalog(long version, Collection<? extends CatalogEntry> content) {
+    public SqlCatalog(long version, Collection<? extends CatalogEntry> content) {
         this.version = version;
         for (CatalogEntry entry : content) entries.put(entry.oid(), entry);
         for (CatalogEntry entry : entries.values()) {
@@ -151,14 +151,14 @@ public final class Catalog {
     }
 
     /// Adds the entry, or replaces the one with its oid.
-    public Catalog with(CatalogEntry entry) {
+    public SqlCatalog with(CatalogEntry entry) {
         List<CatalogEntry> content = new ArrayList<>(entries.values());
         content.add(entry);
-        return new Catalog(version, content);
+        return new SqlCatalog(version, content);
     }
 
-    public Catalog without(int oid) {
-        return new Catalog(
+    public SqlCatalog without(int oid) {
+        return new SqlCatalog(
                 version, entries.values().stream().filter(entry -> entry.oid() != oid).toList());
     }
 

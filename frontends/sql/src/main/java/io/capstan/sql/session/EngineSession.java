@@ -18,13 +18,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /// The session as a protocol sees it.
-final class Session implements SqlSession {
+final class EngineSession implements SqlSession {
     private final SessionContext context;
     private final SqlClient client;
     private final StatementRunner runner;
     private final ConnectionDefaults defaults;
 
-    Session(SessionContext context, SqlClient client, ConnectionDefaults defaults) {
+    EngineSession(SessionContext context, SqlClient client, ConnectionDefaults defaults) {
         this.defaults = defaults;
         this.context = context;
         this.client = client;
@@ -124,7 +124,7 @@ final class Session implements SqlSession {
         }
     }
 
-    private record Parsed(Session session, Statement statement) implements ParsedStatement {
+    private record Parsed(EngineSession session, Statement statement) implements ParsedStatement {
         @Override
         public PreparedStatement prepare(List<Integer> parameterOids) {
             List<SqlType> types = parameterOids.stream().map(Parsed::type).toList();

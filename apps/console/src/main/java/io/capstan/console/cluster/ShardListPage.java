@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 
 /// One page of the shards of a table, with the state of each replica. Those in most danger are
 /// first.
-public record ShardPage(int total, int pageSize, List<Shard> shards) {
+public record ShardListPage(int total, int pageSize, List<Shard> shards) {
     private static final int PAGE_SIZE = 12;
 
     private static final Pattern HOLDS = Pattern.compile("holds=\\{([^}]*)}");
@@ -34,7 +34,7 @@ public record ShardPage(int total, int pageSize, List<Shard> shards) {
     public record Replica(
             String node, Optional<Map<String, Object>> status, String problem, long missing) {}
 
-    public static ShardPage of(ClusterSample sample, Request request) {
+    public static ShardListPage of(ClusterSample sample, Request request) {
         TableEntry table = sample.table(request.table());
         ClusterHealth health =
                 ClusterHealth.of(
@@ -46,7 +46,7 @@ public record ShardPage(int total, int pageSize, List<Shard> shards) {
                         .sorted(Comparator.comparingLong(ShardHealth::working))
                         .toList();
         long skipped = (long) Math.clamp(request.page(), 0, all.size()) * PAGE_SIZE;
-        return new ShardPage(
+        return new ShardListPage(
                 all.size(),
                 PAGE_SIZE,
                 all.stream()

@@ -25,15 +25,15 @@ import java.util.stream.Collectors;
 /// - `transactions`: if present, clients run transactions instead of single requests.
 /// - `alter`: options that every table gets and loses again, in turns, during the run. The checks
 ///   keep the original guarantees, so the altered table must have them too.
-public record PlanOverrides(
+public record CampaignOverrides(
         SortedMap<String, String> policy,
         Optional<Consistency> level,
         SortedMap<String, String> claim,
         Optional<WorkloadPlan> transactions,
         SortedMap<String, String> alter) {
     /// Overrides nothing.
-    public static final PlanOverrides NONE =
-            new PlanOverrides(
+    public static final CampaignOverrides NONE =
+            new CampaignOverrides(
                     new TreeMap<>(),
                     Optional.empty(),
                     new TreeMap<>(),
@@ -48,15 +48,15 @@ public record PlanOverrides(
     private static final List<String> FIXED_OPTIONS =
             List.of("partitioning", "replicas", "replication", "shards");
 
-    public PlanOverrides {
+    public CampaignOverrides {
         policy = Collections.unmodifiableSortedMap(new TreeMap<>(policy));
         claim = Collections.unmodifiableSortedMap(new TreeMap<>(claim));
         alter = Collections.unmodifiableSortedMap(new TreeMap<>(alter));
     }
 
     /// Uses these options for every table.
-    public static PlanOverrides ofPolicy(String options) {
-        return new PlanOverrides(
+    public static CampaignOverrides ofPolicy(String options) {
+        return new CampaignOverrides(
                 parseOptions(options),
                 Optional.empty(),
                 new TreeMap<>(),
@@ -66,36 +66,36 @@ public record PlanOverrides(
 
     /// Uses these options for every table and this level for every read; an empty text overrides
     /// nothing.
-    public static PlanOverrides of(String options, String level) {
-        PlanOverrides terms = ofPolicy(options);
+    public static CampaignOverrides of(String options, String level) {
+        CampaignOverrides terms = ofPolicy(options);
         return level.isEmpty() ? terms : terms.withLevel(level(level));
     }
 
     /// The same overrides, with the claim that tables have these options.
-    public PlanOverrides withClaim(String options) {
-        return new PlanOverrides(policy, level, parseOptions(options), transactions, alter);
+    public CampaignOverrides withClaim(String options) {
+        return new CampaignOverrides(policy, level, parseOptions(options), transactions, alter);
     }
 
     /// The same overrides, with tables that are altered to these options and back.
-    public PlanOverrides withAlter(String options) {
-        return new PlanOverrides(policy, level, claim, transactions, parseOptions(options));
+    public CampaignOverrides withAlter(String options) {
+        return new CampaignOverrides(policy, level, claim, transactions, parseOptions(options));
     }
 
     /// The same overrides, with every read at this level.
-    public PlanOverrides withLevel(Consistency all) {
-        return new PlanOverrides(policy, Optional.of(all), claim, transactions, alter);
+    public CampaignOverrides withLevel(Consistency all) {
+        return new CampaignOverrides(policy, Optional.of(all), claim, transactions, alter);
     }
 
     /// The same overrides with a workload of transactions; an empty name changes nothing.
-    public PlanOverrides withTransactions(String workload, String isolation) {
+    public CampaignOverrides withTransactions(String workload, String isolation) {
         if (!workload.isEmpty()) return withWorkload(TransactionPlan.parse(workload, isolation));
         if (isolation.isEmpty()) return this;
         throw new IllegalArgumentException("--isolation needs --workload");
     }
 
     /// The same overrides with this workload.
-    public PlanOverrides withWorkload(WorkloadPlan workload) {
-        return new PlanOverrides(policy, level, claim, Optional.of(workload), alter);
+    public CampaignOverrides withWorkload(WorkloadPlan workload) {
+        return new CampaignOverrides(policy, level, claim, Optional.of(workload), alter);
     }
 
     /// Whether the workload allows faults of this kind.
@@ -180,7 +180,7 @@ public record PlanOverrides(
 
     /// The level that every read must satisfy in addition to its own, if any.
     public Optional<Consistency> claimedLevel() {
-        return Optional.ofNullable(claim.get(CONSISTENCY_OPTION)).map(PlanOverrides::level);
+        return Optional.ofNullable(claim.get(CONSISTENCY_OPTION)).map(CampaignOverrides::level);
     }
 
     /// The command-line options; empty if nothing is overridden.

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 
 /// Checks a key with known versions in one pass: each session remembers the newest version that it
 /// wrote and the newest that it read.
-final class VersionedKeyChecker {
+final class VersionedSessionChecker {
     private static final int NONE = -1;
 
     private final History history;
@@ -29,7 +29,7 @@ final class VersionedKeyChecker {
         private int read = NONE;
     }
 
-    private VersionedKeyChecker(
+    private VersionedSessionChecker(
             History history, ReadsFrom origins, EnumSet<SessionGuarantee> guarantees) {
         this.history = history;
         this.origins = origins;
@@ -40,7 +40,7 @@ final class VersionedKeyChecker {
 
     static Optional<SessionViolation> check(
             History history, ReadsFrom origins, int[] rows, EnumSet<SessionGuarantee> guarantees) {
-        VersionedKeyChecker key = new VersionedKeyChecker(history, origins, guarantees);
+        VersionedSessionChecker key = new VersionedSessionChecker(history, origins, guarantees);
         for (int row : rows) {
             if (history.outcome(row) != OperationOutcome.OK) continue;
             Optional<SessionViolation> violation = key.take(row);

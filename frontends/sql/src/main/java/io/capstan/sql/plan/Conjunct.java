@@ -15,29 +15,29 @@ import java.util.function.Predicate;
 
 /// One operand of the AND in WHERE or ON. The planner places each on its own, and compares them by
 /// identity.
-public final class Condition {
+public final class Conjunct {
     private final Expression expression;
     private final BitSet slots;
     private final boolean isVolatile;
 
-    private Condition(Expression expression) {
+    private Conjunct(Expression expression) {
         this.expression = expression;
         this.slots = Expressions.slots(expression);
         this.isVolatile = Expressions.isVolatile(expression);
     }
 
-    public static List<Condition> split(Expression expression) {
+    public static List<Conjunct> split(Expression expression) {
         if (expression instanceof LogicalExpression.And and) {
             return and.operands().stream().flatMap(operand -> split(operand).stream()).toList();
         }
-        return Constant.TRUE.equals(expression) ? List.of() : List.of(new Condition(expression));
+        return Constant.TRUE.equals(expression) ? List.of() : List.of(new Conjunct(expression));
     }
 
     /// The expressions in the order of evaluation: last those that run a subquery or have effects.
-    static List<Expression> expressions(List<Condition> conditions) {
+    static List<Expression> expressions(List<Conjunct> conditions) {
         List<Expression> cheap = new ArrayList<>();
         List<Expression> expensive = new ArrayList<>();
-        for (Condition condition : conditions) {
+        for (Conjunct condition : conditions) {
             boolean late =
                     condition.isVolatile
                             || Expressions.anyMatch(
@@ -49,8 +49,8 @@ public final class Condition {
     }
 
     /// Removes the conditions that pass the test from `conditions`, and returns them.
-    static List<Condition> take(List<Condition> conditions, Predicate<Condition> test) {
-        List<Condition> taken = new ArrayList<>();
+    static List<Conjunct> take(List<Conjunct> conditions, Predicate<Conjunct> test) {
+        List<Conjunct> taken = new ArrayList<>();
         conditions.removeIf(condition -> test.test(condition) && taken.add(condition));
         return taken;
     }

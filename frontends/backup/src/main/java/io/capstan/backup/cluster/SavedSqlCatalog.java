@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /// Reads the SQL engine's own rows, which are at the start of a database's main table.
-public final class SqlCatalog {
-    private SqlCatalog() {}
+public final class SavedSqlCatalog {
+    private SavedSqlCatalog() {}
 
     /// Whether this is the main table of a database, `sql.NAME`.
     public static boolean isIn(String table) {

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// answer never came, or was `Unknown`, or a second attempt was sent to the same node (then an
 /// answer cannot be told from a late copy of the first attempt's). It is never cleared. While it is
 /// not set, every attempt except the open one certainly had no effect.
-final class PendingRequest {
+final class RoutedRequest {
     /// The most origins that wait for one request; more paths to one node make no sense.
     static final int MAX_ORIGINS = 8;
 
@@ -45,7 +45,7 @@ final class PendingRequest {
     /// When to look at the request again: to repeat it, or to give it up.
     long nextCheckNanos;
 
-    PendingRequest(Request request, long startNanos, long deadlineNanos) {
+    RoutedRequest(Request request, long startNanos, long deadlineNanos) {
         this.request = request;
         this.bytes = bytes(request.operation());
         this.startNanos = startNanos;

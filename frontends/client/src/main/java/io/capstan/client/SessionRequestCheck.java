@@ -11,10 +11,10 @@ import java.time.Duration;
 import java.util.Optional;
 
 /// Checks a request before the session sends it, and refuses invalid ones.
-final class RequestValidator {
+final class SessionRequestCheck {
     private static final Duration MIN_DEADLINE = Duration.ofMillis(1);
 
-    private RequestValidator() {}
+    private SessionRequestCheck() {}
 
     /// Why the request is invalid; empty if it is valid.
     static Optional<Outcome.Refused> validate(ClientRequest request) {

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 
 /// A relation with rows of its own.
-public non-sealed interface Table extends Relation {
+public non-sealed interface BaseTable extends Relation {
     /// What the planner assumes about a table without statistics.
     long DEFAULT_ESTIMATED_ROWS = 1000;
 

@@ -7,7 +7,7 @@ import java.util.List;
 
 /// Sorts the changes of a batch by key. It sorts their indexes and compares copies of the keys'
 /// first bytes, because following each change to its key would miss the processor's cache.
-final class KeyOrder {
+final class BatchSorter {
     /// Enough for the prefix of a shard's section and the first bytes after it.
     private static final int HEAD_WORDS = 4;
 
@@ -16,7 +16,7 @@ final class KeyOrder {
     private final List<KvBatch.Change> changes;
     private final long[] heads;
 
-    private KeyOrder(List<KvBatch.Change> changes) {
+    private BatchSorter(List<KvBatch.Change> changes) {
         this.changes = changes;
         heads = new long[changes.size() * HEAD_WORDS];
         for (int index = 0; index < changes.size(); index++) {
@@ -32,7 +32,7 @@ final class KeyOrder {
         int[] indexes = new int[batch.changes().size()];
         Arrays.setAll(indexes, index -> index);
         if (batch.deletesRange()) return indexes;
-        KeyOrder order = new KeyOrder(batch.changes());
+        BatchSorter order = new BatchSorter(batch.changes());
         order.mergeSort(indexes.clone(), indexes, 0, indexes.length);
         return order.lastOfEachKey(indexes);
     }

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A bound INSERT, UPDATE or DELETE inside WITH. It runs once and completely, before the main
 /// statement, which must not see its writes.
-public interface Modification {
+public interface WriteInWith {
     /// The columns of RETURNING; none without that clause.
     List<OutputColumn> columns();
 

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Anything with a row in `pg_attribute`.
-record ColumnInfo(RelationInfo relation, TableColumn definition) {
+record PgAttributeRow(RelationInfo relation, TableColumn definition) {
     private static final List<TableColumn> OF_SEQUENCE =
             List.of(
                     TableColumn.of(1, "last_value", SqlType.INT8).withNotNull(true),
@@ -37,11 +37,11 @@ record ColumnInfo(RelationInfo relation, TableColumn definition) {
         }
     }
 
-    static Stream<ColumnInfo> all(CatalogObjects objects) {
+    static Stream<PgAttributeRow> all(CatalogObjects objects) {
         return objects.relations().flatMap(relation -> of(objects, relation));
     }
 
-    static Stream<ColumnInfo> of(CatalogObjects objects, RelationInfo relation) {
+    static Stream<PgAttributeRow> of(CatalogObjects objects, RelationInfo relation) {
         List<TableColumn> columns =
                 switch (relation) {
                     case RelationInfo.BuiltIn builtIn -> builtIn.columns();
@@ -53,7 +53,7 @@ record ColumnInfo(RelationInfo relation, TableColumn definition) {
                                     .mapToObj(number -> indexColumn(objects, index, number))
                                     .toList();
                 };
-        return columns.stream().map(column -> new ColumnInfo(relation, column));
+        return columns.stream().map(column -> new PgAttributeRow(relation, column));
     }
 
     String name() {

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /// What the console derives from the status of quorum replicas.
-class ShardPageTest {
+class ShardListPageTest {
     private static String holds(long ofFirst, long ofSecond) {
         var counts =
                 new TreeMap<>(
@@ -26,7 +26,7 @@ class ShardPageTest {
     @Test
     void bothSidesOfAPartitionMissTheMutationsOfTheOther() {
         assertThat(
-                        ShardPage.missingMutations(
+                        ShardListPage.missingMutations(
                                 List.of(holds(10, 2), holds(7, 7), holds(10, 7), "holds={}")))
                 .containsExactly(5L, 3L, 0L, 17L);
     }

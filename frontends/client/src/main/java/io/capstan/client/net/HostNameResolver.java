@@ -15,7 +15,7 @@ import java.util.List;
 /// many seconds where a name server is silent, and no deadline would be kept meanwhile.
 ///
 /// A look-up takes a thread while it lasts; a [NodeConnection] has one under way at most.
-final class BackgroundResolver extends AddressResolverGroup<InetSocketAddress> {
+final class HostNameResolver extends AddressResolverGroup<InetSocketAddress> {
     @Override
     protected AddressResolver<InetSocketAddress> newResolver(EventExecutor executor) {
         return new InetNameResolver(executor) {
