@@ -3,11 +3,11 @@
 # more of every kind, once ended by a signal and once killed, what its `kv export` says of each table, and, if it
 # has SQL, its answers to some queries.
 #   scripts/stored-folder.sh COMMIT FORMAT
-# Writes apps/cli/src/test/resources/stored/FORMAT. A folder that is there already stays: it is what was released.
+# Writes testing/acceptance/src/test/resources/stored/FORMAT. A folder that is there already stays: it is what was released.
 set -eu
 . "$(dirname "${BASH_SOURCE[0]}")/live/cluster.sh"
 . "$root/scripts/released.sh"
-target=$root/apps/cli/src/test/resources/stored/$2
+target=$root/testing/acceptance/src/test/resources/stored/$2
 [ ! -e "$target" ] || fail "$target is there already"
 capstan=$(released_capstan "$1")
 

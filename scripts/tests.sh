@@ -5,7 +5,7 @@
 
 # Tests of these modules use sockets, processes and real clocks. Those that start clusters must run one after another,
 # or one could take a port that another has found free. All other modules' tests only compute.
-real_time_modules='client backup server verify bench cli'
+real_time_modules='client backup server verify bench cli acceptance'
 
 modules_except() { # MODULES
     sed -n 's|.*<module>.*/\(.*\)</module>.*|\1|p' "$root/pom.xml" | grep -vxE "${1// /|}"

@@ -20,11 +20,10 @@
     <dependency><groupId>io.capstan</groupId><artifactId>capstan-verify</artifactId></dependency>
     <dependency><groupId>io.capstan</groupId><artifactId>capstan-console</artifactId></dependency>
     <dependency><groupId>io.capstan</groupId><artifactId>capstan-backup</artifactId></dependency>
-    <dependency><groupId>io.capstan</groupId><artifactId>capstan-sqlsim</artifactId></dependency>
+    <dependency><groupId>io.capstan</groupId><artifactId>capstan-mutation</artifactId></dependency>
     <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId></dependency>
-    <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId></dependency>
     <dependency><groupId>org.jline</groupId><artifactId>jline</artifactId></dependency>
   </dependencies>
   <build>
@@ -46,17 +45,4 @@
       </plugin>
     </plugins>
   </build>
-  <profiles>
-    <!-- Maven would download these even for a build without tests. -->
-    <profile>
-      <id>tests</id>
-      <activation><property><name>!maven.test.skip</name></property></activation>
-      <dependencies>
-        <dependency><groupId>com.zaxxer</groupId><artifactId>HikariCP</artifactId><version>${hikari.version}</version><scope>test</scope><exclusions><exclusion><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></exclusion></exclusions></dependency>
-        <dependency><groupId>org.hibernate.orm</groupId><artifactId>hibernate-core</artifactId><version>${hibernate.version}</version><scope>test</scope><exclusions><exclusion><groupId>net.bytebuddy</groupId><artifactId>byte-buddy</artifactId></exclusion></exclusions></dependency>
-        <!-- Only for the script axe.min.js in it. It has the MPL, so no package may contain it. -->
-        <dependency><groupId>com.deque.html.axe-core</groupId><artifactId>selenium</artifactId><version>4.11.1</version><scope>test</scope><exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
-      </dependencies>
-    </profile>
-  </profiles>
 </project>

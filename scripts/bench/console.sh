@@ -48,7 +48,7 @@ in_java() { # ARGUMENT...
     # shellcheck disable=SC2086
     "$JDK25/bin/java" $quick_jit --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow \
         -cp "$(<"$(current_build)/classpath"):$(test_libraries)" \
-        "$root/apps/cli/src/test/java/io/capstan/cli/console/ConsoleBenchmark.java" "$@"
+        "$root/testing/acceptance/src/test/java/io/capstan/acceptance/console/ConsoleBenchmark.java" "$@"
 }
 
 machine

@@ -102,7 +102,7 @@ public final class Capstan {
     }
 
     /// All commands, for tests.
-    static CommandLine commandLine(Terminal terminal) {
+    public static CommandLine commandLine(Terminal terminal) {
         return commandLine(terminal, commands(terminal));
     }
 

@@ -2,6 +2,10 @@ package io.capstan.cli.mutant;
 
 import io.capstan.cli.common.ExitCode;
 import io.capstan.cli.common.Terminal;
+import io.capstan.mutation.InvalidMutant;
+import io.capstan.mutation.Mutant;
+import io.capstan.mutation.MutantResult;
+import io.capstan.mutation.MutantRunner;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;

@@ -8,6 +8,8 @@ import io.capstan.client.net.security.Certificates;
 import io.capstan.client.net.security.CredentialsException;
 import io.capstan.core.access.RoleNames;
 import io.capstan.server.port.IoErrorText;
+import io.capstan.server.security.CertificateAuthority;
+import io.capstan.server.security.CertifiedKey;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

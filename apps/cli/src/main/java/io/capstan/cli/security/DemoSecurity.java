@@ -12,6 +12,8 @@ import io.capstan.core.access.PasswordVerifier;
 import io.capstan.core.access.RoleChange;
 import io.capstan.core.access.RoleNames;
 import io.capstan.server.port.IoErrorText;
+import io.capstan.server.security.CertificateAuthority;
+import io.capstan.server.security.CertifiedKey;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -14,7 +14,7 @@ import org.postgresql.core.TransactionState;
 
 /// Suggests words for the Tab key: tables where a table belongs, otherwise keywords and the columns
 /// of the tables that the statement names.
-final class Completions {
+public final class Completions {
     private static final List<String> COMMANDS =
             List.of(
                     "\\d",
@@ -50,12 +50,12 @@ final class Completions {
     private final ShellConnection connection;
     private final Map<String, List<String>> columnsByTable = new TreeMap<>();
 
-    Completions(ShellConnection connection) {
+    public Completions(ShellConnection connection) {
         this.connection = connection;
     }
 
     /// The words that may replace `word`, which begins at `wordStart` of the text.
-    List<String> suggest(String text, int wordStart, String word) {
+    public List<String> suggest(String text, int wordStart, String word) {
         return candidates(text, text.substring(0, wordStart), word)
                 .filter(candidate -> candidate.startsWith(word))
                 .distinct()

@@ -9,12 +9,12 @@ import org.postgresql.core.BaseConnection;
 import org.postgresql.core.TransactionState;
 
 /// The shell's connection to a node, which it can replace after that node has gone.
-final class ShellConnection implements AutoCloseable {
+public final class ShellConnection implements AutoCloseable {
     private final SqlUrl url;
     private final Properties login;
     private volatile BaseConnection connection;
 
-    ShellConnection(SqlUrl url, Properties login) throws SQLException {
+    public ShellConnection(SqlUrl url, Properties login) throws SQLException {
         this.login = login;
         this.url = url;
         connection = connect();

@@ -105,7 +105,7 @@ public final class SqlCommand implements Callable<Integer> {
         this(terminal, System.in, InteractiveShell.isPossible());
     }
 
-    SqlCommand(Terminal terminal, InputStream standardInput, boolean onTerminal) {
+    public SqlCommand(Terminal terminal, InputStream standardInput, boolean onTerminal) {
         this.onTerminal = onTerminal;
         this.terminal = terminal;
         this.standardInput = standardInput;

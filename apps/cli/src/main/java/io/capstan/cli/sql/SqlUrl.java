@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 ///
 /// @param hosts `HOST:PORT` of one or more SQL ports, separated by commas and tried in order
 /// @param query the parameters for the driver, with their `?`, or empty
-record SqlUrl(String user, String hosts, String database, String query) {
+public record SqlUrl(String user, String hosts, String database, String query) {
     private static final String DEFAULT_NAME = "capstan";
     private static final Pattern URL =
             Pattern.compile(
@@ -30,7 +30,7 @@ record SqlUrl(String user, String hosts, String database, String query) {
                             .toList());
 
     /// Throws an [IllegalArgumentException] with a message for people.
-    static SqlUrl parse(String text) {
+    public static SqlUrl parse(String text) {
         Matcher url = URL.matcher(text);
         if (!url.matches())
             throw new IllegalArgumentException(

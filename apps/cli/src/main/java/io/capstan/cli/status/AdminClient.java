@@ -70,7 +70,7 @@ public final class AdminClient {
         }
 
         /// The error's code, message and action; the HTTP status if the body is not JSON.
-        String errorText() {
+        public String errorText() {
             try {
                 Map<String, Object> fields = NodeReport.fields(body);
                 return String.join(

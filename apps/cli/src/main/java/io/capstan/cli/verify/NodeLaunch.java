@@ -1,9 +1,9 @@
 package io.capstan.cli.verify;
 
 import io.capstan.cli.common.Version;
-import io.capstan.cli.mutant.InvalidMutant;
-import io.capstan.cli.mutant.Mutant;
-import io.capstan.cli.mutant.MutantRunner;
+import io.capstan.mutation.InvalidMutant;
+import io.capstan.mutation.Mutant;
+import io.capstan.mutation.MutantRunner;
 import io.capstan.server.port.SystemClock;
 import io.capstan.verify.live.NodeCommandLine;
 import java.io.File;

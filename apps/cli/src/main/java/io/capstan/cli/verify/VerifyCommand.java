@@ -5,7 +5,7 @@ import io.capstan.cli.common.ExitCode;
 import io.capstan.cli.common.TemporaryFolders;
 import io.capstan.cli.common.Terminal;
 import io.capstan.cli.common.Version;
-import io.capstan.cli.mutant.InvalidMutant;
+import io.capstan.mutation.InvalidMutant;
 import io.capstan.server.port.IoErrorText;
 import io.capstan.sim.scenario.Scenario;
 import io.capstan.verify.judge.RunRecord;

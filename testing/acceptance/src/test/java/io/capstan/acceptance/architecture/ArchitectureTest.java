@@ -1,0 +1,273 @@
+package io.capstan.acceptance.architecture;
+
+import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.lang.ArchRule;
+import io.capstan.core.planted.PlantedViolations;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
+
+/// Enforces the architecture rules in `docs/internals/architecture.md`: which module may import
+/// which, and what pure code may use.
+///
+/// A new module needs an entry in [#ALLOWED_IMPORTS], and in [#PURE] if the simulator runs it.
+@Tag("slow")
+class ArchitectureTest {
+    /// The modules that each module may import, besides the JDK and third-party libraries.
+    private static final Map<String, List<String>> ALLOWED_IMPORTS = new LinkedHashMap<>();
+
+    static {
+        ALLOWED_IMPORTS.put("core", List.of());
+        ALLOWED_IMPORTS.put("replication", List.of("core"));
+        ALLOWED_IMPORTS.put("placement", List.of("core"));
+        ALLOWED_IMPORTS.put("membership", List.of("core"));
+        ALLOWED_IMPORTS.put("storage", List.of("core"));
+        ALLOWED_IMPORTS.put("transaction", List.of("core", "storage"));
+        ALLOWED_IMPORTS.put("checker", List.of("core"));
+        ALLOWED_IMPORTS.put("client", List.of("core"));
+        ALLOWED_IMPORTS.put("sql", List.of("core"));
+        ALLOWED_IMPORTS.put("sqlstore", withTransitiveImports("sql", "client"));
+        ALLOWED_IMPORTS.put("gateway", withTransitiveImports("sql"));
+        ALLOWED_IMPORTS.put(
+                "node",
+                List.of(
+                        "core",
+                        "replication",
+                        "placement",
+                        "membership",
+                        "storage",
+                        "transaction"));
+        ALLOWED_IMPORTS.put("sim", withTransitiveImports("node", "client", "checker"));
+        ALLOWED_IMPORTS.put("server", withTransitiveImports("node", "sqlstore", "gateway"));
+        ALLOWED_IMPORTS.put("bench", withTransitiveImports("sim"));
+        ALLOWED_IMPORTS.put("verify", withTransitiveImports("client", "sim", "checker"));
+        ALLOWED_IMPORTS.put("console", withTransitiveImports("verify", "server"));
+        ALLOWED_IMPORTS.put("backup", withTransitiveImports("client", "sql"));
+        ALLOWED_IMPORTS.put("sqlsim", withTransitiveImports("sim", "sqlstore", "backup"));
+        ALLOWED_IMPORTS.put("mutation", withTransitiveImports("sqlsim"));
+        ALLOWED_IMPORTS.put("cli", withTransitiveImports("console", "bench", "mutation"));
+    }
+
+    /// Code that the simulator runs, or that must behave the same there as in production.
+    private static final DescribedPredicate<JavaClass> PURE =
+            resideInAnyPackage(
+                            "io.capstan.core..",
+                            "io.capstan.placement..",
+                            "io.capstan.membership..",
+                            "io.capstan.storage..",
+                            "io.capstan.replication..",
+                            "io.capstan.transaction..",
+                            "io.capstan.node..",
+                            "io.capstan.client..",
+                            "io.capstan.sql..",
+                            "io.capstan.gateway..",
+                            "io.capstan.checker..",
+                            "io.capstan.sim..",
+                            "io.capstan.verify..")
+                    .and(
+                            not(
+                                    resideInAnyPackage(
+                                            "io.capstan.client.net..",
+                                            "io.capstan.checker.io..",
+                                            "io.capstan.sim.run..",
+                                            "io.capstan.verify.live..",
+                                            "io.capstan.verify.tour..",
+                                            "io.capstan.verify.fuzz..")))
+                    .as("pure classes");
+
+    private static JavaClasses capstan;
+
+    @BeforeAll
+    static void importClasses() {
+        capstan =
+                new ClassFileImporter()
+                        .withImportOption(new ImportOption.DoNotIncludeTests())
+                        .importPackages("io.capstan");
+        assertThat(capstan.size()).as("classes found").isGreaterThan(10);
+    }
+
+    @TestFactory
+    Stream<DynamicTest> modulesImportOnlyWhatTheyMay() {
+        return ALLOWED_IMPORTS.entrySet().stream()
+                .map(arrow ->
+                        DynamicTest.dynamicTest(
+                                arrow.getKey(),
+                                () -> importRule(arrow.getKey(), arrow.getValue()).check(capstan)));
+    }
+
+    @Test
+    void everyModuleHasAnImportRule() {
+        var modules =
+                capstan.stream()
+                        .map(JavaClass::getPackageName)
+                        .filter(name -> name.startsWith("io.capstan."))
+                        .map(name -> name.split("\\.", 4)[2])
+                        .distinct();
+        assertThat(modules).isSubsetOf(ALLOWED_IMPORTS.keySet());
+    }
+
+    @Test
+    void aProtocolNeverImportsAnother() {
+        slices().matching("io.capstan.replication.(*)..")
+                .should()
+                .notDependOnEachOther()
+                .allowEmptyShould(true)
+                .check(capstan);
+    }
+
+    @Test
+    void noPackageCycles() {
+        slices().matching("io.capstan.(**)")
+                .should()
+                .beFreeOfCycles()
+                .ignoreDependency(
+                        DescribedPredicate.describe(
+                                "a former name that forwards to the present one",
+                                ArchitectureTest::isFormerName),
+                        DescribedPredicate.alwaysTrue())
+                .check(capstan);
+    }
+
+    private static boolean isFormerName(JavaClass type) {
+        return type.isAnnotatedWith(Deprecated.class)
+                || type.getEnclosingClass().filter(ArchitectureTest::isFormerName).isPresent();
+    }
+
+    @Test
+    void theSimulatorUsesNoRealNetwork() {
+        noClasses()
+                .that()
+                .resideInAPackage("io.capstan.sim..")
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage("io.capstan.client.net..", "io.capstan.server..")
+                .allowEmptyShould(true)
+                .check(capstan);
+    }
+
+    @Test
+    void pureCodeUsesOnlyPlainJdkTypes() {
+        classes().that(PURE).should().onlyDependOnClassesThat(ALLOWED_TYPES).check(capstan);
+    }
+
+    @Test
+    void pureCodeHasNoEnvironmentAccessAndNoHashOrder() {
+        classes().that(PURE).should(PurityRules.makeNoBannedCalls()).check(capstan);
+    }
+
+    @Test
+    void pureCodeKeepsNoStaticState() {
+        noStaticStateRule().check(capstan);
+    }
+
+    /// Shows that the rules can fail: each one finds the violation that was planted for it.
+    @Test
+    void plantedViolationsAreFound() {
+        var planted = new ClassFileImporter().importClasses(PlantedViolations.class);
+        assertThat(
+                        violations(
+                                classes()
+                                        .that(PURE)
+                                        .should()
+                                        .onlyDependOnClassesThat(ALLOWED_TYPES),
+                                planted))
+                .contains("java.nio.file.Path", "java.lang.Thread", "picocli.CommandLine");
+        assertThat(
+                        violations(
+                                classes().that(PURE).should(PurityRules.makeNoBannedCalls()),
+                                planted))
+                .contains(
+                        "System.nanoTime",
+                        "HashMap.<init>",
+                        "Set.of",
+                        "Collectors.toMap",
+                        "String.format",
+                        "BaseStream.parallel")
+                .doesNotContain("orderedThroughout");
+        assertThat(violations(noStaticStateRule(), planted))
+                .contains("lastSeen", "CACHE")
+                .doesNotContain("LIMIT");
+        assertThat(violations(importRule("core", List.of()), planted))
+                .contains("io.capstan.cli.common.ExitCode");
+    }
+
+    private static final DescribedPredicate<JavaClass> ALLOWED_TYPES =
+            resideInAnyPackage(
+                            "io.capstan..",
+                            "org.jspecify..",
+                            "com.google.errorprone.annotations..",
+                            "java.lang..",
+                            "java.math..",
+                            "java.nio",
+                            "java.nio.charset..",
+                            "java.security..",
+                            "java.time..",
+                            "java.util..")
+                    .and(not(resideInAnyPackage("java.util.concurrent..", "java.util.logging..")))
+                    .and(not(PurityRules.environmentTypes()))
+                    .or(PurityRules.primitivesAndArrays())
+                    .as("the JDK's plain data types and Capstan");
+
+    private static ArchRule importRule(String module, List<String> mayImport) {
+        var allowed = new ArrayList<>(mayImport);
+        allowed.add(module);
+        var packages =
+                allowed.stream().map(name -> "io.capstan." + name + "..").toArray(String[]::new);
+        return noClasses()
+                .that()
+                .resideInAPackage("io.capstan." + module + "..")
+                .should()
+                .dependOnClassesThat(
+                        resideInAPackage("io.capstan..").and(not(resideInAnyPackage(packages))))
+                .as(module + " imports nothing but " + allowed.stream().collect(joining(", ")))
+                .allowEmptyShould(true);
+    }
+
+    private static ArchRule noStaticStateRule() {
+        return fields().that()
+                .areDeclaredInClassesThat(PURE)
+                .and()
+                .areStatic()
+                .should()
+                .beFinal()
+                .andShould(PurityRules.haveNoMutableType())
+                .because("two runs in one JVM must not meet")
+                .allowEmptyShould(true);
+    }
+
+    private static String violations(ArchRule rule, JavaClasses classes) {
+        return rule.evaluate(classes).getFailureReport().toString();
+    }
+
+    /// These modules, and everything that they may import.
+    private static List<String> withTransitiveImports(String... modules) {
+        return Stream.of(modules)
+                .flatMap(module ->
+                        Stream.concat(
+                                Stream.of(module),
+                                ALLOWED_IMPORTS.getOrDefault(module, List.of()).stream()))
+                .distinct()
+                .toList();
+    }
+}

@@ -1,0 +1,247 @@
+package io.capstan.acceptance.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.capstan.client.ReadOptions;
+import io.capstan.client.net.Table;
+import io.capstan.core.Bytes;
+import io.capstan.sim.run.ScenarioFile;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Every page of the console in Chromium. Only the first test uses the mouse.
+abstract class BrowserCases {
+    private static final String MARKUP = "<img src=x id=injected>'\"&amp;";
+
+    private static Browser browser;
+    private static Path downloads;
+
+    private final ConsoleCluster cluster;
+
+    BrowserCases(ConsoleCluster cluster) {
+        this.cluster = cluster;
+    }
+
+    @BeforeAll
+    static void startBrowser(@TempDir Path profile) throws IOException {
+        assumeTrue(Chromium.program().isPresent(), "chromium is not on the PATH");
+        downloads = profile;
+        browser = new Browser(profile);
+    }
+
+    @AfterAll
+    static void stopBrowser() {
+        if (browser != null) browser.close();
+    }
+
+    @BeforeEach
+    void openOverview() {
+        browser.open(cluster.url(1) + "#/overview");
+        browser.awaitText("The cluster is healthy");
+    }
+
+    @AfterEach
+    void noScriptFailedAndNoOtherHostWasAsked() {
+        assertThat(browser.errors()).isEmpty();
+        assertThat(browser.requestedUrls())
+                .isNotEmpty()
+                .allMatch(url -> url.startsWith(cluster.url(1)));
+    }
+
+    private static void inspectOnAllScreens(String name) throws IOException {
+        for (int width : List.of(390, 1280))
+            for (String theme : List.of("dark", "light")) {
+                browser.setScreen(width, theme);
+                inspect(name + "-" + width + "-" + theme);
+            }
+    }
+
+    private static void inspect(String name) throws IOException {
+        browser.screenshot(name);
+        assertThat(browser.accessibilityFindings()).as(name).isEmpty();
+        assertThat(browser.holds("document.documentElement.scrollWidth > innerWidth"))
+                .as("%s is too wide", name)
+                .isFalse();
+        assertThat(browser.holds("document.getElementById('injected')"))
+                .as("%s shows data as markup", name)
+                .isFalse();
+    }
+
+    private static String answers(String lane, String kind) {
+        return "document.querySelectorAll('[aria-label^=\""
+                + lane
+                + "\"] .answer"
+                + kind
+                + "').length";
+    }
+
+    /// The pictures in the docs need longer lanes than the test does.
+    private static void fillLanesForScreenshot(int answers) {
+        if (System.getProperty(Browser.SCREENSHOTS) != null)
+            browser.await(answers("carts at n1", "") + " >= " + answers);
+    }
+
+    @Test
+    void aDrawnPartitionShowsRefusalsStaleAnswersBothVerdictsAndConvergence() throws IOException {
+        cluster.post(1, "lab/reset", "{}");
+        browser.click("Fault lab");
+        browser.awaitText("demo, linearizable: holds");
+        fillLanesForScreenshot(30);
+        browser.screenshot("lab-start");
+        browser.drag("document.querySelector('.network')", 0.2, 0.8, 0.35);
+        browser.awaitText("Faults heal in");
+        browser.await(
+                answers("demo at n1", ".refused") + " && " + answers("carts at n1", ".stale"));
+        browser.awaitText("carts, linearizable: violated");
+        fillLanesForScreenshot(56);
+        browser.screenshot("lab-partition");
+        inspectOnAllScreens("lab");
+        browser.awaitText("Requests fail at n1. No answer is stale.");
+
+        browser.click("Heal now");
+        browser.click("Show the counter-example");
+        browser.awaitText("Why carts is not linearizable");
+        inspect("counterexample");
+        browser.click("Close");
+        browser.click("eventual holds for carts");
+        for (String text :
+                List.of(
+                        "Converged",
+                        "Every node returns the newest rows.",
+                        "carts, eventual: holds",
+                        "demo, linearizable: holds")) browser.awaitText(text);
+        if (System.getProperty(Browser.SCREENSHOTS) != null)
+            browser.await(
+                    "(fault => fault.offsetLeft + fault.offsetWidth < 0.8 *"
+                            + " fault.parentNode.offsetWidth)(document.querySelector('.fault'))");
+        browser.screenshot("lab-healed");
+
+        browser.click("Save scenario");
+        Path saved = downloads.resolve("lab-demo.scenario");
+        ConsoleCluster.await("the download", () -> saved.toFile().length() > 0);
+        assertThat(saved).content().contains("partition {n1} | {n2}", "partition {n1} | {n3}");
+        assertThat(ScenarioFile.play(saved).differences()).isEmpty();
+    }
+
+    @Test
+    void theKeyboardCausesFaultsAndTheClientsStopWhenNobodyWatches() {
+        browser.enter("Fault lab");
+        browser.awaitText("demo, linearizable: holds");
+        browser.enter("Slow");
+        browser.enter("Slow n2 to n3");
+        browser.enter("Repair n3 to n2, now +400 ms");
+        browser.enter("Stop n1");
+        browser.enter("Restart n1");
+        browser.awaitText("No faults");
+        browser.await("!document.querySelector('[role=alert]')");
+        browser.enter("Overview");
+        browser.awaitText("Requests per second0");
+    }
+
+    @Test
+    void theOverviewHasTheSummaryOfTheStatusCommand() throws IOException {
+        browser.awaitText("Any node may fail next");
+        browser.awaitText("3 of 3");
+        ConsoleCluster.await(
+                "a latency",
+                () -> {
+                    cluster.client.table("demo").put(Bytes.utf8("load"), Bytes.EMPTY);
+                    return browser.holds("/Median latency[0-9]/.test(document.body.textContent)");
+                });
+        inspectOnAllScreens("overview");
+    }
+
+    @Test
+    void theClusterPageShowsBothKindsOfGroup() throws IOException {
+        browser.enter("Cluster");
+        browser.enter("Details");
+        browser.awaitText("Missing mutations");
+        browser.press("Close", "Escape");
+        browser.press("Tablecarts", "ArrowDown");
+        browser.awaitText("leader");
+        browser.awaitText(" ms");
+        inspectOnAllScreens("cluster");
+        browser.enter("Details");
+        browser.awaitText("Commit index");
+        inspect("group");
+    }
+
+    @Test
+    void theComparisonMeasuresLevelsAndLeavesNoRow() throws IOException {
+        browser.enter("Consistency");
+        browser.enter("Measure");
+        browser.enter("Show for causal");
+        browser.awaitText("table alter carts --consistency causal");
+        browser.enter("Show for linearizable");
+        browser.awaitText("table create carts_new --consistency linearizable");
+        browser.awaitText("reads stale");
+        inspectOnAllScreens("consistency");
+        Bytes prefix = Bytes.utf8("console-probe/");
+        Table carts = cluster.client.table("carts");
+        ConsoleCluster.await(
+                "the deletion",
+                () ->
+                        carts.page(prefix, prefix.prefixEnd(), 1, Bytes.EMPTY, ReadOptions.DEFAULT)
+                                .rows()
+                                .isEmpty());
+    }
+
+    @Test
+    void aRowIsFoundEditedAndDeletedAndItsMarkupStaysText() throws IOException {
+        Table demo = cluster.client.table("demo");
+        Bytes key = Bytes.utf8(MARKUP);
+        demo.put(key, key, Duration.ofHours(1));
+        Optional<Instant> expiry = demo.get(key).orElseThrow().expiresAt();
+        browser.enter("Tables");
+        browser.enter("demo");
+        browser.awaitText("demo: raft N=3");
+        browser.type("Key begins with", "<img");
+        browser.enter("Filter");
+        browser.await("document.querySelectorAll('.data tbody tr').length === 1");
+        browser.enter("Edit " + MARKUP);
+        browser.type("Value", " größer");
+        inspect("editor");
+        browser.enter("Save");
+        for (String text : List.of(MARKUP + " größer", "Held by", "sync the disk"))
+            browser.awaitText(text);
+        assertThat(demo.get(key).orElseThrow().expiresAt()).isEqualTo(expiry);
+        inspectOnAllScreens("tables");
+        for (String control : List.of("Edit " + MARKUP, "Delete", "Really delete"))
+            browser.enter(control);
+        browser.awaitText("No rows.");
+        assertThat(demo.get(key)).isEmpty();
+    }
+
+    @Test
+    void sqlRunsAndItsTablesCanBeEdited() throws IOException {
+        browser.enter("SQL");
+        browser.type(
+                "Statements",
+                """
+                CREATE TABLE "My notes" (id int PRIMARY KEY, "<b id=injected>" text);
+                INSERT INTO "My notes" VALUES (1, $$%s$$), (2, NULL) RETURNING *;\
+                """
+                        .formatted(MARKUP));
+        browser.enter("Run");
+        for (String text : List.of("INSERT 0 2", MARKUP, "sync the disk")) browser.awaitText(text);
+        inspectOnAllScreens("sql");
+        for (String control : List.of("Tables", "sql.capstan", "Edit 2")) browser.enter(control);
+        browser.type("<b id=injected>", "it's new");
+        inspect("sql-editor");
+        browser.enter("Save");
+        browser.type("contains", "2");
+        browser.enter("Filter");
+        browser.await("document.querySelector('.data tbody').textContent === `2it's newEdit`");
+    }
+}

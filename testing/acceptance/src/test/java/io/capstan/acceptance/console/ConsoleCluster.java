@@ -1,0 +1,107 @@
+package io.capstan.acceptance.console;
+
+import io.capstan.cli.status.ConsoleSummary;
+import io.capstan.client.net.CapstanClient;
+import io.capstan.console.Console;
+import io.capstan.console.access.RequestGuard;
+import io.capstan.console.lab.SampleTables;
+import io.capstan.server.Addresses;
+import io.capstan.server.RestartableNode;
+import io.capstan.server.config.ConsoleSettings;
+import io.capstan.server.local.LocalCluster;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.OptionalInt;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+
+/// Three nodes with consoles and sample tables, as in `capstan demo`.
+final class ConsoleCluster implements AutoCloseable {
+    private static final Duration PATIENCE = Duration.ofSeconds(40);
+
+    private final LocalCluster cluster;
+    private final HttpClient http =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    final CapstanClient client;
+
+    ConsoleCluster(Path folder) {
+        cluster = LocalCluster.start(new LocalCluster.Plan(folder, 3, OptionalInt.of(0), false));
+        for (int number = 1; number <= 3; number++) mount(number, ConsoleSettings.DEMO);
+        client =
+                CapstanClient.builder()
+                        .contact(cluster.entries().get(1).address())
+                        .deadline(PATIENCE)
+                        .build();
+        new SampleTables(client, 3).createAndAwait();
+        awaitHealth();
+    }
+
+    static void await(String what, BooleanSupplier condition) {
+        long startNanos = System.nanoTime();
+        while (!condition.getAsBoolean()) {
+            if (System.nanoTime() - startNanos > PATIENCE.toNanos())
+                throw new AssertionError("waited in vain for " + what);
+            LockSupport.parkNanos(30_000_000);
+        }
+    }
+
+    RestartableNode node(int number) {
+        return cluster.nodes().get(number - 1);
+    }
+
+    void mount(int number, ConsoleSettings settings) {
+        Console.mount(node(number), settings, ConsoleSummary::of);
+    }
+
+    String url(int number) {
+        return "http://" + Addresses.print(node(number).runner().settings().admin()) + "/console";
+    }
+
+    HttpRequest.Builder request(int number, String path) {
+        return HttpRequest.newBuilder(URI.create(url(number) + path));
+    }
+
+    HttpResponse<String> send(HttpRequest.Builder request) {
+        return http.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString()).join();
+    }
+
+    /// The status and the body of the response. In both bodies a backtick stands for a quote.
+    String post(int number, String route, String body) {
+        HttpResponse<String> response =
+                send(
+                        request(number, "/api/" + route)
+                                .header(RequestGuard.HEADER, "1")
+                                .POST(HttpRequest.BodyPublishers.ofString(body.replace('`', '"'))));
+        return response.statusCode() + " " + response.body().replace('"', '`');
+    }
+
+    /// Waits for an event of n1 with this text.
+    void awaitEvent(String text) {
+        try (Stream<String> lines =
+                http.sendAsync(
+                                request(1, "/api/events").build(),
+                                HttpResponse.BodyHandlers.ofLines())
+                        .join()
+                        .body()) {
+            Iterator<String> events = lines.iterator();
+            await(text, () -> events.next().replace('"', '`').contains(text));
+        }
+    }
+
+    void awaitHealth() {
+        awaitEvent("`problems`:[],`faultTolerance`:`any node may fail");
+    }
+
+    @Override
+    public void close() {
+        http.shutdownNow();
+        client.close();
+        cluster.close();
+    }
+}

@@ -1,0 +1,154 @@
+package io.capstan.acceptance.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.capstan.console.fault.FaultChange;
+import io.capstan.console.fault.LinkSetting;
+import io.capstan.console.fault.NodeFaults;
+import io.capstan.node.host.NodeStatus;
+import io.capstan.server.RestartableNode;
+import io.capstan.server.config.ConsoleSettings;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/// The routes of the console, without a browser.
+abstract class RouteCases {
+    private static final String STOP_N2 =
+            "{`heal`:false,`links`:[],`nodes`:[{`name`:`n2`,`state`:`stopped`}]}";
+
+    private final ConsoleCluster cluster;
+
+    RouteCases(ConsoleCluster cluster) {
+        this.cluster = cluster;
+    }
+
+    private String sql(String script) {
+        return cluster.post(1, "sql", "{`database`:`capstan`,`sql`:`" + script + "`}");
+    }
+
+    @Test
+    void everyNodeServesThePageWithAContentPolicyAndNoOtherFile() {
+        for (int node = 1; node <= 3; node++) {
+            HttpResponse<String> page = cluster.send(cluster.request(node, ""));
+            assertThat(page.body()).contains("<title>Capstan</title>");
+            assertThat(page.headers().firstValue("Content-Security-Policy").orElseThrow())
+                    .startsWith("default-src 'none'")
+                    .doesNotContain("unsafe");
+        }
+        assertThat(cluster.send(cluster.request(1, "/../web/app.js")).statusCode()).isEqualTo(404);
+    }
+
+    @Test
+    void aChangeNeedsTheHeaderAndNoPreflightAllowsIt() {
+        for (String method : List.of("POST", "OPTIONS", "GET")) {
+            var response =
+                    cluster.send(
+                            cluster.request(1, "/api/lab/reset")
+                                    .method(method, HttpRequest.BodyPublishers.noBody()));
+            assertThat(response.statusCode()).isEqualTo(method.equals("GET") ? 405 : 403);
+            assertThat(response.headers().firstValue("Access-Control-Allow-Origin")).isEmpty();
+        }
+    }
+
+    @Test
+    void whatTheSettingsDoNotAllowIsRefusedWithTheReason() {
+        cluster.mount(3, new ConsoleSettings(ConsoleSettings.RowAccess.OFF, false, List.of()));
+        try {
+            for (String route :
+                    List.of(
+                            "lab/events",
+                            "lab/faults",
+                            "lab/reset",
+                            "lab/tables",
+                            "lab/scenario",
+                            "node/faults"))
+                assertThat(cluster.post(3, route, STOP_N2))
+                        .startsWith("403")
+                        .contains("--faults-allowed");
+            for (String route : List.of("rows/scan", "rows/get", "rows/write", "sql", "compare"))
+                assertThat(cluster.post(3, route, "{}")).startsWith("403").contains("console.rows");
+            assertThat(cluster.post(2, "lab/faults", STOP_N2))
+                    .startsWith("403")
+                    .contains("n3 does not allow faults");
+        } finally {
+            cluster.mount(3, ConsoleSettings.DEMO);
+        }
+    }
+
+    @Test
+    void anInvalidRequestIsRefusedWithItsCause() {
+        assertThat(cluster.post(1, "lab/faults", STOP_N2.replace("n2", "n9")))
+                .startsWith("400")
+                .contains("no node 'n9'");
+        assertThat(cluster.post(1, "lab/faults", STOP_N2.replace("stopped", "gone")))
+                .contains("one of running, paused, stopped");
+        assertThat(cluster.post(1, "card", "{}")).startsWith("400").contains("table must be given");
+        assertThat(cluster.post(1, "card", "{`table`:"))
+                .startsWith("400")
+                .contains("not valid JSON");
+        assertThat(cluster.post(1, "rows/write", "{`table`:`demo`,`key`:`\\\\xzz`}"))
+                .startsWith("400")
+                .contains("hexadecimal");
+        assertThat(cluster.post(1, "rows/write", "{`table`:`system`,`key`:`k`}")).startsWith("400");
+    }
+
+    @Test
+    void sqlLimitsItsRowsAndSaysWhatItRolledBack() {
+        assertThat(sql("select * from generate_series(1, 600)" + " ".repeat(10_000)))
+                .contains("[`500`]]", "`count`:600");
+        assertThat(sql("begin; create table uncommitted (a int)"))
+                .contains("rolled back", "COMMIT");
+        assertThat(sql("select * from uncommitted")).contains("42P01");
+    }
+
+    @Test
+    void aNodeWithoutMajorityShowsWhatItKnowsAndStoppedNodesReturn() {
+        long incarnation = cluster.node(2).runner().status().join().incarnation();
+        assertThat(
+                        cluster.post(
+                                1,
+                                "lab/faults",
+                                STOP_N2.replace("}]", "},{`name`:`n3`,`state`:`paused`}]")))
+                .startsWith("200");
+        cluster.mount(1, ConsoleSettings.DEMO); // one that has seen nothing yet
+        cluster.awaitEvent("refuses requests");
+        assertThat(cluster.post(1, "shards", "{`table`:`demo`,`page`:0}"))
+                .contains("`spareNodes`:-1", "`commit`:");
+        assertThat(cluster.post(1, "rows/get", "{`table`:`demo`,`key`:`k`,`level`:`eventual`}"))
+                .startsWith("200");
+        CompletableFuture<NodeStatus> ofPausedNode = cluster.node(3).runner().status();
+        assertThat(ofPausedNode).failsWithin(Duration.ofMillis(100));
+
+        assertThat(cluster.post(1, "lab/faults", "{`heal`:true,`links`:[],`nodes`:[]}"))
+                .startsWith("200");
+        cluster.awaitHealth();
+        assertThat(cluster.node(2).runner().status().join().incarnation())
+                .isGreaterThan(incarnation);
+        assertThat(ofPausedNode).isCompleted();
+    }
+
+    @Test
+    void aNodeEndsItsFaultsByItself() {
+        try (NodeFaults faults = new NodeFaults(cluster.node(3), Duration.ofMillis(100))) {
+            var pause = new FaultChange.NodeSetting("n3", RestartableNode.State.PAUSED);
+            assertThat(
+                            faults.apply(
+                                            new FaultChange(
+                                                    false,
+                                                    List.of(new LinkSetting("n1", "n3", true, 0)),
+                                                    List.of(pause)))
+                                    .links())
+                    .hasSize(1);
+            ConsoleCluster.await(
+                    "healing",
+                    () ->
+                            faults.report().healsInMillis() == 0
+                                    && cluster.node(3).state() == RestartableNode.State.RUNNING);
+            assertThat(faults.report().links()).isEmpty();
+        }
+    }
+}

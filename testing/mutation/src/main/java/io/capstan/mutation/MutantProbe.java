@@ -1,0 +1,84 @@
+package io.capstan.mutation;
+
+import io.capstan.sim.fault.FaultKind;
+import io.capstan.sim.fault.ToleratedFaults;
+import io.capstan.sim.invariant.InvariantViolation;
+import io.capstan.sim.invariant.ViolationCollector;
+import io.capstan.sim.simulation.Simulation;
+import io.capstan.sim.simulation.SimulationPlan;
+import io.capstan.sim.swarm.CampaignOverrides;
+import io.capstan.sqlsim.SqlPlan;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/// The entry point for mutant tests, in a simulator that was compiled together with the mutant.
+/// Only JDK types cross the boundary between the two class loaders.
+public final class MutantProbe {
+    private static final int LONGEST_REASON = 300;
+
+    private MutantProbe() {}
+
+    /// Runs seeds in order until one violates an invariant, with those `faults` ([FaultKind#parse])
+    /// that the protocol claims to tolerate. `policy` is the policy of every table
+    /// ([CampaignOverrides#parseOptions]) and `level` the level of every read; if empty, the seed
+    /// decides. With a `workload` of transactions, `level` is their isolation level.
+    ///
+    /// Returns `{"caughtAtSeed":17,"law":"linearizability","seedsTried":17,"why":"…"}`, with `null`
+    /// for seed and law if there was no violation. Whatever the mutant's code throws counts as a
+    /// violation of `defect`, even an error of the JVM such as a stack overflow or a full heap.
+    public static String run(
+            String protocol,
+            String faults,
+            String policy,
+            String level,
+            String workload,
+            long fromSeed,
+            long toSeed,
+            int operations,
+            boolean invariantsOff) {
+        List<FaultKind> kinds = ToleratedFaults.of(protocol, FaultKind.parse(faults));
+        CampaignOverrides terms =
+                workload.isEmpty()
+                        ? CampaignOverrides.of(policy, level)
+                        : SqlPlan.withWorkload(CampaignOverrides.NONE, workload, level);
+        for (long seed = fromSeed; seed <= toSeed; seed++) {
+            SimulationPlan plan =
+                    SimulationPlan.generate(seed, protocol, operations, kinds, !invariantsOff)
+                            .withOverrides(terms);
+            Optional<InvariantViolation> breach = breach(plan);
+            if (breach.isPresent())
+                return answer(
+                        Long.toString(seed),
+                        "\"" + breach.get().invariant() + "\"",
+                        seed - fromSeed + 1,
+                        breach.get().explanation());
+        }
+        return answer("null", "null", toSeed - fromSeed + 1, "");
+    }
+
+    /// Catching errors is safe here, because the simulation that threw is discarded.
+    private static Optional<InvariantViolation> breach(SimulationPlan plan) {
+        try {
+            return Simulation.run(plan).violation();
+        } catch (Exception | StackOverflowError | OutOfMemoryError | AssertionError thrown) {
+            return Optional.of(
+                    new InvariantViolation(ViolationCollector.DEFECT, 0, thrown.toString()));
+        }
+    }
+
+    private static String answer(String seed, String law, long tried, String why) {
+        return String.format(
+                Locale.ROOT,
+                "{\"caughtAtSeed\":%s,\"law\":%s,\"seedsTried\":%d,\"why\":\"%s\"}",
+                seed,
+                law,
+                tried,
+                oneLine(why));
+    }
+
+    private static String oneLine(String story) {
+        String line = story.replaceAll("[\"\\\\\\p{Cntrl}]+", " ").strip();
+        return line.substring(0, Math.min(line.length(), LONGEST_REASON));
+    }
+}

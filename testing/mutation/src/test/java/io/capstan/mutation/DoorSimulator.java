@@ -1,0 +1,37 @@
+package io.capstan.mutation;
+
+/// A stand-in for the simulator that tests doors. Only every tenth seed locks the door, so catching
+/// a broken lock takes ten seeds.
+public final class DoorSimulator {
+    private DoorSimulator() {}
+
+    public static String run(
+            String protocol,
+            String faults,
+            String policy,
+            String level,
+            String workload,
+            long fromSeed,
+            long toSeed,
+            int operations,
+            boolean invariantsOff) {
+        if (!faults.equals("all")) throw new IllegalArgumentException("no fault " + faults);
+        if (!(policy + level).isEmpty())
+            throw new IllegalArgumentException("no door is " + policy + " at " + level);
+        for (long seed = fromSeed; seed <= toSeed; seed++) {
+            boolean locked = seed % 10 == 0;
+            if (new Door(locked).opens() == locked) {
+                return "{\"caughtAtSeed\":"
+                        + seed
+                        + ",\"law\":\""
+                        + protocol
+                        + "\",\"seedsTried\":"
+                        + (seed - fromSeed + 1)
+                        + "}";
+            }
+        }
+        return "{\"caughtAtSeed\":null,\"law\":null,\"seedsTried\":"
+                + (toSeed - fromSeed + 1)
+                + "}";
+    }
+}

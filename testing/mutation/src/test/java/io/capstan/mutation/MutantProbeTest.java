@@ -1,0 +1,20 @@
+package io.capstan.mutation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+class MutantProbeTest {
+    @Test
+    void unmodifiedSourcesPass() {
+        assertThat(MutantProbe.run("raft", "all", "", "", "", 1, 2, 100, true))
+                .isEqualTo("{\"caughtAtSeed\":null,\"law\":null,\"seedsTried\":2,\"why\":\"\"}");
+    }
+
+    @Test
+    void anExceptionCountsAsADefect() {
+        assertThat(MutantProbe.run("telepathy", "all", "", "", "", 7, 9, 100, false))
+                .startsWith("{\"caughtAtSeed\":7,\"law\":\"defect\",\"seedsTried\":1,")
+                .contains("IllegalArgumentException: no protocol telepathy");
+    }
+}
