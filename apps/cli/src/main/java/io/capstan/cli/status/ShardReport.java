@@ -24,7 +24,7 @@ record ShardReport(long id, long table, TreeMap<String, NodeReport.ReplicaReport
     /// Whether its replicas elect a leader; with `replication=quorum` they do not.
     boolean hasLeaders() {
         return replicas.values().stream()
-                .noneMatch(each -> each.leaderless() || each.role().equals("Q") || each.isSpare());
+                .noneMatch(each -> each.leaderless() || each.role().isLeaderless());
     }
 
     boolean missesLeader() {
@@ -34,7 +34,7 @@ record ShardReport(long id, long table, TreeMap<String, NodeReport.ReplicaReport
     /// Whether it has no leaders by design, and every replica that answers is still catching up.
     boolean onlyCatchesUp() {
         return !hasLeaders()
-                && replicas.values().stream().allMatch(each -> each.role().equals("N"));
+                && replicas.values().stream().allMatch(each -> each.role().isCatchingUp());
     }
 
     long term() {
@@ -45,7 +45,7 @@ record ShardReport(long id, long table, TreeMap<String, NodeReport.ReplicaReport
     long working() {
         return replicas.values().stream()
                 .filter(each -> each.failure().isEmpty() && each.voters() > 0)
-                .filter(each -> !each.role().startsWith("N") && !each.isSpare())
+                .filter(each -> !each.role().isCatchingUp() && !each.isSpare())
                 .count();
     }
 

@@ -3,6 +3,7 @@ package io.capstan.cli.status;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.client.net.Address;
+import io.capstan.core.actor.ReplicaRole;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.TablePolicy;
@@ -40,7 +41,7 @@ class ClusterProblemsTest {
                     .map(name -> new PeerReport(name, name, "", "", "alive", 0, "", List.of(), ""))
                     .toList();
 
-    private static ReplicaReport replica(String role, String failure) {
+    private static ReplicaReport replica(ReplicaRole role, String failure) {
         return new ReplicaReport(2, 2, 3, role, 1, 7, "n1", failure);
     }
 
@@ -55,8 +56,9 @@ class ClusterProblemsTest {
     }
 
     private static ClusterReport with(ClusterReport.Node third) {
-        ClusterReport.Node leader = node("n1", List.of(replica("L", "")), List.of());
-        ClusterReport.Node follower = node("n2", List.of(replica("F", "")), List.of());
+        ClusterReport.Node leader = node("n1", List.of(replica(ReplicaRole.LEADER, "")), List.of());
+        ClusterReport.Node follower =
+                node("n2", List.of(replica(ReplicaRole.FOLLOWER, "")), List.of());
         return new ClusterReport("k1", List.of(leader, follower, third));
     }
 
@@ -64,7 +66,11 @@ class ClusterProblemsTest {
         return new ClusterReport(
                 "k1",
                 Stream.of(names)
-                        .map(name -> node(name, List.of(replica("Q", "")), List.of()))
+                        .map(name ->
+                                node(
+                                        name,
+                                        List.of(replica(ReplicaRole.QUORUM_MEMBER, "")),
+                                        List.of()))
                         .toList());
     }
 
@@ -109,14 +115,17 @@ class ClusterProblemsTest {
 
     @Test
     void aSystemGroupThatHasNotGrownYetLimitsWhatTheClusterSurvives() {
-        var voter = new ReplicaReport(1, 1, 1, "L", 1, 7, "n1", "");
+        var voter = new ReplicaReport(1, 1, 1, ReplicaRole.LEADER, 1, 7, "n1", "");
         ClusterReport report =
                 new ClusterReport(
                         "k1",
                         List.of(
-                                node("n1", List.of(voter, replica("L", "")), List.of()),
-                                node("n2", List.of(replica("F", "")), List.of()),
-                                node("n3", List.of(replica("F", "")), List.of())));
+                                node(
+                                        "n1",
+                                        List.of(voter, replica(ReplicaRole.LEADER, "")),
+                                        List.of()),
+                                node("n2", List.of(replica(ReplicaRole.FOLLOWER, "")), List.of()),
+                                node("n3", List.of(replica(ReplicaRole.FOLLOWER, "")), List.of())));
         var founder = new NodeEntry(new NodeId(1), "n1", "127.0.0.1:1");
         ShardDescriptor group =
                 BootstrapRows.systemShard(new InitialCluster(new ClusterId(1), List.of(founder)));
@@ -142,7 +151,8 @@ class ClusterProblemsTest {
 
     @Test
     void aHealthyThreeNodeClusterToleratesOneFailure() {
-        ClusterReport well = with(node("n3", List.of(replica("F", "")), List.of()));
+        ClusterReport well =
+                with(node("n3", List.of(replica(ReplicaRole.FOLLOWER, "")), List.of()));
         assertThat(problems(well)).isEmpty();
         assertThat(margin(well))
                 .isEqualTo("any node may fail next without any shard refusing" + " requests");
@@ -159,7 +169,7 @@ class ClusterProblemsTest {
         List<TableEntry> tables = List.of(new TableEntry(new TableId(2), "carts", policy));
         ClusterReport three = leaderless("n1", "n2", "n3");
         List<ClusterReport.Node> four = new ArrayList<>(three.nodes());
-        four.add(node("n4", List.of(replica("S", "")), List.of()));
+        four.add(node("n4", List.of(replica(ReplicaRole.SPARE, "")), List.of()));
         assertThat(FaultTolerance.describe(three, tables, List.of(shard(3))))
                 .startsWith("any node may fail next");
         assertThat(
@@ -176,7 +186,8 @@ class ClusterProblemsTest {
 
     @Test
     void aLeaderlessShardThatCatchesUpIsNotSaidToLackALeader() {
-        ReplicaReport catchingUp = new ReplicaReport(2, 2, 3, "N", 1, 7, "", "", Map.of(), true);
+        ReplicaReport catchingUp =
+                new ReplicaReport(2, 2, 3, ReplicaRole.LEARNER, 1, 7, "", "", Map.of(), true);
         ClusterReport report =
                 new ClusterReport("k1", List.of(node("n1", List.of(catchingUp), List.of())));
         assertThat(report.leaderName(2)).isEqualTo("-");
@@ -198,7 +209,8 @@ class ClusterProblemsTest {
 
     @Test
     void aShardWithoutItsLeaderIsReported() {
-        ClusterReport.Node follower = node("n1", List.of(replica("F", "")), List.of());
+        ClusterReport.Node follower =
+                node("n1", List.of(replica(ReplicaRole.FOLLOWER, "")), List.of());
         assertThat(problems(new ClusterReport("k1", List.of(follower))))
                 .singleElement()
                 .asString()
@@ -226,7 +238,11 @@ class ClusterProblemsTest {
     @Test
     void aStoppedReplicaDoesNotCountAsAVoter() {
         ClusterReport stopped =
-                with(node("n3", List.of(replica("F", "it found a hole")), List.of()));
+                with(
+                        node(
+                                "n3",
+                                List.of(replica(ReplicaRole.FOLLOWER, "it found a hole")),
+                                List.of()));
         assertThat(problems(stopped)).singleElement().asString().contains("it found a hole");
         assertThat(margin(stopped)).startsWith("no further node may fail");
     }
@@ -235,7 +251,14 @@ class ClusterProblemsTest {
     void aFullDiskIsNamedAndCountsAsAFailure() {
         NodeReport full =
                 new NodeReport(
-                        "n3", "n3", "k1", "", "full", List.of(replica("F", "")), List.of(), PEERS);
+                        "n3",
+                        "n3",
+                        "k1",
+                        "",
+                        "full",
+                        List.of(replica(ReplicaRole.FOLLOWER, "")),
+                        List.of(),
+                        PEERS);
         ClusterReport report =
                 with(
                         new ClusterReport.Node(
@@ -252,7 +275,8 @@ class ClusterProblemsTest {
 
     @Test
     void aLearnerDoesNotCountAsAVoter() {
-        ClusterReport learns = with(node("n3", List.of(replica("N", "")), List.of()));
+        ClusterReport learns =
+                with(node("n3", List.of(replica(ReplicaRole.LEARNER, "")), List.of()));
         assertThat(margin(learns)).startsWith("no further node may fail");
     }
 }

@@ -106,7 +106,7 @@ public final class ClusterHealth {
     private static String problem(NodeReport.ReplicaReport replica) {
         if (!replica.failure().isEmpty()) return "its replica has stopped: " + replica.failure();
         if (replica.isSpare()) return "";
-        boolean isCatchingUp = replica.voters() == 0 || replica.role().startsWith("N");
+        boolean isCatchingUp = replica.voters() == 0 || replica.role().isCatchingUp();
         return isCatchingUp ? "its replica is still catching up" : "";
     }
 

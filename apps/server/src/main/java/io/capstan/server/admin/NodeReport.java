@@ -1,5 +1,6 @@
 package io.capstan.server.admin;
 
+import io.capstan.core.actor.ReplicaRole;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -46,7 +47,7 @@ public record NodeReport(
             long shard,
             long table,
             long voters,
-            String role,
+            ReplicaRole role,
             long term,
             long applied,
             String leader,
@@ -57,7 +58,7 @@ public record NodeReport(
                 long shard,
                 long table,
                 long voters,
-                String role,
+                ReplicaRole role,
                 long term,
                 long applied,
                 String leader,
@@ -67,11 +68,11 @@ public record NodeReport(
 
         /// Whether it only stores writes for other replicas, and has no rows.
         public boolean isSpare() {
-            return role.equals("S");
+            return role.isSpare();
         }
 
         public boolean leads() {
-            return role.startsWith("L");
+            return role.leads();
         }
     }
 
@@ -150,7 +151,7 @@ public record NodeReport(
                 number(fields, "shard"),
                 number(fields, "table"),
                 number(fields, "voters"),
-                text(fields, "role"),
+                ReplicaRole.ofLetter(text(fields, "role")),
                 number(fields, "term"),
                 number(fields, "applied"),
                 text(fields, "leader"),

@@ -21,7 +21,7 @@ final class Readiness {
             if (!replica.failure().isEmpty())
                 missing.add(replica.address() + " has stopped: " + replica.failure());
             else if (replica.lacksLeader()) missing.add(replica.address() + " knows no leader");
-            else if (replica.isLeaderless() && replica.status().role().equals("N"))
+            else if (replica.isLeaderless() && replica.status().role().isCatchingUp())
                 missing.add(replica.address() + " is still catching up");
         }
         return missing;

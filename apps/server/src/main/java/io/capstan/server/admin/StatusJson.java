@@ -62,7 +62,7 @@ final class StatusJson {
                 + ":"
                 + replica.isLeaderless()
                 + ","
-                + text("role", status.role())
+                + text("role", status.label())
                 + ","
                 + number("term", status.term())
                 + ","

@@ -2,6 +2,7 @@ package io.capstan.server.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.capstan.core.actor.ReplicaRole;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.ShardId;
@@ -46,7 +47,7 @@ class ClusterHealthTest {
         return new PeerReport(name, name, "", "", liveness, 0, "", List.of(), refused);
     }
 
-    private static ReplicaReport replica(String role, Map<String, Long> lags) {
+    private static ReplicaReport replica(ReplicaRole role, Map<String, Long> lags) {
         return new ReplicaReport(2, 2, 3, role, 1, 7, "n1", "", lags, false);
     }
 
@@ -61,7 +62,11 @@ class ClusterHealthTest {
     }
 
     private static NodeReport node(int id, String... unheard) {
-        return node(id, replica(id == 1 ? "L" : "F", Map.of()), "normal", unheard);
+        return node(
+                id,
+                replica(id == 1 ? ReplicaRole.LEADER : ReplicaRole.FOLLOWER, Map.of()),
+                "normal",
+                unheard);
     }
 
     private static ShardHealth health(NodeReport... reports) {
@@ -101,7 +106,7 @@ class ClusterHealthTest {
                         "k",
                         "",
                         "normal",
-                        List.of(replica("L", Map.of())),
+                        List.of(replica(ReplicaRole.LEADER, Map.of())),
                         List.of(),
                         peers);
         isMissingThird(health(refusing, node(2), node(3)), "no connection between it and n1");
@@ -109,15 +114,16 @@ class ClusterHealthTest {
 
     @Test
     void aNodeWithAFullDiskDoesNotKeepUp() {
-        ReplicaReport follower = replica("F", Map.of());
+        ReplicaReport follower = replica(ReplicaRole.FOLLOWER, Map.of());
         isMissingThird(health(node(1), node(2), node(3, follower, "full")), "disk is full");
     }
 
     @Test
     void aReplicaThatIsCatchingUpDoesNotKeepUp() {
-        NodeReport leader = node(1, replica("L", Map.of("n2", 10L, "n3", 50_000L)), "normal");
+        NodeReport leader =
+                node(1, replica(ReplicaRole.LEADER, Map.of("n2", 10L, "n3", 50_000L)), "normal");
         isMissingThird(health(leader, node(2), node(3)), "lacks 50000 entries");
-        NodeReport learner = node(3, replica("N", Map.of()), "normal");
+        NodeReport learner = node(3, replica(ReplicaRole.LEARNER, Map.of()), "normal");
         isMissingThird(health(node(1), node(2), learner), "catching up");
     }
 
@@ -131,7 +137,7 @@ class ClusterHealthTest {
                         "k",
                         "",
                         "normal",
-                        List.of(replica("F", Map.of())),
+                        List.of(replica(ReplicaRole.FOLLOWER, Map.of())),
                         List.of(),
                         List.of());
         isMissingThird(health(node(1), node(2), withoutPeers), "no connection");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.capstan.core.actor.ActorAddress;
 import io.capstan.core.actor.ActorStatus;
 import io.capstan.core.actor.Liveness;
+import io.capstan.core.actor.ReplicaRole;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.id.ClusterId;
 import io.capstan.core.id.NodeId;
@@ -51,10 +52,11 @@ class ReadinessTest {
     }
 
     private static ReplicaStatus replica(int voters, NodeId leader, String failure) {
-        return replica(voters, "F", leader, failure);
+        return replica(voters, ReplicaRole.FOLLOWER, leader, failure);
     }
 
-    private static ReplicaStatus replica(int voters, String role, NodeId leader, String failure) {
+    private static ReplicaStatus replica(
+            int voters, ReplicaRole role, NodeId leader, String failure) {
         return new ReplicaStatus(
                 new ActorAddress(node(1), SHARD, new ReplicaId(1)),
                 shard(voters),
@@ -98,12 +100,15 @@ class ReadinessTest {
 
     @Test
     void aLeaderlessShardIsReady() {
-        assertThat(Readiness.missing(healthy(replica(3, "Q", NodeId.NONE, "")))).isEmpty();
+        assertThat(
+                        Readiness.missing(
+                                healthy(replica(3, ReplicaRole.QUORUM_MEMBER, NodeId.NONE, ""))))
+                .isEmpty();
     }
 
     @Test
     void aLeaderlessReplicaThatCatchesUpIsNotSaidToLackALeader() {
-        ReplicaStatus learner = replica(3, "N", NodeId.NONE, "");
+        ReplicaStatus learner = replica(3, ReplicaRole.LEARNER, NodeId.NONE, "");
         TablePolicy quorum =
                 PolicyOptions.parse(
                                 new TreeMap<>(Map.of("replication", "quorum", "conflict", "lww")))

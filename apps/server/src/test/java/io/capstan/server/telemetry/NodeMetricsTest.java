@@ -6,6 +6,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.actor.ActorAddress;
 import io.capstan.core.actor.ActorStatus;
 import io.capstan.core.actor.Liveness;
+import io.capstan.core.actor.ReplicaRole;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.ReadPosition;
 import io.capstan.core.consistency.SessionToken;
@@ -136,7 +137,7 @@ class NodeMetricsTest {
         return new NodeStatus.ReplicaStatus(
                 new ActorAddress(SELF, shard, new ReplicaId(1)),
                 descriptor,
-                new ActorStatus("L", 7, 40, 39, 41, SELF, "", peers),
+                new ActorStatus(ReplicaRole.LEADER, 7, 40, 39, 41, SELF, "", peers),
                 "");
     }
 

@@ -5,15 +5,16 @@ import java.util.List;
 
 /// The state of an actor for traces, the admin port and tests. Prints as one aligned line.
 ///
-/// - `role`: the role's first letter (`L` leader, `F` follower, `C` candidate, `P` pre-candidate,
-///   `N` learner, `Q` member of a leaderless group, `S` spare of a leaderless group), or a word.
+/// - `role`: the role of a replica; [ReplicaRole#OTHER] for all other actors.
+/// - `label`: what is printed for it: the role's letter, or a word for what another actor does.
 /// - `term`: term, ballot, view or epoch.
 /// - `commit`, `applied`, `last`: positions in the log.
 /// - `leader`: the node believed to lead, or [NodeId#NONE].
 /// - `detail`: more information, as `name=value` pairs or a progress list.
 /// - `peers`: at a leader, the known progress of each other member; otherwise empty.
 public record ActorStatus(
-        String role,
+        ReplicaRole role,
+        String label,
         long term,
         long commit,
         long applied,
@@ -28,9 +29,22 @@ public record ActorStatus(
         peers = List.copyOf(peers);
     }
 
-    /// The status of an actor that is not a leader.
+    /// The status of a replica.
     public ActorStatus(
-            String role,
+            ReplicaRole role,
+            long term,
+            long commit,
+            long applied,
+            long last,
+            NodeId leader,
+            String detail,
+            List<PeerProgress> peers) {
+        this(role, role.letter(), term, commit, applied, last, leader, detail, peers);
+    }
+
+    /// The status of a replica that is not a leader.
+    public ActorStatus(
+            ReplicaRole role,
             long term,
             long commit,
             long applied,
@@ -40,19 +54,31 @@ public record ActorStatus(
         this(role, term, commit, applied, last, leader, detail, List.of());
     }
 
-    public boolean isLeader() {
-        return role.equals("L");
+    /// The status of an actor that is not a replica. `activity` is a word such as `idle`.
+    public ActorStatus(
+            String activity,
+            long term,
+            long commit,
+            long applied,
+            long last,
+            NodeId leader,
+            String detail) {
+        this(ReplicaRole.OTHER, activity, term, commit, applied, last, leader, detail, List.of());
     }
 
-    /// Whether it knows no leader, and its role does not show that it needs none. A replica that
-    /// catches up has the role `N` in every kind of group, so also consult its table's policy.
+    public boolean isLeader() {
+        return role.leads();
+    }
+
+    /// Whether it knows no leader, and its role does not show that it needs none. Every kind of
+    /// group has learners, so also consult its table's policy.
     public boolean lacksLeader() {
-        return leader.isNone() && !role.equals("Q") && !role.equals("S");
+        return leader.isNone() && !role.isLeaderless();
     }
 
     @Override
     public String toString() {
-        return role
+        return label
                 + " term="
                 + term
                 + " commit="

@@ -202,7 +202,7 @@ public final class TestCluster implements Clock {
         for (TestNode node : nodes.values()) {
             if (!node.isUp()) continue;
             for (NodeStatus.ReplicaStatus replica : node.host().status().replicas())
-                if (replica.address().shard().equals(shard) && replica.status().role().equals("L"))
+                if (replica.address().shard().equals(shard) && replica.status().isLeader())
                     return node.name;
         }
         throw new AssertionError("nobody leads " + shard + "\n" + describe());

@@ -2,6 +2,7 @@ package io.capstan.node.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.capstan.core.actor.ReplicaRole;
 import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.JobEntry;
 import io.capstan.core.catalog.JobEntryCodec;
@@ -66,7 +67,7 @@ class LeaderlessMembershipTest {
 
     private static List<ShardDescriptor> shardsOn(TestNode node) {
         return node.host().status().replicas().stream()
-                .filter(each -> each.status().role().equals("Q"))
+                .filter(each -> each.status().role() == ReplicaRole.QUORUM_MEMBER)
                 .map(ReplicaStatus::descriptor)
                 .filter(shard -> !shard.configuration().isJoint())
                 .toList();

@@ -2,6 +2,7 @@ package io.capstan.node.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.capstan.core.actor.ReplicaRole;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.id.NodeId;
@@ -51,7 +52,7 @@ class SpareReplicasTest {
         return world.nodes().stream()
                 .filter(TestNode::isUp)
                 .flatMap(node -> node.host().status().replicas().stream())
-                .filter(each -> each.status().role().equals("Q"))
+                .filter(each -> each.status().role() == ReplicaRole.QUORUM_MEMBER)
                 .map(NodeStatus.ReplicaStatus::descriptor)
                 .max((one, other) -> Long.compare(one.epoch(), other.epoch()))
                 .orElseThrow();

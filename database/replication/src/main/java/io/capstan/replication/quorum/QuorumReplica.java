@@ -6,6 +6,7 @@ import io.capstan.core.actor.ActorStatus;
 import io.capstan.core.actor.Liveness;
 import io.capstan.core.actor.Outbox;
 import io.capstan.core.actor.Replica;
+import io.capstan.core.actor.ReplicaRole;
 import io.capstan.core.actor.ResourcePressure;
 import io.capstan.core.actor.Timer;
 import io.capstan.core.consistency.Consistency;
@@ -403,7 +404,9 @@ final class QuorumReplica implements Replica<QuorumMessage> {
     @Override
     public ActorStatus status() {
         return new ActorStatus(
-                state.isMember() && !state.isCatchingUp() ? "Q" : "N",
+                state.isMember() && !state.isCatchingUp()
+                        ? ReplicaRole.QUORUM_MEMBER
+                        : ReplicaRole.LEARNER,
                 log.writer().epoch(),
                 log.durable(),
                 log.applied(),

@@ -33,11 +33,6 @@ final class Leader implements Role {
         this.lastActivityNanos = nowNanos;
     }
 
-    @Override
-    public char letter() {
-        return 'L';
-    }
-
     @Nullable Progress peer(ReplicaId replica) {
         for (Progress peer : peers) if (peer.id == replica.value()) return peer;
         return null;

@@ -6,6 +6,7 @@ import io.capstan.core.actor.ActorInput;
 import io.capstan.core.actor.ActorStatus;
 import io.capstan.core.actor.Outbox;
 import io.capstan.core.actor.Replica;
+import io.capstan.core.actor.ReplicaRole;
 import io.capstan.core.actor.ResourcePressure;
 import io.capstan.core.actor.Timer;
 import io.capstan.core.id.ReplicaId;
@@ -253,7 +254,7 @@ final class RaftReplica implements Replica<RaftMessage> {
     @Override
     public ActorStatus status() {
         return new ActorStatus(
-                roleLetter(),
+                reportedRole(),
                 state.term(),
                 state.commit,
                 state.applied,
@@ -270,9 +271,13 @@ final class RaftReplica implements Replica<RaftMessage> {
                 .toList();
     }
 
-    private String roleLetter() {
-        boolean learns = state.role instanceof Role.Follower && !state.isVoter();
-        return learns ? "N" : String.valueOf(state.role.letter());
+    private ReplicaRole reportedRole() {
+        return switch (state.role) {
+            case Leader _ -> ReplicaRole.LEADER;
+            case Role.Follower _ -> state.isVoter() ? ReplicaRole.FOLLOWER : ReplicaRole.LEARNER;
+            case Role.PreCandidate _ -> ReplicaRole.PRE_CANDIDATE;
+            case Role.Candidate _ -> ReplicaRole.CANDIDATE;
+        };
     }
 
     private String detail() {

@@ -59,7 +59,7 @@ final class ShardView {
     /// The leader of the newest term.
     Optional<NodeId> leader() {
         return replicas().stream()
-                .filter(r -> r.status().role().startsWith("L"))
+                .filter(r -> r.status().isLeader())
                 .max((a, b) -> Long.compare(a.status().term(), b.status().term()))
                 .map(r -> r.address().node());
     }
@@ -95,7 +95,7 @@ final class ShardView {
             lines.add(
                     replica.address().node()
                             + " "
-                            + replica.status().role()
+                            + replica.status().label()
                             + behind
                             + (replica.failure().isEmpty() ? "" : " stopped"));
         }

@@ -99,7 +99,7 @@ final class QuiescenceCheck {
             ShardId shard, List<ReplicaStatus> replicas) {
         Optional<ReplicaStatus> leader =
                 replicas.stream()
-                        .filter(r -> r.status().role().startsWith("L"))
+                        .filter(r -> r.status().isLeader())
                         .max((a, b) -> Long.compare(a.status().term(), b.status().term()));
         if (leader.isEmpty()) return Optional.of(shard + " has no leader");
         long commit = leader.get().status().commit();

@@ -1,6 +1,7 @@
 package io.capstan.sim.simulation;
 
 import io.capstan.core.actor.ActorAddress;
+import io.capstan.core.actor.ReplicaRole;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.shard.Member;
@@ -54,11 +55,11 @@ final class ShardLeaders {
     }
 
     private static boolean isLeaderless(ReplicaStatus replica) {
-        return replica.failure().isEmpty() && replica.status().role().startsWith("Q");
+        return replica.failure().isEmpty() && replica.status().role() == ReplicaRole.QUORUM_MEMBER;
     }
 
     private static boolean isLeader(ReplicaStatus replica) {
-        return replica.failure().isEmpty() && replica.status().role().startsWith("L");
+        return replica.failure().isEmpty() && replica.status().isLeader();
     }
 
     /// One of the shards with a leader.

@@ -56,7 +56,7 @@ public final class TraceFormatter {
                         nanos / 1e9,
                         address.node(),
                         address.shard().isNone() ? "" : address.shard(),
-                        status.role(),
+                        status.label(),
                         status.term(),
                         status.commit(),
                         truncate(what)));

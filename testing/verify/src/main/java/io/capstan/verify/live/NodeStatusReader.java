@@ -1,5 +1,6 @@
 package io.capstan.verify.live;
 
+import io.capstan.core.actor.ReplicaRole;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -21,11 +22,11 @@ import tools.jackson.core.json.JsonFactory;
 final class NodeStatusReader {
     private static final Duration PATIENCE = Duration.ofMillis(800);
 
-    /// The state of one replica: its table, its role (which begins with L for a leader), its term,
-    /// and the committed and applied log positions.
-    record ReplicaStatus(long table, String role, long term, long commit, long applied) {
+    /// The state of one replica: its table, its role, its term, and the committed and applied log
+    /// positions.
+    record ReplicaStatus(long table, ReplicaRole role, long term, long commit, long applied) {
         boolean leads() {
-            return role.startsWith("L");
+            return role.leads();
         }
     }
 
@@ -71,7 +72,7 @@ final class NodeStatusReader {
     private static ReplicaStatus replica(Map<String, String> fields) {
         return new ReplicaStatus(
                 number(fields, "table"),
-                fields.getOrDefault("role", ""),
+                ReplicaRole.ofLetter(fields.getOrDefault("role", "")),
                 number(fields, "term"),
                 number(fields, "commit"),
                 number(fields, "applied"));

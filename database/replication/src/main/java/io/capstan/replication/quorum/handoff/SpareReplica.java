@@ -7,6 +7,7 @@ import io.capstan.core.actor.ActorStatus;
 import io.capstan.core.actor.Liveness;
 import io.capstan.core.actor.Outbox;
 import io.capstan.core.actor.Replica;
+import io.capstan.core.actor.ReplicaRole;
 import io.capstan.core.actor.ResourcePressure;
 import io.capstan.core.actor.Timer;
 import io.capstan.core.id.NodeId;
@@ -135,7 +136,7 @@ public final class SpareReplica implements Replica<QuorumMessage> {
     @Override
     public ActorStatus status() {
         return new ActorStatus(
-                "S",
+                ReplicaRole.SPARE,
                 0,
                 hintLog.durable(),
                 hintLog.applied(),
