@@ -5,9 +5,12 @@ import io.capstan.console.fault.NodeFaults;
 import io.capstan.console.lab.FaultTimeline.Phase;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.Consistency;
+import io.capstan.core.id.NodeId;
+import io.capstan.core.id.ShardId;
 import io.capstan.core.policy.PolicyOptions;
+import io.capstan.placement.ring.HashRing;
+import io.capstan.placement.ring.RingNode;
 import io.capstan.server.RestartableNode.State;
-import io.capstan.sim.scenario.Scenario;
 import io.capstan.sim.scenario.TranscriptStep;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,6 +26,9 @@ import java.util.stream.IntStream;
 final class ScenarioWriter {
     /// Longer times without faults are shortened.
     private static final long MAX_HEALTHY_MILLIS = 3_000;
+
+    /// The shard of the first table that is created in a new cluster.
+    private static final ShardId FIRST_TABLE_SHARD = new ShardId(ShardId.SYSTEM.value() + 1);
 
     private static final Phase HEALTHY = new Phase(0, Map.of(), List.of());
 
@@ -82,9 +88,19 @@ final class ScenarioWriter {
                                 + ". Replay this file with one of:",
                         "#   capstan sim --scenario FILE",
                         "#   capstan verify --scenario FILE");
-        // Only the simulator knows in which order it lists the replicas.
-        return new TranscriptStep(
-                comments, command, String.join("\n", Scenario.run(command).getFirst().lines()));
+        return new TranscriptStep(comments, command, clusterOutput(nodes.size()));
+    }
+
+    /// What the command `cluster` prints, such as `3 nodes, table kv on n1 n3 n2`: it lists the
+    /// replicas in the order in which the ring chooses them.
+    private static String clusterOutput(int count) {
+        List<RingNode> ring =
+                IntStream.rangeClosed(1, count).mapToObj(n -> RingNode.of(new NodeId(n))).toList();
+        return (count == 1 ? "1 node" : count + " nodes")
+                + ", table kv on "
+                + HashRing.of(ring).owners(FIRST_TABLE_SHARD, count).stream()
+                        .map(NodeId::toString)
+                        .collect(Collectors.joining(" "));
     }
 
     private List<String> changes(Phase before, Phase after) {

@@ -7,10 +7,13 @@ import io.capstan.console.lab.FaultTimeline.Phase;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.id.TableId;
 import io.capstan.server.RestartableNode.State;
+import io.capstan.server.local.LocalCluster;
 import io.capstan.sim.scenario.CommandArguments;
-import io.capstan.sim.scenario.Scenario;
+import io.capstan.sim.scenario.ScenarioInterpreter;
+import io.capstan.sim.scenario.TranscriptStep;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /// Saved scenarios in the simulator. `scripts/live/fault-lab.sh` replays them on real nodes.
@@ -57,7 +60,19 @@ class ScenarioWriterTest {
                             "slow n1 n3 150ms",
                             "crash n2",
                             "restart n2");
-            assertThat(Scenario.play(text).differences()).isEmpty();
+            assertThat(ScenarioInterpreter.play(text).differences()).isEmpty();
+        }
+    }
+
+    @Test
+    void theFirstStepExpectsWhatTheSimulatorPrintsForEveryNumberOfNodes() {
+        TableEntry table = new TableEntry(new TableId(2), "t", new CommandArguments("").policy(1));
+        List<Phase> healthy = List.of(new Phase(0, Map.of(), List.of()));
+        for (int count = 1; count <= LocalCluster.Plan.MAX_NODES; count++) {
+            List<String> nodes = IntStream.range(0, count).mapToObj(n -> "node" + n).toList();
+            String text = new ScenarioWriter(table, nodes, healthy, 1).text();
+            String first = TranscriptStep.print(TranscriptStep.parse(text).subList(0, 1));
+            assertThat(ScenarioInterpreter.play(first).differences()).isEmpty();
         }
     }
 
@@ -74,7 +89,7 @@ class ScenarioWriterTest {
     }
 
     private static String judgedWithABound(List<LinkSetting> links) {
-        return Scenario.play(
+        return ScenarioInterpreter.play(
                         scenario(AVAILABLE, new Phase(0, Map.of(), links))
                                 .replace("judge eventual", "judge bounded(1s)"))
                 .actual();

@@ -1,8 +1,8 @@
 package io.capstan.sim.level;
 
 import io.capstan.core.consistency.Consistency;
-import io.capstan.sim.scenario.Scenario;
-import io.capstan.sim.scenario.Scenario.CommandOutput;
+import io.capstan.sim.scenario.ScenarioInterpreter;
+import io.capstan.sim.scenario.ScenarioInterpreter.CommandOutput;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,7 +64,7 @@ public final class LevelLatencies {
         commands.add("apart " + ONE_WAY_DELAY);
         commands.add("pass 2s");
         commands.add("median " + READS + " get x " + level + " as A at n3");
-        CommandOutput last = Scenario.run(commands).getLast();
+        CommandOutput last = ScenarioInterpreter.run(commands).getLast();
         return last.lines().getFirst().startsWith("refused") ? "refused" : last.lines().getFirst();
     }
 }

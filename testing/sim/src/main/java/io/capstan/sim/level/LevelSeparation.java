@@ -1,8 +1,8 @@
 package io.capstan.sim.level;
 
 import io.capstan.core.consistency.Consistency;
-import io.capstan.sim.scenario.Scenario;
-import io.capstan.sim.scenario.Scenario.CommandOutput;
+import io.capstan.sim.scenario.ScenarioInterpreter;
+import io.capstan.sim.scenario.ScenarioInterpreter.CommandOutput;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -41,7 +41,7 @@ public record LevelSeparation(
         for (String command : steps) commands.add(command.replace("LEVEL", asked.toString()));
         commands.add("judge " + allowedBy);
         commands.add("judge " + forbiddenBy);
-        return new PlayedHistory(this, Scenario.run(commands));
+        return new PlayedHistory(this, ScenarioInterpreter.run(commands));
     }
 
     /// The scenario's output.

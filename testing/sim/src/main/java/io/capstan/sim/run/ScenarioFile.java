@@ -1,6 +1,7 @@
 package io.capstan.sim.run;
 
 import io.capstan.sim.scenario.Scenario;
+import io.capstan.sim.scenario.ScenarioInterpreter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -12,7 +13,7 @@ public record ScenarioFile(Path file, Scenario scenario) {
     /// Reads and runs the scenario. Throws [UncheckedIOException] if the file cannot be read.
     public static ScenarioFile play(Path file) {
         try {
-            return new ScenarioFile(file, Scenario.play(Files.readString(file)));
+            return new ScenarioFile(file, ScenarioInterpreter.play(Files.readString(file)));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

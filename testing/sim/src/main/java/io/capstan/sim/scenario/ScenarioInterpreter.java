@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// | `add-member nX`, `add-learner nX`, `remove-member nX`, `replace-member nX nY` | changes the members |
 /// | `join nX [through nY]`, `remove-node nX`, `create-table NAME [POLICY]`, `system-group` | starts one of the nodes that are no founders; starts to remove a node; creates another table; shows the members of the system group |
 /// | `leader`, `members`, `status`, `agree` | shows the leader, the members, the state of each replica, and whether all replicas have applied everything |
-final class ScenarioInterpreter {
+public final class ScenarioInterpreter {
     private @Nullable RunningCluster cluster;
 
     /// What exists once the cluster has been created.
@@ -47,6 +47,36 @@ final class ScenarioInterpreter {
         }
     }
 
+    private ScenarioInterpreter() {}
+
+    /// Runs a transcript from the beginning. An invalid command puts its error message into the
+    /// transcript.
+    public static Scenario play(String text) {
+        List<TranscriptStep> steps = new ArrayList<>();
+        ScenarioInterpreter stage = new ScenarioInterpreter();
+        for (TranscriptStep step : TranscriptStep.parse(text)) {
+            List<String> said = new ArrayList<>();
+            for (String command : step.commands()) said.addAll(stage.execute(command));
+            steps.add(step.withOutput(String.join("\n", said)));
+        }
+        return new Scenario(text, TranscriptStep.print(steps));
+    }
+
+    /// A command and its output.
+    public record CommandOutput(String command, List<String> lines) {
+        public CommandOutput {
+            lines = List.copyOf(lines);
+        }
+    }
+
+    /// Runs commands one by one.
+    public static List<CommandOutput> run(List<String> commands) {
+        ScenarioInterpreter stage = new ScenarioInterpreter();
+        return commands.stream()
+                .map(command -> new CommandOutput(command, stage.execute(command)))
+                .toList();
+    }
+
     private RunningCluster cluster() {
         if (cluster == null)
             throw new IllegalArgumentException("there is no cluster yet; start with 'cluster N'");
@@ -54,7 +84,7 @@ final class ScenarioInterpreter {
     }
 
     /// Runs a command and returns its output.
-    List<String> execute(String command) {
+    private List<String> execute(String command) {
         List<String> said = new ArrayList<>();
         try {
             said.addAll(dispatch(command));

@@ -35,25 +35,25 @@ public final class ClientOperation {
         UNKNOWN
     }
 
-    final int client;
-    final long process;
-    final Kind kind;
-    final String table;
-    final String key;
-    final Optional<String> expected;
-    final Optional<String> value;
-    final Consistency level;
-    final ReplicaCount replicaCount;
-    final long invokedNanos;
-    boolean overlapped;
-    Result result = Result.PENDING;
-    Optional<String> readValue = Optional.empty();
-    List<String> readValues = List.of();
-    List<String> replacedValues = List.of();
-    HybridTime stamp = HybridTime.ZERO;
-    long completedNanos;
-    ShardId shard = ShardId.NONE;
-    List<NodeId> answeredBy = List.of();
+    private final int client;
+    private final long process;
+    private final Kind kind;
+    private final String table;
+    private final String key;
+    private final Optional<String> expected;
+    private final Optional<String> value;
+    private final Consistency level;
+    private final ReplicaCount replicaCount;
+    private final long invokedNanos;
+    private boolean overlapped;
+    private Result result = Result.PENDING;
+    private Optional<String> readValue = Optional.empty();
+    private List<String> readValues = List.of();
+    private List<String> replacedValues = List.of();
+    private HybridTime stamp = HybridTime.ZERO;
+    private long completedNanos;
+    private ShardId shard = ShardId.NONE;
+    private List<NodeId> answeredBy = List.of();
 
     public ClientOperation(
             int client,
@@ -112,6 +112,11 @@ public final class ClientOperation {
         completedNanos = nanos;
     }
 
+    /// Completes an operation that has neither read nor written a value.
+    public void complete(Result what, long nanos) {
+        complete(what, Optional.empty(), HybridTime.ZERO, nanos);
+    }
+
     /// Sets the values that a write has seen and replaces; called before it is sent.
     public void replacedValues(List<String> words) {
         replacedValues = words;
@@ -120,6 +125,21 @@ public final class ClientOperation {
     /// Sets the concurrent values that a successful read has found.
     public void readValues(List<String> words) {
         readValues = words;
+    }
+
+    /// Sets the shard that answered, and the nodes whose replicas confirmed the answer.
+    public void answeredBy(ShardId answering, List<NodeId> nodes) {
+        shard = answering;
+        answeredBy = nodes;
+    }
+
+    public void markOverlapped() {
+        overlapped = true;
+    }
+
+    /// Whether another operation on the same key was pending at the same time.
+    public boolean overlapped() {
+        return overlapped;
     }
 
     public int client() {

@@ -28,7 +28,7 @@ public final class OperationCounts implements OperationObserver {
     public void completed(ClientOperation operation) {
         if (operation.invokedNanos() > endNanos) return;
         (operation.isRead() ? reads : writes).merge(operation.result(), 1L, Long::sum);
-        if (operation.overlapped) overlapped++;
+        if (operation.overlapped()) overlapped++;
         if (operation.isLinearizable()) countLinearizable(operation);
     }
 

@@ -99,7 +99,7 @@ public final class OperationRunner {
                         world.now());
         ReadContexts.ReadContext seen =
                 operation.isRead() ? ReadContexts.ReadContext.NONE : contexts.contextFor(operation);
-        operation.replacedValues = seen.values();
+        operation.replacedValues(seen.values());
         markOverlaps(operation);
         observers.forEach(w -> w.invoked(operation));
         clients.get(client)
@@ -212,27 +212,27 @@ public final class OperationRunner {
         List<ClientOperation> others =
                 pending.computeIfAbsent(operation.tableAndKey(), k -> new ArrayList<>());
         for (ClientOperation other : others) {
-            other.overlapped = true;
-            operation.overlapped = true;
+            other.markOverlapped();
+            operation.markOverlapped();
         }
         others.add(operation);
-        lastKnownValue(operation.table, operation.key);
+        lastKnownValue(operation.table(), operation.key());
     }
 
     private Operation requestOf(ClientOperation operation, Bytes context) {
-        Bytes key = Bytes.utf8(operation.key);
-        return switch (operation.kind) {
+        Bytes key = Bytes.utf8(operation.key());
+        return switch (operation.kind()) {
             case GET -> Requests.get(key);
             case PUT -> Requests.put(key, paddedValue(operation), context);
             case DELETE -> Requests.delete(key, context);
             case CAS ->
                     Requests.compareAndSet(
-                            key, operation.expected.map(this::padded), paddedValue(operation));
+                            key, operation.expected().map(this::padded), paddedValue(operation));
         };
     }
 
     private Bytes paddedValue(ClientOperation operation) {
-        return padded(operation.value.orElseThrow());
+        return padded(operation.value().orElseThrow());
     }
 
     private Bytes padded(String word) {
@@ -247,18 +247,16 @@ public final class OperationRunner {
     }
 
     private void completed(ClientOperation operation, Outcome outcome, Runnable done) {
-        operation.completedNanos = world.now();
         switch (outcome) {
             case Outcome.Done answer -> {
-                operation.shard = answer.shard();
-                operation.answeredBy = answer.evidence().answered();
+                operation.answeredBy(answer.shard(), answer.evidence().answered());
                 recordResult(operation, answer.result(), answer.stamp());
             }
             case Outcome.Refused _, Outcome.Redirected _ ->
-                    operation.result = ClientOperation.Result.REFUSED;
+                    operation.complete(ClientOperation.Result.REFUSED, world.now());
             case Outcome.Unknown _ -> {
-                operation.result = ClientOperation.Result.UNKNOWN;
-                processes[operation.client] = ++lastProcess;
+                operation.complete(ClientOperation.Result.UNKNOWN, world.now());
+                processes[operation.client()] = ++lastProcess;
             }
         }
         pending.getOrDefault(operation.tableAndKey(), new ArrayList<>()).remove(operation);
@@ -267,30 +265,29 @@ public final class OperationRunner {
     }
 
     private void recordResult(ClientOperation operation, Result result, HybridTime stamp) {
+        long now = world.now();
         switch (result) {
             case Result.Written _ -> {
-                operation.result = ClientOperation.Result.OK;
-                operation.stamp = stamp;
-                lastKnownValues.put(operation.tableAndKey(), operation.value);
+                operation.complete(ClientOperation.Result.OK, Optional.empty(), stamp, now);
+                lastKnownValues.put(operation.tableAndKey(), operation.value());
             }
             case TransactionResult other ->
                     throw Invariant.violation("%s answers a plain request", other);
             case Result.ConditionFailed(var key, List<Row> actual) -> {
-                operation.result = ClientOperation.Result.MISMATCH;
-                operation.readValue = first(actual).map(row -> word(row.value()));
-                lastKnownValues.put(operation.tableAndKey(), operation.readValue);
+                Optional<String> found = first(actual).map(row -> word(row.value()));
+                operation.complete(ClientOperation.Result.MISMATCH, found, HybridTime.ZERO, now);
+                lastKnownValues.put(operation.tableAndKey(), found);
             }
             case Result.Rows(List<Row> rows, var more, var passed) -> {
-                operation.result = ClientOperation.Result.OK;
-                operation.readValue = first(rows).map(row -> word(row.value()));
-                operation.stamp = first(rows).map(Row::version).orElse(stamp);
-                operation.readValues = rows.stream().map(row -> word(row.value())).toList();
+                Optional<String> found = first(rows).map(row -> word(row.value()));
+                HybridTime version = first(rows).map(Row::version).orElse(stamp);
+                operation.complete(ClientOperation.Result.OK, found, version, now);
+                operation.readValues(rows.stream().map(row -> word(row.value())).toList());
                 contexts.recordRead(operation, rows);
-                if (operation.isLinearizable())
-                    lastKnownValues.put(operation.tableAndKey(), operation.readValue);
+                if (operation.isLinearizable()) lastKnownValues.put(operation.tableAndKey(), found);
             }
             case Result.NewestTimestamp _, Result.RowsDigest _, Result.AdminCompleted _ ->
-                    operation.result = ClientOperation.Result.REFUSED;
+                    operation.complete(ClientOperation.Result.REFUSED, now);
         }
     }
 

@@ -32,17 +32,19 @@ public final class ReadContexts {
     public void recordRead(ClientOperation operation, List<Row> rows) {
         if (rows.isEmpty() || rows.getFirst().context().isEmpty()) return;
         reads.put(
-                name(operation), new ReadContext(rows.getFirst().context(), operation.readValues));
+                name(operation),
+                new ReadContext(rows.getFirst().context(), operation.readValues()));
     }
 
     /// The context for a write, and the values that it replaces.
     public ReadContext contextFor(ClientOperation write) {
         ReadContext seen = reads.getOrDefault(name(write), ReadContext.NONE);
-        boolean blind = write.kind != ClientOperation.Kind.DELETE && random.chance(blindWriteShare);
+        boolean blind =
+                write.kind() != ClientOperation.Kind.DELETE && random.chance(blindWriteShare);
         return blind ? ReadContext.NONE : seen;
     }
 
     private static String name(ClientOperation operation) {
-        return operation.client + "@" + operation.tableAndKey();
+        return operation.client() + "@" + operation.tableAndKey();
     }
 }

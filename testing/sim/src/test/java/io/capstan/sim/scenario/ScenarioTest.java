@@ -9,27 +9,29 @@ class ScenarioTest {
     @Test
     void aWrongTranscriptIsReported() {
         Scenario played =
-                Scenario.play("cluster 3\nput k v\nget k\n----\n3 nodes, table kv on n9\nok\nw\n");
+                ScenarioInterpreter.play(
+                        "cluster 3\nput k v\nget k\n----\n3 nodes, table kv on n9\nok\nw\n");
         assertThat(played.matchesTranscript()).isFalse();
         assertThat(played.differences()).contains("7 - w", "7 + v");
     }
 
     @Test
     void aRecordedTranscriptPlaysBackUnchanged() {
-        String once = Scenario.play("# A comment.\ncluster 3\n\nput k v\n----\n").actual();
-        assertThat(Scenario.play(once).matchesTranscript()).isTrue();
+        String once =
+                ScenarioInterpreter.play("# A comment.\ncluster 3\n\nput k v\n----\n").actual();
+        assertThat(ScenarioInterpreter.play(once).matchesTranscript()).isTrue();
         assertThat(once).startsWith("# A comment.\ncluster 3\nput k v\n----\n3 nodes");
     }
 
     @Test
     void anInvalidCommandExplainsItself() {
-        assertThat(Scenario.play("get k\njump n1\n----\n").actual())
+        assertThat(ScenarioInterpreter.play("get k\njump n1\n----\n").actual())
                 .contains("error: there is no cluster yet", "error: unknown command 'jump'");
     }
 
     @Test
     void commandsWithoutASeparatorAreRefused() {
-        assertThatThrownBy(() -> Scenario.play("cluster 3\n"))
+        assertThatThrownBy(() -> ScenarioInterpreter.play("cluster 3\n"))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("----");
     }

@@ -15,7 +15,6 @@ import io.capstan.checker.session.SessionGuarantee;
 import io.capstan.checker.siblings.SiblingsChecker;
 import io.capstan.checker.staleness.StalenessBound;
 import io.capstan.checker.staleness.StalenessChecker;
-import io.capstan.sim.invariant.ViolationCollector;
 import io.capstan.sim.workload.ClientOperation;
 import io.capstan.verify.record.HistorySlice;
 import io.capstan.verify.record.RunHistory;
@@ -53,11 +52,11 @@ sealed interface GuaranteeCheck {
     /// The name of the guarantee, for messages.
     default String guarantee() {
         return switch (this) {
-            case Linearizable _ -> ViolationCollector.LINEARIZABILITY;
+            case Linearizable _ -> "linearizability";
             case SessionOrder _ -> "session consistency";
             case CausalOrder _ -> "causal consistency";
             case BoundedStaleness _ -> "freshness";
-            case Convergence _ -> ViolationCollector.CONVERGENCE;
+            case Convergence _ -> "convergence";
             case SiblingsKept _ -> "sibling retention";
         };
     }

@@ -1,7 +1,6 @@
 package io.capstan.verify.live;
 
 import io.capstan.core.id.TableId;
-import io.capstan.sim.invariant.ViolationCollector;
 import io.capstan.verify.judge.RunVerdict;
 import io.capstan.verify.plan.RunSettings;
 import java.util.ArrayList;
@@ -100,9 +99,7 @@ final class RecoveryCheck {
 
     private static RunVerdict broken(String story) {
         return new RunVerdict.Violated(
-                ViolationCollector.LIVENESS,
-                List.of(story.lines().toArray(String[]::new)),
-                Optional.empty());
+                "liveness", List.of(story.lines().toArray(String[]::new)), Optional.empty());
     }
 
     /// All replicas must hold the same rows in time. Returns the violation if they do not.
@@ -112,8 +109,7 @@ final class RecoveryCheck {
                 new ReplicaEquality(cluster.addresses(), table).await(settings.recoveryTimeout());
         recorder.markQuiescent();
         return difference.map(story ->
-                new RunVerdict.Violated(
-                        ViolationCollector.CONVERGENCE, story.lines().toList(), Optional.empty()));
+                new RunVerdict.Violated("convergence", story.lines().toList(), Optional.empty()));
     }
 
     /// Reads every key once more. Returns the violation if a key cannot be read, because its final

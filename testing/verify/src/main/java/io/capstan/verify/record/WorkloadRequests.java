@@ -87,7 +87,7 @@ public final class WorkloadRequests {
 
     private static String withoutResult(
             ClientOperation operation, ClientOperation.Result result, long nanos, String why) {
-        operation.complete(result, Optional.empty(), HybridTime.ZERO, nanos);
+        operation.complete(result, nanos);
         return why;
     }
 
