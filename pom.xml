@@ -28,6 +28,7 @@
     <module>apps/console</module>
     <module>apps/cli</module>
     <module>testing/checker</module>
+    <module>testing/recording</module>
     <module>testing/sim</module>
     <module>testing/sqlsim</module>
     <module>testing/verify</module>
@@ -92,6 +93,7 @@
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-gateway</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-backup</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-checker</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.capstan</groupId><artifactId>capstan-recording</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-sim</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-sqlsim</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-server</artifactId><version>${project.version}</version></dependency>

@@ -13,7 +13,7 @@
   <name>Capstan console: the web console and its fault lab</name>
   <dependencies>
     <dependency><groupId>io.capstan</groupId><artifactId>capstan-server</artifactId></dependency>
-    <dependency><groupId>io.capstan</groupId><artifactId>capstan-verify</artifactId></dependency>
+    <dependency><groupId>io.capstan</groupId><artifactId>capstan-recording</artifactId></dependency>
     <!-- The paths in StaticFiles contain these two versions. -->
     <dependency><groupId>org.webjars.npm</groupId><artifactId>preact</artifactId><version>10.28.0</version></dependency>
     <dependency><groupId>org.mvnpm</groupId><artifactId>htm</artifactId><version>3.1.1</version></dependency>

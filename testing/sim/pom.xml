@@ -15,5 +15,6 @@
     <dependency><groupId>io.capstan</groupId><artifactId>capstan-node</artifactId></dependency>
     <dependency><groupId>io.capstan</groupId><artifactId>capstan-client</artifactId></dependency>
     <dependency><groupId>io.capstan</groupId><artifactId>capstan-checker</artifactId></dependency>
+    <dependency><groupId>io.capstan</groupId><artifactId>capstan-recording</artifactId></dependency>
   </dependencies>
 </project>

@@ -12,7 +12,7 @@
   <artifactId>capstan-verify</artifactId>
   <name>Capstan verify: real processes under faults, and the verdict</name>
   <dependencies>
-    <dependency><groupId>io.capstan</groupId><artifactId>capstan-sim</artifactId></dependency>
+    <dependency><groupId>io.capstan</groupId><artifactId>capstan-recording</artifactId></dependency>
     <dependency><groupId>io.capstan</groupId><artifactId>capstan-client</artifactId></dependency>
     <dependency><groupId>io.capstan</groupId><artifactId>capstan-checker</artifactId></dependency>
     <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-core</artifactId><version>${jackson.version}</version></dependency>

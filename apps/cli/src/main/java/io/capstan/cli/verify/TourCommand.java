@@ -3,7 +3,7 @@ package io.capstan.cli.verify;
 import io.capstan.cli.common.ExitCode;
 import io.capstan.cli.common.TemporaryFolders;
 import io.capstan.cli.common.Terminal;
-import io.capstan.verify.judge.RunVerdict;
+import io.capstan.recording.judge.RunVerdict;
 import io.capstan.verify.live.LiveRunException;
 import io.capstan.verify.tour.Tour;
 import java.io.IOException;

@@ -10,12 +10,12 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /// The faults that the nodes have reported over time, whoever caused or ended them.
-final class FaultTimeline {
+public final class FaultTimeline {
     /// Older phases are dropped. Each one is complete by itself, so the rest can still be replayed.
     private static final int MAX_PHASES = 200;
 
     /// A time without a change. It has the faults of the nodes that reported any, by name.
-    record Phase(
+    public record Phase(
             long startMillis, Map<String, RestartableNode.State> halted, List<LinkSetting> links) {
         RestartableNode.State stateOf(String node) {
             return halted.getOrDefault(node, RestartableNode.State.RUNNING);

@@ -1,7 +1,7 @@
 package io.capstan.console.lab;
 
 import io.capstan.core.request.Outcome;
-import io.capstan.sim.workload.ClientOperation;
+import io.capstan.recording.operation.ClientOperation;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;

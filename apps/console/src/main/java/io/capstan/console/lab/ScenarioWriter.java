@@ -10,8 +10,8 @@ import io.capstan.core.id.ShardId;
 import io.capstan.core.policy.PolicyOptions;
 import io.capstan.placement.ring.HashRing;
 import io.capstan.placement.ring.RingNode;
+import io.capstan.recording.scenario.TranscriptStep;
 import io.capstan.server.RestartableNode.State;
-import io.capstan.sim.scenario.TranscriptStep;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +23,7 @@ import java.util.stream.IntStream;
 ///
 /// The answers to single requests depend on timing, so the scenario does not list them. It expects
 /// what must hold in every run: the table's level, and that every node serves again at the end.
-final class ScenarioWriter {
+public final class ScenarioWriter {
     /// Longer times without faults are shortened.
     private static final long MAX_HEALTHY_MILLIS = 3_000;
 
@@ -37,14 +37,15 @@ final class ScenarioWriter {
     private final List<Phase> phases;
     private final long endMillis;
 
-    ScenarioWriter(TableEntry table, List<String> nodes, List<Phase> phases, long endMillis) {
+    public ScenarioWriter(
+            TableEntry table, List<String> nodes, List<Phase> phases, long endMillis) {
         this.table = table;
         this.nodes = nodes;
         this.phases = phases;
         this.endMillis = endMillis;
     }
 
-    String text() {
+    public String text() {
         List<TranscriptStep> steps = new ArrayList<>(List.of(cluster()));
         // The lab's tables were in use before its first fault.
         if (!phases.getFirst().isHealthy())

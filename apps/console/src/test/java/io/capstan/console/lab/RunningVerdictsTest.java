@@ -12,8 +12,8 @@ import io.capstan.core.id.TableId;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Result;
 import io.capstan.core.time.HybridTime;
-import io.capstan.sim.workload.ClientOperation;
-import io.capstan.verify.judge.RunVerdict;
+import io.capstan.recording.judge.RunVerdict;
+import io.capstan.recording.operation.ClientOperation;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

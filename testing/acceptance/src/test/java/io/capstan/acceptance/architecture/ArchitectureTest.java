@@ -58,15 +58,16 @@ class ArchitectureTest {
                         "membership",
                         "storage",
                         "transaction"));
-        ALLOWED_IMPORTS.put("sim", withTransitiveImports("node", "client", "checker"));
+        ALLOWED_IMPORTS.put("recording", withTransitiveImports("client", "checker"));
+        ALLOWED_IMPORTS.put("sim", withTransitiveImports("node", "recording"));
         ALLOWED_IMPORTS.put("server", withTransitiveImports("node", "sqlstore", "gateway"));
         ALLOWED_IMPORTS.put("bench", withTransitiveImports("sim"));
-        ALLOWED_IMPORTS.put("verify", withTransitiveImports("client", "sim", "checker"));
-        ALLOWED_IMPORTS.put("console", withTransitiveImports("verify", "server"));
+        ALLOWED_IMPORTS.put("verify", withTransitiveImports("recording"));
+        ALLOWED_IMPORTS.put("console", withTransitiveImports("recording", "server"));
         ALLOWED_IMPORTS.put("backup", withTransitiveImports("client", "sql"));
         ALLOWED_IMPORTS.put("sqlsim", withTransitiveImports("sim", "sqlstore", "backup"));
         ALLOWED_IMPORTS.put("mutation", withTransitiveImports("sqlsim"));
-        ALLOWED_IMPORTS.put("cli", withTransitiveImports("console", "bench", "mutation"));
+        ALLOWED_IMPORTS.put("cli", withTransitiveImports("console", "verify", "bench", "mutation"));
     }
 
     /// Code that the simulator runs, or that must behave the same there as in production.
@@ -83,6 +84,7 @@ class ArchitectureTest {
                             "io.capstan.sql..",
                             "io.capstan.gateway..",
                             "io.capstan.checker..",
+                            "io.capstan.recording..",
                             "io.capstan.sim..",
                             "io.capstan.verify..")
                     .and(

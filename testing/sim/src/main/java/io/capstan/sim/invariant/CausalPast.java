@@ -1,6 +1,6 @@
 package io.capstan.sim.invariant;
 
-import io.capstan.sim.workload.ClientOperation;
+import io.capstan.recording.operation.ClientOperation;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;

@@ -12,8 +12,9 @@ import io.capstan.checker.linearizability.LinearizabilityChecker;
 import io.capstan.checker.linearizability.Verdict;
 import io.capstan.checker.streaming.LinearizabilityViolation;
 import io.capstan.checker.streaming.StreamingLinearizabilityChecker;
-import io.capstan.sim.workload.ClientOperation;
-import io.capstan.sim.workload.OperationObserver;
+import io.capstan.recording.operation.ClientOperation;
+import io.capstan.recording.operation.HistoryEvents;
+import io.capstan.recording.operation.OperationObserver;
 import java.util.Optional;
 
 /// Checks that every key is a register: that one order of all its operations agrees with real time

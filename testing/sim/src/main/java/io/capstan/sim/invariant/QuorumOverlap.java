@@ -7,7 +7,7 @@ import io.capstan.core.consistency.QuorumPolicy;
 import io.capstan.core.policy.Guarantees;
 import io.capstan.core.policy.QuorumSizes;
 import io.capstan.core.quorum.ReplicaCount;
-import io.capstan.sim.workload.ClientOperation;
+import io.capstan.recording.operation.ClientOperation;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;

@@ -2,8 +2,8 @@ package io.capstan.sim.invariant;
 
 import io.capstan.core.consistency.QuorumPolicy;
 import io.capstan.core.policy.Guarantees;
-import io.capstan.sim.workload.ClientOperation;
-import io.capstan.sim.workload.OperationObserver;
+import io.capstan.recording.operation.ClientOperation;
+import io.capstan.recording.operation.OperationObserver;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;

@@ -1,10 +1,10 @@
 package io.capstan.sim.run;
 
+import io.capstan.recording.operation.ClientOperation;
 import io.capstan.sim.fault.FaultCounts;
 import io.capstan.sim.fault.FaultKind;
 import io.capstan.sim.simulation.RunCounters;
 import io.capstan.sim.simulation.SimulationResult;
-import io.capstan.sim.workload.ClientOperation;
 import io.capstan.sim.workload.OperationCounts;
 import java.util.List;
 import java.util.Locale;

@@ -1,6 +1,7 @@
 package io.capstan.sim.run;
 
 import io.capstan.core.consistency.Consistency;
+import io.capstan.recording.operation.ClientOperation;
 import io.capstan.sim.fault.FaultKind;
 import io.capstan.sim.invariant.InvariantViolation;
 import io.capstan.sim.simulation.RunCounters;
@@ -8,7 +9,6 @@ import io.capstan.sim.simulation.Simulation;
 import io.capstan.sim.simulation.SimulationPlan;
 import io.capstan.sim.simulation.SimulationResult;
 import io.capstan.sim.swarm.CampaignOverrides;
-import io.capstan.sim.workload.ClientOperation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.capstan.sim.run;
 
-import io.capstan.sim.scenario.Scenario;
+import io.capstan.recording.scenario.Scenario;
 import io.capstan.sim.scenario.ScenarioInterpreter;
 import java.io.IOException;
 import java.io.UncheckedIOException;

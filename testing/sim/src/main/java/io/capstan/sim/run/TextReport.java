@@ -1,6 +1,7 @@
 package io.capstan.sim.run;
 
 import io.capstan.core.trace.CoverageMark;
+import io.capstan.recording.operation.ClientOperation;
 import io.capstan.sim.fault.FaultKind;
 import io.capstan.sim.invariant.InvariantViolation;
 import io.capstan.sim.simulation.SimulationPlan;
@@ -8,7 +9,6 @@ import io.capstan.sim.simulation.SimulationResult;
 import io.capstan.sim.swarm.CampaignOverrides;
 import io.capstan.sim.swarm.WorkloadOptions;
 import io.capstan.sim.swarm.WorkloadPlan;
-import io.capstan.sim.workload.ClientOperation;
 import io.capstan.sim.workload.OperationCounts;
 import java.util.ArrayList;
 import java.util.List;

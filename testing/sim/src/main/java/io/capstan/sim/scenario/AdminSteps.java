@@ -8,6 +8,7 @@ import io.capstan.core.request.AdminOperation.MemberChange;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.shard.Member;
 import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.recording.scenario.ScenarioRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -8,6 +8,8 @@ import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.node.host.NodeStatus.ReplicaStatus;
+import io.capstan.recording.scenario.CommandArguments;
+import io.capstan.recording.scenario.ScenarioRequest;
 import io.capstan.sim.world.SimNode;
 import java.time.Duration;
 import java.util.Collection;

@@ -5,6 +5,8 @@ import io.capstan.core.consistency.SessionToken;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.protocol.ReplicationOptions;
 import io.capstan.core.random.Randomness;
+import io.capstan.recording.scenario.CommandArguments;
+import io.capstan.recording.scenario.ScenarioRequest;
 import io.capstan.sim.fault.FaultKind;
 import io.capstan.sim.network.LinkProfile;
 import io.capstan.sim.workload.SimClient;

@@ -4,7 +4,7 @@ import io.capstan.core.consistency.Consistency;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.trace.CoverageMark;
-import io.capstan.sim.workload.ClientOperation;
+import io.capstan.recording.operation.ClientOperation;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

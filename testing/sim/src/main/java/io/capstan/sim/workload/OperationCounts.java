@@ -1,5 +1,7 @@
 package io.capstan.sim.workload;
 
+import io.capstan.recording.operation.ClientOperation;
+import io.capstan.recording.operation.OperationObserver;
 import java.util.EnumMap;
 import java.util.Map;
 

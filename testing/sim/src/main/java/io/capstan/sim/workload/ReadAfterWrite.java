@@ -1,6 +1,8 @@
 package io.capstan.sim.workload;
 
 import io.capstan.core.random.Randomness;
+import io.capstan.recording.operation.ClientOperation;
+import io.capstan.recording.operation.OperationObserver;
 
 /// Lets idle readers read a key as soon as a write to it has been acknowledged, through nodes that
 /// may not have the write yet. These reads must see it.

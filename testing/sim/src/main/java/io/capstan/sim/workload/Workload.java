@@ -5,6 +5,8 @@ import io.capstan.core.id.TableId;
 import io.capstan.core.policy.Guarantees;
 import io.capstan.core.quorum.ReplicaCount;
 import io.capstan.core.random.Randomness;
+import io.capstan.recording.operation.ClientOperation;
+import io.capstan.recording.operation.OperationObserver;
 import io.capstan.sim.swarm.TableSpec;
 import io.capstan.sim.swarm.WorkloadOptions;
 import io.capstan.sim.world.World;

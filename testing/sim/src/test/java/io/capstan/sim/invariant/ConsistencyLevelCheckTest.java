@@ -3,7 +3,7 @@ package io.capstan.sim.invariant;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.consistency.Consistency;
-import io.capstan.sim.workload.ClientOperation;
+import io.capstan.recording.operation.ClientOperation;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 

@@ -3,10 +3,10 @@ package io.capstan.sim.invariant;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.quorum.ReplicaCount;
 import io.capstan.core.time.HybridTime;
+import io.capstan.recording.operation.ClientOperation;
+import io.capstan.recording.operation.OperationObserver;
 import io.capstan.sim.swarm.CampaignOverrides;
 import io.capstan.sim.swarm.TableSpec;
-import io.capstan.sim.workload.ClientOperation;
-import io.capstan.sim.workload.OperationObserver;
 import java.util.List;
 import java.util.Optional;
 

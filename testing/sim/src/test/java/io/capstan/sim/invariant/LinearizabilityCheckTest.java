@@ -2,7 +2,7 @@ package io.capstan.sim.invariant;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.capstan.sim.workload.ClientOperation;
+import io.capstan.recording.operation.ClientOperation;
 import org.junit.jupiter.api.Test;
 
 class LinearizabilityCheckTest {

@@ -3,6 +3,7 @@ package io.capstan.sim.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.capstan.recording.scenario.Scenario;
 import org.junit.jupiter.api.Test;
 
 class ScenarioTest {

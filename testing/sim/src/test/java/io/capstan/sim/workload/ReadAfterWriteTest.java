@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.time.HybridTime;
+import io.capstan.recording.operation.ClientOperation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,9 +1,10 @@
 package io.capstan.verify.judge;
 
-import io.capstan.sim.workload.ClientOperation;
+import io.capstan.recording.judge.RunVerdict;
+import io.capstan.recording.operation.ClientOperation;
+import io.capstan.recording.operation.RunHistory;
 import io.capstan.verify.plan.FaultKind;
 import io.capstan.verify.record.FaultInterval;
-import io.capstan.verify.record.RunHistory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -1,7 +1,8 @@
 package io.capstan.verify.judge;
 
+import io.capstan.recording.judge.RunVerdict;
+import io.capstan.recording.operation.RunHistory;
 import io.capstan.verify.record.FaultInterval;
-import io.capstan.verify.record.RunHistory;
 import java.util.List;
 
 /// The record of a run: what clients did, which faults occurred, and the verdict.

@@ -1,5 +1,6 @@
 package io.capstan.verify.judge;
 
+import io.capstan.recording.judge.RunVerdict;
 import io.capstan.verify.plan.FaultKind;
 import io.capstan.verify.record.FaultInterval;
 import io.capstan.verify.record.OutcomeCounts;

@@ -1,9 +1,9 @@
 package io.capstan.verify.live;
 
 import io.capstan.core.policy.PolicyOptions;
-import io.capstan.sim.scenario.CommandArguments;
-import io.capstan.sim.scenario.Scenario;
-import io.capstan.sim.scenario.TranscriptStep;
+import io.capstan.recording.scenario.CommandArguments;
+import io.capstan.recording.scenario.Scenario;
+import io.capstan.recording.scenario.TranscriptStep;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;

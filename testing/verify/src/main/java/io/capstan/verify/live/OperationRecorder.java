@@ -2,9 +2,9 @@ package io.capstan.verify.live;
 
 import io.capstan.core.request.Outcome;
 import io.capstan.core.time.HybridTime;
-import io.capstan.sim.workload.ClientOperation;
-import io.capstan.verify.record.RunHistory;
-import io.capstan.verify.record.WorkloadRequests;
+import io.capstan.recording.operation.ClientOperation;
+import io.capstan.recording.operation.RunHistory;
+import io.capstan.recording.operation.WorkloadRequests;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;

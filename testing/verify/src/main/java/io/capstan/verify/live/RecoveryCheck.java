@@ -1,7 +1,7 @@
 package io.capstan.verify.live;
 
 import io.capstan.core.id.TableId;
-import io.capstan.verify.judge.RunVerdict;
+import io.capstan.recording.judge.RunVerdict;
 import io.capstan.verify.plan.RunSettings;
 import java.util.ArrayList;
 import java.util.List;

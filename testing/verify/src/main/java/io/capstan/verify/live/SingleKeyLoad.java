@@ -2,12 +2,12 @@ package io.capstan.verify.live;
 
 import io.capstan.checker.history.HistoryEvent;
 import io.capstan.checker.linearizability.CheckLimits;
-import io.capstan.verify.judge.ExpectedGuarantees;
-import io.capstan.verify.judge.RunVerdict;
-import io.capstan.verify.record.HistorySlice;
+import io.capstan.recording.judge.ExpectedGuarantees;
+import io.capstan.recording.judge.RunVerdict;
+import io.capstan.recording.operation.HistorySlice;
+import io.capstan.recording.operation.RunHistory;
 import io.capstan.verify.record.OperationGenerator;
 import io.capstan.verify.record.OperationMix;
-import io.capstan.verify.record.RunHistory;
 import java.time.Duration;
 import java.util.function.Consumer;
 

@@ -1,6 +1,7 @@
 package io.capstan.verify.record;
 
-import io.capstan.sim.workload.ClientOperation;
+import io.capstan.recording.operation.ClientOperation;
+import io.capstan.recording.operation.RunHistory;
 
 /// Numbers of operations by outcome.
 ///

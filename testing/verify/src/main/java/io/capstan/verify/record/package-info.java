@@ -1,4 +1,4 @@
-/// Records the operations of clients and their outcomes: the history of a run.
+/// Chooses the operations of clients, and records their totals and the times of faults.
 @NullMarked
 package io.capstan.verify.record;
 

@@ -4,8 +4,8 @@ import io.capstan.checker.history.HistoryOperation;
 import io.capstan.checker.linearizability.Counterexample;
 import io.capstan.checker.report.Anomaly;
 import io.capstan.checker.report.CycleDiagram;
-import io.capstan.verify.judge.RunVerdict;
-import io.capstan.verify.judge.TimedCounterexample;
+import io.capstan.recording.judge.RunVerdict;
+import io.capstan.recording.judge.TimedCounterexample;
 import java.util.List;
 import java.util.Optional;
 
@@ -73,7 +73,9 @@ final class CounterexampleSection {
     }
 
     private static void row(
-            HtmlBuilder out, HistoryOperation o, io.capstan.sim.workload.ClientOperation timed) {
+            HtmlBuilder out,
+            HistoryOperation o,
+            io.capstan.recording.operation.ClientOperation timed) {
         out.raw("<tr><td>").text(o.process().toString()).raw("<td>");
         out.text(HtmlBuilder.shortened(o.description(), ReportPage.MAX_TEXT))
                 .raw("<td>")
@@ -85,13 +87,13 @@ final class CounterexampleSection {
 
     /// The range that the time line shows first: around the counter-example.
     Optional<OperationSample.FocusRange> focus() {
-        List<io.capstan.sim.workload.ClientOperation> operations =
+        List<io.capstan.recording.operation.ClientOperation> operations =
                 broken.counterexample().map(TimedCounterexample::operations).orElse(List.of());
         if (operations.isEmpty()) return Optional.empty();
         long from = Long.MAX_VALUE;
         long until = 0;
         String key = "";
-        for (io.capstan.sim.workload.ClientOperation timed : operations) {
+        for (io.capstan.recording.operation.ClientOperation timed : operations) {
             from = Math.min(from, timed.invokedNanos());
             until = Math.max(until, RunTimeline.endOf(timed));
             key = timed.key();

@@ -1,6 +1,6 @@
 package io.capstan.verify.report;
 
-import io.capstan.sim.workload.ClientOperation;
+import io.capstan.recording.operation.ClientOperation;
 
 /// The appearance of an outcome: a style class, a symbol and a word, so that colour is never the
 /// only difference.

@@ -1,7 +1,7 @@
 package io.capstan.verify.report;
 
+import io.capstan.recording.judge.RunVerdict;
 import io.capstan.verify.judge.RunRecord;
-import io.capstan.verify.judge.RunVerdict;
 import java.util.List;
 import java.util.Optional;
 

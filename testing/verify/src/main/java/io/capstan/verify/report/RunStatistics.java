@@ -1,9 +1,9 @@
 package io.capstan.verify.report;
 
+import io.capstan.recording.operation.RunHistory;
 import io.capstan.verify.judge.RunRecord;
 import io.capstan.verify.record.FaultInterval;
 import io.capstan.verify.record.OutcomeCounts;
-import io.capstan.verify.record.RunHistory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

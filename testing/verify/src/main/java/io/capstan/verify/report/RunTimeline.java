@@ -1,9 +1,9 @@
 package io.capstan.verify.report;
 
-import io.capstan.sim.workload.ClientOperation;
+import io.capstan.recording.operation.ClientOperation;
+import io.capstan.recording.operation.RunHistory;
 import io.capstan.verify.judge.RunRecord;
 import io.capstan.verify.record.OutcomeCounts;
-import io.capstan.verify.record.RunHistory;
 import java.util.Arrays;
 
 /// Draws the whole run: the nodes with their faults at the top, and below them a row for each

@@ -1,8 +1,8 @@
 package io.capstan.verify.report;
 
-import io.capstan.sim.workload.ClientOperation;
+import io.capstan.recording.operation.ClientOperation;
+import io.capstan.recording.operation.RunHistory;
 import io.capstan.verify.record.OutcomeCounts;
-import io.capstan.verify.record.RunHistory;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

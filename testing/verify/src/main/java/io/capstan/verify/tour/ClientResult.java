@@ -1,7 +1,7 @@
 package io.capstan.verify.tour;
 
 import io.capstan.core.request.Outcome;
-import io.capstan.sim.workload.ClientOperation;
+import io.capstan.recording.operation.ClientOperation;
 import java.util.Locale;
 
 /// The result of one client operation: the operation, its outcome and its latency.

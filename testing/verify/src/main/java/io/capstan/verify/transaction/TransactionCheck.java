@@ -11,7 +11,7 @@ import io.capstan.checker.linearizability.Verdict;
 import io.capstan.checker.report.AnomalyReport;
 import io.capstan.checker.transaction.IsolationLevel;
 import io.capstan.core.Invariant;
-import io.capstan.verify.judge.RunVerdict;
+import io.capstan.recording.judge.RunVerdict;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

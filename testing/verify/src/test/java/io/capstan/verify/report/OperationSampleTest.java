@@ -2,8 +2,8 @@ package io.capstan.verify.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.capstan.sim.workload.ClientOperation;
-import io.capstan.verify.record.RunHistory;
+import io.capstan.recording.operation.ClientOperation;
+import io.capstan.recording.operation.RunHistory;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;

@@ -1,16 +1,17 @@
-package io.capstan.console.lab;
+package io.capstan.acceptance.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.console.fault.LinkSetting;
 import io.capstan.console.lab.FaultTimeline.Phase;
+import io.capstan.console.lab.ScenarioWriter;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.id.TableId;
+import io.capstan.recording.scenario.CommandArguments;
+import io.capstan.recording.scenario.TranscriptStep;
 import io.capstan.server.RestartableNode.State;
 import io.capstan.server.local.LocalCluster;
-import io.capstan.sim.scenario.CommandArguments;
 import io.capstan.sim.scenario.ScenarioInterpreter;
-import io.capstan.sim.scenario.TranscriptStep;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;

@@ -1,4 +1,4 @@
-package io.capstan.sim.workload;
+package io.capstan.recording.operation;
 
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.id.NodeId;

@@ -1,4 +1,4 @@
-package io.capstan.sim.workload;
+package io.capstan.recording.operation;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.random.Randomness;
@@ -16,7 +16,7 @@ public final class ReadContexts {
 
     /// A context, and the unique prefixes of the values that were read with it.
     public record ReadContext(Bytes context, List<String> values) {
-        static final ReadContext NONE = new ReadContext(Bytes.EMPTY, List.of());
+        public static final ReadContext NONE = new ReadContext(Bytes.EMPTY, List.of());
     }
 
     private final Randomness random;

@@ -1,4 +1,4 @@
-package io.capstan.sim.scenario;
+package io.capstan.recording.scenario;
 
 import io.capstan.client.Requests;
 import io.capstan.core.Bytes;
@@ -96,7 +96,7 @@ public record ScenarioRequest(
     }
 
     /// The result, with the nodes that answered if the command asked for them.
-    String format(Outcome outcome) {
+    public String format(Outcome outcome) {
         if (!showsReplicas || !(outcome instanceof Outcome.Done done))
             return formatOutcome(outcome);
         return formatOutcome(outcome)

@@ -1,7 +1,5 @@
-package io.capstan.verify.record;
+package io.capstan.recording.operation;
 
-import io.capstan.sim.workload.ClientOperation;
-import io.capstan.sim.workload.OperationObserver;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;

@@ -1,8 +1,8 @@
-package io.capstan.verify.judge;
+package io.capstan.recording.judge;
 
 import io.capstan.checker.linearizability.Counterexample;
-import io.capstan.sim.workload.ClientOperation;
-import io.capstan.verify.record.HistorySlice;
+import io.capstan.recording.operation.ClientOperation;
+import io.capstan.recording.operation.HistorySlice;
 import java.util.List;
 
 /// A counter-example with the run's own operations in the same order, which have times.

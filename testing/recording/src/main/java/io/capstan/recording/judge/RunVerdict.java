@@ -1,4 +1,4 @@
-package io.capstan.verify.judge;
+package io.capstan.recording.judge;
 
 import io.capstan.checker.report.Anomaly;
 import java.util.List;

@@ -1,10 +1,9 @@
-package io.capstan.sim.invariant;
+package io.capstan.recording.operation;
 
 import io.capstan.checker.history.EventType;
 import io.capstan.checker.history.HistoryEvent;
 import io.capstan.checker.history.SourceLocation;
 import io.capstan.checker.history.Value;
-import io.capstan.sim.workload.ClientOperation;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -35,7 +34,7 @@ public final class HistoryEvents {
     }
 
     /// A compare-and-set also reads the current value; that read is an event of its own.
-    static HistoryEvent comparisonInvocation(ClientOperation operation, long number) {
+    public static HistoryEvent comparisonInvocation(ClientOperation operation, long number) {
         return event(
                 operation,
                 number,
@@ -46,7 +45,7 @@ public final class HistoryEvents {
     }
 
     /// If the value was not the expected one, the compare-and-set has read it.
-    static HistoryEvent comparisonCompletion(ClientOperation operation, long number) {
+    public static HistoryEvent comparisonCompletion(ClientOperation operation, long number) {
         boolean told = operation.result() == ClientOperation.Result.MISMATCH;
         return event(
                 operation,

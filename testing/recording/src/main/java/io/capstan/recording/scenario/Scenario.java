@@ -1,4 +1,4 @@
-package io.capstan.sim.scenario;
+package io.capstan.recording.scenario;
 
 import java.util.ArrayList;
 import java.util.List;

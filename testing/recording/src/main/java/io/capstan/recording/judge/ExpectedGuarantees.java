@@ -1,4 +1,4 @@
-package io.capstan.verify.judge;
+package io.capstan.recording.judge;
 
 import io.capstan.checker.linearizability.CheckLimits;
 import io.capstan.checker.session.SessionGuarantee;
@@ -9,7 +9,7 @@ import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.policy.Guarantees;
 import io.capstan.core.version.ConflictRule;
-import io.capstan.verify.record.RunHistory;
+import io.capstan.recording.operation.RunHistory;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;

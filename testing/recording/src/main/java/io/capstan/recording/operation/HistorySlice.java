@@ -1,4 +1,4 @@
-package io.capstan.verify.record;
+package io.capstan.recording.operation;
 
 import io.capstan.checker.history.EventMetadata;
 import io.capstan.checker.history.EventType;
@@ -9,9 +9,6 @@ import io.capstan.checker.history.HistoryWorkload;
 import io.capstan.checker.history.MalformedHistoryException;
 import io.capstan.checker.history.Value;
 import io.capstan.core.time.HybridTime;
-import io.capstan.sim.invariant.HistoryEvents;
-import io.capstan.sim.workload.ClientOperation;
-import io.capstan.sim.workload.OperationObserver;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;

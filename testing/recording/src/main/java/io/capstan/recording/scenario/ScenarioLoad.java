@@ -1,4 +1,4 @@
-package io.capstan.sim.scenario;
+package io.capstan.recording.scenario;
 
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.request.Outcome;

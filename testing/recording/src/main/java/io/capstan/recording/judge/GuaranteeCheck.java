@@ -1,4 +1,4 @@
-package io.capstan.verify.judge;
+package io.capstan.recording.judge;
 
 import io.capstan.checker.causal.CausalChecker;
 import io.capstan.checker.causal.CausalModel;
@@ -15,9 +15,9 @@ import io.capstan.checker.session.SessionGuarantee;
 import io.capstan.checker.siblings.SiblingsChecker;
 import io.capstan.checker.staleness.StalenessBound;
 import io.capstan.checker.staleness.StalenessChecker;
-import io.capstan.sim.workload.ClientOperation;
-import io.capstan.verify.record.HistorySlice;
-import io.capstan.verify.record.RunHistory;
+import io.capstan.recording.operation.ClientOperation;
+import io.capstan.recording.operation.HistorySlice;
+import io.capstan.recording.operation.RunHistory;
 import java.util.EnumSet;
 import java.util.Optional;
 import java.util.OptionalLong;

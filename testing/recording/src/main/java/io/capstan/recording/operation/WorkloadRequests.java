@@ -1,4 +1,4 @@
-package io.capstan.verify.record;
+package io.capstan.recording.operation;
 
 import io.capstan.client.Requests;
 import io.capstan.core.Bytes;
@@ -9,7 +9,6 @@ import io.capstan.core.request.Result;
 import io.capstan.core.request.Row;
 import io.capstan.core.request.TransactionResult;
 import io.capstan.core.time.HybridTime;
-import io.capstan.sim.workload.ClientOperation;
 import java.util.List;
 import java.util.Optional;
 
