@@ -1,8 +1,8 @@
 package io.capstan.server;
 
-import io.capstan.server.port.FileDisk;
 import io.capstan.server.port.IoErrorText;
 import io.capstan.server.port.PortFailure;
+import io.capstan.server.port.disk.FileDisk;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;

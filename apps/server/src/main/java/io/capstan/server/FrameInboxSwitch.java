@@ -3,7 +3,7 @@ package io.capstan.server;
 import io.capstan.core.Bytes;
 import io.capstan.core.id.NodeId;
 import io.capstan.server.port.CompletionListener;
-import io.capstan.server.port.FrameInbox;
+import io.capstan.server.port.network.FrameInbox;
 
 /// Receives frames and disk completions for as long as a node runs, and passes them on: first to
 /// the bootstrap of the cluster, then to the host's loop.

@@ -6,7 +6,7 @@ import io.capstan.core.port.Clock;
 import io.capstan.node.host.Host;
 import io.capstan.node.host.NodeExcluded;
 import io.capstan.server.port.CompletionListener;
-import io.capstan.server.port.FrameInbox;
+import io.capstan.server.port.network.FrameInbox;
 import io.capstan.server.telemetry.LatestStatus;
 import io.netty.channel.EventLoop;
 import java.util.concurrent.CancellationException;

@@ -17,8 +17,8 @@ import java.util.Optional;
 /// - `sql`: its port for PostgreSQL clients.
 /// - `data`: its folder.
 /// - `loseUnsyncedWrites`: keep unsynced bytes in process memory, so that `kill -9` reveals a
-///   missing sync ([io.capstan.server.port.UnsyncedLossDisk]).
-/// - `loops`: number of event loops, 1 to [io.capstan.server.port.EventLoops#MAX].
+///   missing sync ([io.capstan.server.port.disk.UnsyncedLossDisk]).
+/// - `loops`: number of event loops, 1 to [io.capstan.server.port.network.EventLoops#MAX].
 /// - `logFormat`: the format of log lines, if the process runs this node alone.
 /// - `otlpEndpoint`: the OTLP/HTTP address that receives spans of traced requests, if any.
 /// - `dialOverrides`: replaces the dialled address of some peers; tests put proxies there.

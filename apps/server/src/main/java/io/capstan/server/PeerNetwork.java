@@ -3,8 +3,8 @@ package io.capstan.server;
 import io.capstan.core.Bytes;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.port.Network;
-import io.capstan.server.port.NettyNetwork;
 import io.capstan.server.port.PortFailure;
+import io.capstan.server.port.network.NettyNetwork;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 

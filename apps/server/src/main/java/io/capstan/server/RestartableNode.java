@@ -2,7 +2,7 @@ package io.capstan.server;
 
 import io.capstan.node.host.NodeExcluded;
 import io.capstan.server.admin.ConsoleHandler;
-import io.capstan.server.port.FaultyNetwork;
+import io.capstan.server.port.network.FaultyNetwork;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;

@@ -3,7 +3,7 @@ package io.capstan.console.fault;
 import static java.util.Objects.requireNonNull;
 
 import io.capstan.server.RestartableNode;
-import io.capstan.server.port.FaultyNetwork;
+import io.capstan.server.port.network.FaultyNetwork;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

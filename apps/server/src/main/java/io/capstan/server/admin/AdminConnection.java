@@ -1,7 +1,7 @@
 package io.capstan.server.admin;
 
 import io.capstan.server.port.IoErrorText;
-import io.capstan.server.port.RefusalReason;
+import io.capstan.server.port.network.RefusalReason;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandler;

@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.capstan.core.access.Grant;
 import io.capstan.core.request.ErrorCode;
-import io.capstan.server.port.ConnectionRefused;
-import io.capstan.server.port.RefusalListener;
-import io.capstan.server.port.RefusalReason;
+import io.capstan.server.port.network.ConnectionRefused;
+import io.capstan.server.port.network.RefusalListener;
+import io.capstan.server.port.network.RefusalReason;
 import io.capstan.server.security.Caller;
 import io.capstan.server.security.Logins;
 import io.capstan.server.security.NodeSecurity;

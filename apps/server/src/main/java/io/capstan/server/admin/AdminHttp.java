@@ -1,10 +1,10 @@
 package io.capstan.server.admin;
 
 import io.capstan.node.host.NodeStatus;
-import io.capstan.server.port.AcceptFailures;
 import io.capstan.server.port.PortFailure;
-import io.capstan.server.port.RefusalReason;
-import io.capstan.server.port.Transport;
+import io.capstan.server.port.network.AcceptFailures;
+import io.capstan.server.port.network.RefusalReason;
+import io.capstan.server.port.network.Transport;
 import io.capstan.server.security.NodeSecurity;
 import io.capstan.server.telemetry.Telemetry;
 import io.netty.bootstrap.ServerBootstrap;

@@ -1,7 +1,7 @@
 package io.capstan.server.config;
 
 import io.capstan.server.local.LocalPorts;
-import io.capstan.server.port.EventLoops;
+import io.capstan.server.port.network.EventLoops;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;

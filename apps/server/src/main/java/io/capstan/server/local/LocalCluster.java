@@ -11,11 +11,11 @@ import io.capstan.server.BootstrapSource;
 import io.capstan.server.NodeRunner;
 import io.capstan.server.NodeSettings;
 import io.capstan.server.RestartableNode;
-import io.capstan.server.port.EventLoops;
 import io.capstan.server.port.IoErrorText;
 import io.capstan.server.port.PortFailure;
 import io.capstan.server.port.SystemEntropy;
-import io.capstan.server.port.Transport;
+import io.capstan.server.port.network.EventLoops;
+import io.capstan.server.port.network.Transport;
 import io.capstan.server.postgres.PostgresSettings;
 import io.capstan.server.telemetry.LogFormat;
 import java.io.IOException;
@@ -37,7 +37,7 @@ public final class LocalCluster implements AutoCloseable {
     /// - `nodes`: 1 to [#MAX_NODES].
     /// - `basePort`: the first node's native port. 0: free ones chosen by the system. Empty: the
     ///   ports already stored in the folder, or [LocalPorts#NATIVE].
-    /// - `heldDisk`: see [io.capstan.server.port.UnsyncedLossDisk].
+    /// - `heldDisk`: see [io.capstan.server.port.disk.UnsyncedLossDisk].
     /// - `loops`: event loops of each node, 1 to [EventLoops#MAX].
     public record Plan(Path folder, int nodes, OptionalInt basePort, boolean heldDisk, int loops) {
         public static final int MAX_NODES = 9;

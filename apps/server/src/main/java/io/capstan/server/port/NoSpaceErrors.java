@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// Exceptions of Java and RocksDB contain no error number, only the C library's text for it, in the
 /// language of the process. So this class asks the C library for its texts of the two errors that
 /// mean "no space", and compares.
-final class NoSpaceErrors {
+public final class NoSpaceErrors {
     private static final int ENOSPC = 28;
     private static final int EDQUOT_LINUX = 122;
     private static final int EDQUOT_MACOS = 69;
@@ -27,7 +27,7 @@ final class NoSpaceErrors {
     /// Longer texts are cut off; there are none.
     private static final int MAX_TEXT_BYTES = 1_024;
 
-    static final NoSpaceErrors OF_PROCESS = new NoSpaceErrors(systemTexts());
+    public static final NoSpaceErrors OF_PROCESS = new NoSpaceErrors(systemTexts());
 
     private final List<String> texts = new ArrayList<>(ENGLISH);
 
@@ -41,7 +41,7 @@ final class NoSpaceErrors {
     }
 
     /// Whether an exception with this message means that there was no space.
-    boolean matches(@Nullable String message) {
+    public boolean matches(@Nullable String message) {
         return message != null && texts.stream().anyMatch(message::contains);
     }
 

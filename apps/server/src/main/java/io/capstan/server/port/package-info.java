@@ -1,5 +1,5 @@
-/// The five ports on real resources: files, RocksDB, Netty, the machine's clocks and its random
-/// source.
+/// The five ports on real resources. `network`, `disk` and `store` have a package each; this one
+/// has the machine's clocks, its random source, and how the others report completions and failures.
 @NullMarked
 package io.capstan.server.port;
 

@@ -1,7 +1,7 @@
 package io.capstan.server.postgres;
 
 import io.capstan.server.port.PortFailure;
-import io.capstan.server.port.RefusalListener;
+import io.capstan.server.port.network.RefusalListener;
 import io.capstan.server.security.NodeSecurity;
 import java.io.IOException;
 import java.net.InetAddress;

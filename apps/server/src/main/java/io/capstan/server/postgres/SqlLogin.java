@@ -3,7 +3,7 @@ package io.capstan.server.postgres;
 import io.capstan.core.Bytes;
 import io.capstan.gateway.session.LoginStep;
 import io.capstan.gateway.session.User;
-import io.capstan.server.port.ConnectionRefused;
+import io.capstan.server.port.network.ConnectionRefused;
 import io.capstan.server.security.Logins;
 import io.capstan.server.security.Peer;
 import io.capstan.server.security.ScramExchange;

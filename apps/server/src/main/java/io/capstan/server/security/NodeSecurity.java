@@ -1,6 +1,6 @@
 package io.capstan.server.security;
 
-import io.capstan.server.port.PortSecurity;
+import io.capstan.server.port.network.PortSecurity;
 import io.capstan.server.telemetry.Telemetry;
 import io.netty.channel.Channel;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package io.capstan.server.security;
 
 import io.capstan.client.net.security.TlsContext;
-import io.capstan.server.port.RefusalListener;
-import io.capstan.server.port.RefusalReason;
+import io.capstan.server.port.network.RefusalListener;
+import io.capstan.server.port.network.RefusalReason;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;

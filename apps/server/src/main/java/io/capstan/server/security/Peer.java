@@ -1,8 +1,8 @@
 package io.capstan.server.security;
 
 import io.capstan.client.net.security.Certificates;
-import io.capstan.server.port.ConnectionRefused;
-import io.capstan.server.port.RefusalReason;
+import io.capstan.server.port.network.ConnectionRefused;
+import io.capstan.server.port.network.RefusalReason;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.security.cert.X509Certificate;

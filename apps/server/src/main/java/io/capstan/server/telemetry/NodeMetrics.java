@@ -5,7 +5,7 @@ import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Request;
 import io.capstan.node.host.HostMetrics;
 import io.capstan.node.host.NodeStatus;
-import io.capstan.server.port.RefusalReason;
+import io.capstan.server.port.network.RefusalReason;
 import io.capstan.sql.memory.NodeMemory;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.FunctionCounter;

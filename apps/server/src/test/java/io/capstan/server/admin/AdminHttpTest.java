@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.capstan.core.id.ClusterId;
 import io.capstan.core.id.NodeId;
 import io.capstan.node.host.NodeStatus;
-import io.capstan.server.port.Transport;
+import io.capstan.server.port.network.Transport;
 import io.capstan.server.telemetry.Telemetry;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -5,7 +5,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /// Records completions, so that tests can wait for them.
-final class RecordedCompletions implements CompletionListener {
+public final class RecordedCompletions implements CompletionListener {
     private final BlockingQueue<String> all = new LinkedBlockingQueue<>();
 
     @Override
@@ -24,7 +24,7 @@ final class RecordedCompletions implements CompletionListener {
     }
 
     /// The next completion; "nothing" if none arrives.
-    String next() throws InterruptedException {
+    public String next() throws InterruptedException {
         String next = all.poll(20, TimeUnit.SECONDS);
         return next == null ? "nothing" : next;
     }

@@ -6,7 +6,7 @@ import io.capstan.server.BootstrapSource;
 import io.capstan.server.NodeRunner;
 import io.capstan.server.NodeSettings;
 import io.capstan.server.local.LocalPorts;
-import io.capstan.server.port.Transport;
+import io.capstan.server.port.network.Transport;
 import io.capstan.server.telemetry.LogFormat;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;

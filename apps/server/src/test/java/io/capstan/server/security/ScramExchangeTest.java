@@ -8,7 +8,7 @@ import com.ongres.scram.common.exception.ScramException;
 import io.capstan.client.net.security.Passwords;
 import io.capstan.core.Bytes;
 import io.capstan.core.access.PasswordVerifier;
-import io.capstan.server.port.ConnectionRefused;
+import io.capstan.server.port.network.ConnectionRefused;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

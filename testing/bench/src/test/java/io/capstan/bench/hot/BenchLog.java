@@ -11,7 +11,7 @@ import io.capstan.core.time.HybridTime;
 import io.capstan.core.wire.CommandCodec;
 import io.capstan.core.wire.WireWriter;
 import io.capstan.server.port.CompletionListener;
-import io.capstan.server.port.FileDisk;
+import io.capstan.server.port.disk.FileDisk;
 import io.capstan.storage.log.FlushResult;
 import io.capstan.storage.log.LogOptions;
 import io.capstan.storage.log.LogRecovery;

@@ -1,0 +1,46 @@
+package io.capstan.server.port.network;
+
+import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
+import java.util.concurrent.TimeUnit;
+
+/// The event loops of one node, one thread each. The first runs the host's turns. Connections to
+/// clients and peers are spread over the others; if there is only one loop, it serves them too, and
+/// frames reach the host without changing threads.
+public final class EventLoops implements AutoCloseable {
+    /// More do not help: every loop but the first only moves bytes.
+    public static final int MAX = 16;
+
+    public static final int DEFAULT = 1;
+
+    private final Transport transport;
+    private final EventLoopGroup hostGroup;
+    private final EventLoopGroup connections;
+
+    /// `number`: the number of loops, 1 to [#MAX].
+    EventLoops(Transport transport, String node, int number) {
+        this.transport = transport;
+        hostGroup = transport.group("capstan-" + node, 1);
+        connections = number == 1 ? hostGroup : transport.group("capstan-net-" + node, number - 1);
+    }
+
+    /// The loop that runs the host.
+    public EventLoop hostLoop() {
+        return hostGroup.next();
+    }
+
+    EventLoopGroup connections() {
+        return connections;
+    }
+
+    Transport transport() {
+        return transport;
+    }
+
+    /// Stops the threads. Close all channels first.
+    @Override
+    public void close() {
+        connections.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
+        hostGroup.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
+    }
+}

@@ -1,0 +1,57 @@
+package io.capstan.server.port.network;
+
+import io.capstan.client.net.Address;
+import io.capstan.client.net.LocalNode;
+import io.capstan.core.Bytes;
+import io.capstan.core.id.NodeId;
+import io.netty.channel.EventLoop;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+
+/// The clients in a node's own process. They run on the host's loop, between its turns, so their
+/// frames need neither a socket nor another thread, and cannot pile up faster than the host runs.
+final class LocalClients implements LocalNode {
+    private final Address address;
+    private final EventLoop loop;
+    private final FrameInbox inbox;
+    private final Map<NodeId, Consumer<Bytes>> clients = new ConcurrentHashMap<>();
+
+    LocalClients(Address address, EventLoop loop, FrameInbox inbox) {
+        this.address = address;
+        this.loop = loop;
+        this.inbox = inbox;
+    }
+
+    @Override
+    public Address address() {
+        return address;
+    }
+
+    @Override
+    public EventLoop loop() {
+        return loop;
+    }
+
+    @Override
+    public void connect(NodeId client, Consumer<Bytes> answers) {
+        clients.put(client, answers);
+    }
+
+    @Override
+    public void send(NodeId client, Bytes frame) {
+        inbox.received(client, frame);
+    }
+
+    @Override
+    public void disconnect(NodeId client) {
+        clients.remove(client);
+    }
+
+    /// Passes the frame on after the host's turn. False if this is no local client.
+    boolean answer(NodeId client, Bytes frame) {
+        Consumer<Bytes> answers = clients.get(client);
+        if (answers != null) loop.execute(() -> answers.accept(frame));
+        return answers != null;
+    }
+}

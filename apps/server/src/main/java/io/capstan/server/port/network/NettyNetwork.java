@@ -1,0 +1,311 @@
+package io.capstan.server.port.network;
+
+import io.capstan.client.net.Address;
+import io.capstan.client.net.LocalNode;
+import io.capstan.core.Bytes;
+import io.capstan.core.id.NodeId;
+import io.capstan.core.port.Network.Priority;
+import io.capstan.core.request.Outcome;
+import io.capstan.core.wire.FrameCodec;
+import io.capstan.core.wire.MalformedDataException;
+import io.capstan.server.port.PortFailure;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
+import io.netty.channel.WriteBufferWaterMark;
+import io.netty.channel.socket.SocketChannel;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/// Carries frames over TCP. It opens one connection per peer and priority class, when first needed
+/// ([OutboundConnection]), and accepts those of peers and clients ([InboundConnection]). Clients
+/// are answered over their own connection, and so are joining nodes whose address is not known yet.
+///
+/// Bounds
+/// - [OutboundConnection#MAX_FRAMES] and [OutboundConnection#MAX_BYTES] for each peer; frames
+///   beyond are dropped and counted.
+/// - [ConnectionLimits] for accepted connections: their number, timeouts and bytes.
+/// - While the inbox is full, connections that bring more frames are not read.
+public final class NettyNetwork implements FrameInbox.Reader, AutoCloseable {
+    private static final int BACKLOG = 1024;
+
+    /// The name of this port in metrics and log.
+    private static final String PORT = "native";
+
+    /// A connection whose reading can be paused.
+    interface PausableConnection {
+        /// Called on the connection's thread.
+        void pauseReading();
+
+        /// Called on any thread.
+        void resumeReading();
+    }
+
+    private record OutboundKey(NodeId to, Priority priority) implements Comparable<OutboundKey> {
+        @Override
+        public int compareTo(OutboundKey other) {
+            int byNode = to.compareTo(other.to);
+            return byNode != 0 ? byNode : priority.compareTo(other.priority);
+        }
+    }
+
+    private final EventLoops loops;
+    private final Map<NodeId, InetSocketAddress> addresses = new ConcurrentSkipListMap<>();
+    private final Map<NodeId, AtomicLong> lastHeardNanos = new ConcurrentSkipListMap<>();
+    private final Map<OutboundKey, OutboundConnection> outbound = new ConcurrentSkipListMap<>();
+    private final Map<NodeId, InboundConnection> connectionsBySender =
+            new ConcurrentSkipListMap<>();
+    private final Set<InboundConnection> accepted = ConcurrentHashMap.newKeySet();
+    private final Set<PausableConnection> paused = ConcurrentHashMap.newKeySet();
+    private final AtomicLong dropped = new AtomicLong();
+    private final InboundConnections inboundConnections;
+    private final RefusalListener refusals;
+    private final Duration maxSilence;
+    private final PortSecurity security;
+    private final AddressProbes probes;
+    private @Nullable FrameInbox inbox;
+    private @Nullable Channel listener;
+    private volatile @Nullable LocalClients localClients;
+
+    /// `refusals` is notified of refused connections.
+    public NettyNetwork(EventLoops loops, ConnectionLimits bounds, RefusalListener refusals) {
+        this(loops, bounds, refusals, PortSecurity.NONE);
+    }
+
+    public NettyNetwork(
+            EventLoops loops,
+            ConnectionLimits bounds,
+            RefusalListener refusals,
+            PortSecurity security) {
+        this(loops, bounds, refusals, security, OutboundConnection.MAX_SILENCE);
+    }
+
+    /// `maxSilence`: how long a peer may say nothing before its connections are replaced.
+    NettyNetwork(
+            EventLoops loops,
+            ConnectionLimits bounds,
+            RefusalListener refusals,
+            PortSecurity security,
+            Duration maxSilence) {
+        this.security = security;
+        this.maxSilence = maxSilence;
+        this.loops = loops;
+        this.inboundConnections = new InboundConnections(bounds);
+        this.refusals = refusals;
+        probes = new AddressProbes(loops.transport(), security, this::probeAnswered);
+    }
+
+    /// Starts to accept connections; their frames go to `into`. Returns the port, which the system
+    /// chooses if `at` has port 0. Throws a [PortFailure] if the address cannot be bound.
+    public int listen(InetSocketAddress at, FrameInbox into) {
+        inbox = into;
+        ChannelFuture bound =
+                new ServerBootstrap()
+                        .group(loops.connections())
+                        .channel(loops.transport().serverChannelType())
+                        .option(ChannelOption.SO_BACKLOG, BACKLOG)
+                        .option(ChannelOption.SO_REUSEADDR, true)
+                        .childOption(ChannelOption.TCP_NODELAY, true)
+                        .childOption(ChannelOption.SO_KEEPALIVE, true)
+                        .childOption(
+                                ChannelOption.WRITE_BUFFER_WATER_MARK,
+                                new WriteBufferWaterMark(
+                                        inboundConnections.bounds().answerBytes() / 2,
+                                        inboundConnections.bounds().answerBytes()))
+                        .childHandler(
+                                new ChannelInitializer<SocketChannel>() {
+                                    @Override
+                                    protected void initChannel(SocketChannel made) {
+                                        accept(made);
+                                    }
+                                })
+                        .bind(at)
+                        .awaitUninterruptibly();
+        if (!bound.isSuccess())
+            throw new PortFailure(
+                    "cannot listen on "
+                            + at.getHostString()
+                            + ":"
+                            + at.getPort()
+                            + ": "
+                            + bound.cause().getMessage(),
+                    bound.cause());
+        listener = bound.channel();
+        AcceptFailures.log(listener);
+        return ((InetSocketAddress) listener.localAddress()).getPort();
+    }
+
+    /// Starts to accept clients in this process, which know the node as `address`. Called once.
+    public LocalNode listenLocally(Address address, FrameInbox into) {
+        LocalClients clients = new LocalClients(address, loops.hostLoop(), into);
+        localClients = clients;
+        return clients;
+    }
+
+    private void accept(SocketChannel made) {
+        InboundConnection inbound =
+                new InboundConnection(this, inboundConnections, made, security.accepted(made));
+        accepted.add(inbound);
+        made.pipeline().addLast(inbound);
+    }
+
+    /// The number of open accepted connections.
+    public int connections() {
+        return inboundConnections.open();
+    }
+
+    /// Bytes received of incomplete frames; approximate while connections are being read.
+    long partialFrameBytes() {
+        return inboundConnections.partialFrameBytes();
+    }
+
+    /// Bytes of answers that clients have not taken yet.
+    long answerBytes() {
+        return inboundConnections.answerBytes();
+    }
+
+    /// Whether the node's address is known, as it is for members of the cluster.
+    boolean isPeer(NodeId node) {
+        return addresses.containsKey(node);
+    }
+
+    /// Sets the node's address; closes connections to an earlier one.
+    public void setAddress(NodeId node, InetSocketAddress address) {
+        InetSocketAddress before = addresses.put(node, address);
+        if (before == null || before.equals(address)) return;
+        for (Priority priority : Priority.values()) {
+            OutboundConnection old = outbound.remove(new OutboundKey(node, priority));
+            if (old != null) old.close();
+        }
+    }
+
+    /// Frames dropped because a peer or client did not take them in time.
+    public long dropped() {
+        return dropped.get();
+    }
+
+    /// When a node that is spoken to last said anything, for its connections to keep up to date;
+    /// null for all others.
+    @Nullable AtomicLong lastHeardNanos(NodeId node) {
+        return lastHeardNanos.get(node);
+    }
+
+    /// See [io.capstan.core.port.Network#send].
+    public void send(NodeId to, Priority priority, Bytes frame) {
+        InetSocketAddress address = to.isClient() ? null : addresses.get(to);
+        if (address == null) {
+            answer(to, frame);
+            return;
+        }
+        outbound.computeIfAbsent(new OutboundKey(to, priority), lane -> newOutbound(lane, address))
+                .send(frame);
+    }
+
+    /// See [io.capstan.core.port.Network#sendToAddress].
+    public void sendToAddress(InetSocketAddress address, Bytes frame) {
+        probes.send(address, frame);
+    }
+
+    private void probeAnswered(SocketAddress peer, Bytes frame) {
+        Optional<NodeId> from = senderUnlessRefused(peer, frame);
+        if (from.isPresent() && inbox != null) inbox.received(from.get(), frame);
+    }
+
+    private OutboundConnection newOutbound(OutboundKey lane, InetSocketAddress address) {
+        EventLoop loop =
+                lane.priority == Priority.LIVENESS
+                        ? loops.transport().liveness().next()
+                        : loops.connections().next();
+        AtomicLong heard =
+                lastHeardNanos.computeIfAbsent(lane.to, _ -> new AtomicLong(System.nanoTime()));
+        return new OutboundConnection(
+                loops.transport(),
+                security,
+                loop,
+                address,
+                dropped,
+                heard::get,
+                maxSilence,
+                this::receivedBack);
+    }
+
+    private void answer(NodeId caller, Bytes frame) {
+        LocalClients local = localClients;
+        if (local != null && local.answer(caller, frame)) return;
+        InboundConnection connection = connectionsBySender.get(caller);
+        if (connection == null || !connection.sendAnswer(frame)) dropped.incrementAndGet();
+    }
+
+    void senderIdentified(NodeId caller, InboundConnection connection) {
+        connectionsBySender.put(caller, connection);
+    }
+
+    /// The host refused a frame of this sender: notifies the sender, if it is connected.
+    public void reportRefusedFrame(NodeId sender, String why) {
+        InboundConnection connection = connectionsBySender.get(sender);
+        if (connection != null) connection.reportRefusedFrame(why);
+    }
+
+    /// A frame that came back over an outbound connection: from a peer that does not know this
+    /// node's address, or that refuses this node.
+    private void receivedBack(PausableConnection connection, SocketAddress peer, Bytes frame) {
+        senderUnlessRefused(peer, frame).ifPresent(from -> received(connection, from, frame));
+    }
+
+    private Optional<NodeId> senderUnlessRefused(SocketAddress peer, Bytes frame) {
+        Optional<Outcome.Refused> refused = FrameDecoder.refusalNotice(frame);
+        if (refused.isPresent()) {
+            refusals.refusedBy(peer, refused.get());
+            return Optional.empty();
+        }
+        NodeId from = FrameCodec.sender(frame);
+        if (from.isNone() || from.isClient())
+            throw new MalformedDataException("a peer identifies itself as " + from);
+        return Optional.of(from);
+    }
+
+    void received(PausableConnection connection, NodeId from, Bytes frame) {
+        if (inbox == null || inbox.received(from, frame)) return;
+        paused.add(connection);
+        connection.pauseReading();
+        if (inbox.hasRoom()) resume(connection);
+    }
+
+    private void resume(PausableConnection connection) {
+        if (paused.remove(connection)) connection.resumeReading();
+    }
+
+    @Override
+    public void resumeReading() {
+        for (PausableConnection connection : Set.copyOf(paused)) resume(connection);
+    }
+
+    void reportRefusal(SocketAddress from, RefusalReason why, String words) {
+        refusals.refused(PORT, from, why, words);
+    }
+
+    void closed(InboundConnection connection) {
+        accepted.remove(connection);
+        paused.remove(connection);
+        connectionsBySender.remove(connection.sender(), connection);
+    }
+
+    /// Stops accepting and closes every connection.
+    @Override
+    public void close() {
+        if (listener != null) listener.close().awaitUninterruptibly();
+        accepted.forEach(InboundConnection::closeNow);
+        outbound.values().forEach(OutboundConnection::close);
+    }
+}

@@ -1,0 +1,66 @@
+package io.capstan.server.port.network;
+
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.ServerChannel;
+import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.epoll.EpollServerSocketChannel;
+import io.netty.channel.epoll.EpollSocketChannel;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.SocketChannel;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.util.concurrent.TimeUnit;
+
+/// The network threads of a process. Its nodes share one thread for liveness messages, so that they
+/// never wait behind data, and one for the admin ports. Everything else runs on each node's own
+/// [EventLoops]. Uses epoll where available, otherwise NIO.
+public final class Transport implements AutoCloseable {
+    private final boolean epoll = Epoll.isAvailable();
+    private final EventLoopGroup liveness = group("capstan-live", 1);
+    private final EventLoopGroup admin = group("capstan-admin", 1);
+    private final NameLookup names = new NameLookup();
+
+    EventLoopGroup group(String name, int threads) {
+        return new MultiThreadIoEventLoopGroup(
+                threads,
+                new DefaultThreadFactory(name, true),
+                epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
+    }
+
+    /// Creates 1 to [EventLoops#MAX] event loops for the node of this name. Close them before this
+    /// object.
+    public EventLoops loops(String node, int number) {
+        return new EventLoops(this, node, number);
+    }
+
+    EventLoopGroup liveness() {
+        return liveness;
+    }
+
+    NameLookup names() {
+        return names;
+    }
+
+    public EventLoopGroup admin() {
+        return admin;
+    }
+
+    public Class<? extends ServerChannel> serverChannelType() {
+        return epoll ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
+    }
+
+    Class<? extends SocketChannel> channelType() {
+        return epoll ? EpollSocketChannel.class : NioSocketChannel.class;
+    }
+
+    /// Stops the threads. Close all channels first.
+    @Override
+    public void close() {
+        names.close();
+        admin.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
+        liveness.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
+    }
+}

@@ -1,0 +1,120 @@
+package io.capstan.server.port.store;
+
+import io.capstan.core.port.KvBatch;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.rocksdb.CompactRangeOptions;
+import org.rocksdb.Range;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.SizeApproximationFlag;
+import org.rocksdb.Slice;
+
+/// Compacts key ranges that were deleted wholly or mostly, for example those of a dropped table, so
+/// that their space becomes free. RocksDB itself compacts only where much is written, and nobody
+/// writes to these ranges any more.
+///
+/// Its own thread compacts one range at a time. Ranges that are left when the store closes are left
+/// to RocksDB.
+final class DeletedRangeCompactor implements AutoCloseable {
+    /// Smaller ranges are left to RocksDB: there are many, and they contain little.
+    static final long MIN_BYTES = 1 << 20;
+
+    /// While so many emptied ranges wait, further ones are left to RocksDB.
+    private static final int MAX_WAITING = 1_024;
+
+    /// The pause before a failed compaction is retried. Most fail because the disk is full.
+    private static final long RETRY_MILLIS = 5_000;
+
+    private static final System.Logger LOG = System.getLogger("capstan.store");
+
+    private final RocksDB db;
+    private final AtomicInteger waiting = new AtomicInteger();
+    private final CompactRangeOptions options =
+            new CompactRangeOptions().setExclusiveManualCompaction(false);
+    private final CountDownLatch closing = new CountDownLatch(1);
+    private final ExecutorService thread =
+            Executors.newSingleThreadExecutor(
+                    Thread.ofPlatform().name("capstan-compact").daemon().factory());
+
+    DeletedRangeCompactor(RocksDB db) {
+        this.db = db;
+    }
+
+    /// Call this for every batch that was written.
+    void written(KvBatch batch) {
+        if (!batch.deletesRange()) return;
+        for (KvBatch.Change change : batch.changes())
+            if (change instanceof KvBatch.Change.DeleteRange range && sizeOf(range) >= MIN_BYTES)
+                thread.execute(() -> compact(range));
+    }
+
+    /// Most keys of the range were deleted one by one.
+    void emptied(KvBatch.Change.DeleteRange range) {
+        if (waiting.get() >= MAX_WAITING || sizeOf(range) < MIN_BYTES) return;
+        waiting.incrementAndGet();
+        thread.execute(() -> {
+            waiting.decrementAndGet();
+            compact(range);
+        });
+    }
+
+    /// How much disk space the range uses.
+    private long sizeOf(KvBatch.Change.DeleteRange range) {
+        try (Slice from = new Slice(range.from().toArray());
+                Slice until = new Slice(range.until().toArray())) {
+            return db.getApproximateSizes(
+                            List.of(new Range(from, until)), SizeApproximationFlag.INCLUDE_FILES)[
+                    0];
+        }
+    }
+
+    /// RocksDB flushes the range's part in memory first, so the deletion is durable before the rows
+    /// are removed.
+    private void compact(KvBatch.Change.DeleteRange range) {
+        while (closing.getCount() > 0) {
+            try {
+                db.compactRange(
+                        db.getDefaultColumnFamily(),
+                        range.from().toArray(),
+                        range.until().toArray(),
+                        options);
+                return;
+            } catch (RocksDBException e) {
+                LOG.log(
+                        System.Logger.Level.DEBUG,
+                        "the compaction of a deleted range failed and will be retried: {0}",
+                        e.getMessage());
+            }
+            if (closesWithin(RETRY_MILLIS)) return;
+        }
+    }
+
+    /// Returns once all ranges deleted so far are compacted.
+    void await() {
+        CompletableFuture.runAsync(() -> {}, thread).join();
+    }
+
+    private boolean closesWithin(long millis) {
+        try {
+            return closing.await(millis, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return true;
+        }
+    }
+
+    /// Cancels a running compaction; no data is lost.
+    @Override
+    public void close() {
+        closing.countDown();
+        options.setCanceled(true);
+        thread.close();
+        options.close();
+    }
+}

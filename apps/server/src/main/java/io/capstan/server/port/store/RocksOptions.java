@@ -1,0 +1,120 @@
+package io.capstan.server.port.store;
+
+import java.util.List;
+import java.util.Properties;
+import org.rocksdb.BlockBasedTableConfig;
+import org.rocksdb.BloomFilter;
+import org.rocksdb.Cache;
+import org.rocksdb.ColumnFamilyOptions;
+import org.rocksdb.CompressionType;
+import org.rocksdb.DBOptions;
+import org.rocksdb.IndexType;
+import org.rocksdb.InfoLogLevel;
+import org.rocksdb.LRUCache;
+import org.rocksdb.Options;
+import org.rocksdb.TablePropertiesCollectorFactory;
+
+/// The RocksDB configuration: small enough that three nodes fit on one laptop.
+///
+/// Memory of a node: [#BLOCK_CACHE_BYTES] for blocks read, indexes and filters included, and at
+/// most [#MEMORY_TABLES] memory tables of [#MEMORY_TABLE_BYTES] each. While all are full, writes
+/// return STALLED.
+///
+/// RocksDB delays writes before it stops them. Our writes never wait, so RocksDB refuses each write
+/// that it would delay. To get refusals only at real stops, each limit for delays equals the limit
+/// for stops, and there are too few memory tables for the third rule (it needs four).
+final class RocksOptions implements AutoCloseable {
+    static final long BLOCK_CACHE_BYTES = 32L << 20;
+    static final long MEMORY_TABLE_BYTES = 32L << 20;
+    static final int MEMORY_TABLES = 4;
+
+    /// Twice RocksDB's default. Hashed keys make every flushed file overlap the whole next level,
+    /// so each compaction rewrites all of it. The price is more files to search for a row that is
+    /// not cached.
+    private static final int LEVEL_0_FILES_PER_COMPACTION = 8;
+
+    private static final int LEVEL_0_FILES = 36;
+    private static final long COMPACTION_DEBT_BYTES = 256L << 30;
+
+    /// RocksDB compacts a file if a window of so many entries contains so many deletions. Otherwise
+    /// rows that were deleted from an idle key range would never free their space.
+    private static final int DELETION_WINDOW = 4_096;
+
+    private static final int DELETIONS = 2_048;
+
+    /// New files go to the device in pieces of this size, so the log's syncs never wait behind a
+    /// whole file.
+    private static final long WRITEBACK_BYTES = 1 << 20;
+
+    private static final int METADATA_BLOCK_BYTES = 4 << 10;
+    private static final int OPEN_FILES = 256;
+    private static final double BLOOM_BITS_PER_KEY = 10;
+
+    private final Cache cache = new LRUCache(BLOCK_CACHE_BYTES);
+    private final BloomFilter filter = new BloomFilter(BLOOM_BITS_PER_KEY);
+    private final TablePropertiesCollectorFactory deletions =
+            TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(
+                    DELETION_WINDOW, DELETIONS, 0);
+    private final Options options = withInsertHints();
+
+    /// With a hint, the search for a key's place in the memory table starts at the key inserted
+    /// before. The empty prefix gives all keys one hint. RocksJava has no setter for this option.
+    private static Options withInsertHints() {
+        Properties hints = new Properties();
+        hints.setProperty("memtable_insert_with_hint_prefix_extractor", "capped:0");
+        try (DBOptions defaults = new DBOptions();
+                ColumnFamilyOptions family =
+                        ColumnFamilyOptions.getColumnFamilyOptionsFromProps(hints)) {
+            return new Options(defaults, family);
+        }
+    }
+
+    Options forOpening() {
+        BlockBasedTableConfig table = new BlockBasedTableConfig();
+        table.setBlockCache(cache);
+        table.setFilterPolicy(filter);
+        table.setCacheIndexAndFilterBlocks(true);
+        table.setPinL0FilterAndIndexBlocksInCache(true);
+        partition(table);
+        options.setTablePropertiesCollectorFactory(List.of(deletions));
+
+        return options.setCreateIfMissing(true)
+                .setAllowConcurrentMemtableWrite(false) // one thread writes
+                .setTableFormatConfig(table)
+                .setWriteBufferSize(MEMORY_TABLE_BYTES)
+                .setMaxWriteBufferNumber(MEMORY_TABLES - 1) // and one that is being filled
+                .setLevel0FileNumCompactionTrigger(LEVEL_0_FILES_PER_COMPACTION)
+                .setLevel0SlowdownWritesTrigger(LEVEL_0_FILES)
+                .setLevel0StopWritesTrigger(LEVEL_0_FILES)
+                .setSoftPendingCompactionBytesLimit(COMPACTION_DEBT_BYTES)
+                .setHardPendingCompactionBytesLimit(COMPACTION_DEBT_BYTES)
+                .setBytesPerSync(WRITEBACK_BYTES)
+                .setAtomicFlush(true)
+                .setCompressionType(CompressionType.LZ4_COMPRESSION)
+                .setLevelCompactionDynamicLevelBytes(true)
+                .setMaxOpenFiles(OPEN_FILES)
+                .setMaxBackgroundJobs(2)
+                .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
+                .setKeepLogFileNum(2)
+                .setStatsDumpPeriodSec(0);
+    }
+
+    /// Partitions index and filter. In one piece each is about a megabyte, and the cache holds only
+    /// a few dozen of them: with more data, every lookup would load one from the device and
+    /// decompress it whole. In partitions, only the parts in use stay cached, uncompressed.
+    private static void partition(BlockBasedTableConfig table) {
+        table.setIndexType(IndexType.kTwoLevelIndexSearch)
+                .setPartitionFilters(true)
+                .setMetadataBlockSize(METADATA_BLOCK_BYTES)
+                .setPinTopLevelIndexAndFilter(true)
+                .setEnableIndexCompression(false);
+    }
+
+    @Override
+    public void close() {
+        options.close();
+        deletions.close();
+        filter.close();
+        cache.close();
+    }
+}

@@ -1,0 +1,267 @@
+package io.capstan.server.port.store;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.port.KvBatch;
+import io.capstan.core.port.KvStore;
+import io.capstan.server.port.CompletionListener;
+import io.capstan.server.port.IoErrorText;
+import io.capstan.server.port.NoSpaceErrors;
+import io.capstan.server.port.PortFailure;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.FlushOptions;
+import org.rocksdb.PerfLevel;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.Status;
+import org.rocksdb.WriteBatch;
+import org.rocksdb.WriteOptions;
+
+/// The key-value port on RocksDB: one column family, no write-ahead log, and writes that never
+/// wait. Batches are written in key order, in which RocksDB finds each place from the one before.
+///
+/// Memory tables are flushed in the order in which they were filled, and each batch lies in one of
+/// them, so a crash keeps a prefix of the written batches. The node's own log restores the rest.
+/// Used by one thread at a time, except that open cursors and snapshots can be used during a write.
+///
+/// Invariants
+/// 1. `flushed(t)` is reported once everything written before `flush(t)` is on the device.
+/// 2. Open cursors and snapshots are closed before the database: RocksDB would crash the process
+///    otherwise.
+public final class RocksStore implements KvStore, AutoCloseable {
+    static {
+        RocksLibrary.load();
+    }
+
+    /// Pause before a failed flush is retried.
+    private static final long RETRY_MILLIS = 5_000;
+
+    /// What must be free, beside the unflushed bytes, before the store is opened again after its
+    /// quota was exceeded.
+    private static final long REOPEN_BYTES = 16L << 20;
+
+    private static final System.Logger LOG = System.getLogger("capstan.store");
+
+    /// A requested flush, and how many bytes had been written by then.
+    private record FlushRequest(long ticket, long writtenBytes) {}
+
+    private final RocksOptions options;
+    private final StoreRequirement requirement;
+    private final RocksDB db;
+    private final WriteOptions writes = new WriteOptions().setDisableWAL(true).setNoSlowdown(true);
+    private final ReadOptions reads = new ReadOptions();
+    private final CompletionListener completions;
+    private final DeletedRangeCompactor compactor;
+    private final IteratorPool iterators;
+    private final RocksView latest;
+    private final Set<Resource> open = new LinkedHashSet<>();
+
+    private final ExecutorService flusher =
+            Executors.newSingleThreadExecutor(
+                    Thread.ofPlatform().name("capstan-flush").daemon().factory());
+    private final List<FlushRequest> flushRequests = new ArrayList<>();
+    private final CountDownLatch closing = new CountDownLatch(1);
+    private final QuotaRecovery quota;
+    private final AtomicLong flushedBytes = new AtomicLong();
+    private final AtomicLong writtenBytes = new AtomicLong();
+
+    /// Opens the store in this folder; creates it if there is none.
+    public RocksStore(Path folder, CompletionListener completions) {
+        this.completions = completions;
+        options = new RocksOptions();
+        try {
+            quota = new QuotaRecovery(folder, closing);
+            requirement = StoreRequirement.open(options.forOpening(), folder);
+            db = requirement.db();
+        } catch (IOException e) {
+            options.close();
+            throw new PortFailure(
+                    "cannot open the store in " + folder + ": " + IoErrorText.of(e), e);
+        } catch (RocksDBException e) {
+            options.close();
+            throw new PortFailure("cannot open the store in " + folder + ": " + errorText(e), e);
+        }
+        compactor = new DeletedRangeCompactor(db);
+        iterators = new IteratorPool(db, reads);
+        latest = new RocksView(db, reads, iterators, open);
+    }
+
+    @Override
+    public View latest() {
+        return latest;
+    }
+
+    @Override
+    public Snapshot snapshot() {
+        return RocksView.SnapshotView.of(db, open);
+    }
+
+    @Override
+    public WriteResult write(KvBatch batch) {
+        if (quota.isComplete())
+            throw new StoreReopenRequired(
+                    "the store had exceeded its disk quota. There is space again: restart the"
+                            + " node");
+        // RocksDB keeps statistics for each thread, and counts every comparison of keys in them.
+        db.setPerfLevel(PerfLevel.DISABLE);
+        byte[] sorted = RocksBatchFormat.encode(batch, BatchSorter.of(batch));
+        try (WriteBatch changes = new WriteBatch(sorted)) {
+            db.write(writes, changes);
+        } catch (RocksDBException e) {
+            return writeResult(e);
+        }
+        compactor.written(batch);
+        writtenBytes.addAndGet(batch.bytes());
+        iterators.invalidate();
+        return WriteResult.DONE;
+    }
+
+    @Override
+    public void compact(Bytes from, Bytes until) {
+        compactor.emptied(new KvBatch.Change.DeleteRange(from, until));
+    }
+
+    /// The host is idle: releases the iterators that its reads share.
+    public void releaseIterators() {
+        iterators.closeIdle();
+    }
+
+    /// Returns once the space of all ranges deleted so far is free. For tests.
+    void awaitCompactions() {
+        compactor.await();
+    }
+
+    /// Stalls and a full device are expected; any other error means that the store is broken.
+    private WriteResult writeResult(RocksDBException why) {
+        Status status = why.getStatus();
+        if (status != null && status.getCode() == Status.Code.Incomplete)
+            return WriteResult.STALLED;
+        if (hasNoSpace(status)) return WriteResult.FULL;
+        if (isQuotaExceeded(why)) {
+            awaitQuota();
+            return WriteResult.FULL;
+        }
+        throw new PortFailure("cannot write to the store: " + errorText(why), why);
+    }
+
+    private static boolean hasNoSpace(@Nullable Status status) {
+        return status != null && status.getSubCode() == Status.SubCode.NoSpace;
+    }
+
+    private static boolean isQuotaExceeded(RocksDBException why) {
+        return !hasNoSpace(why.getStatus()) && NoSpaceErrors.OF_PROCESS.matches(why.getMessage());
+    }
+
+    /// Waits on the flushing thread, since nothing can be flushed until there is space.
+    private void awaitQuota() {
+        long needed = unflushedBytes() + REOPEN_BYTES;
+        if (closing.getCount() > 0 && quota.begin()) flusher.execute(() -> quota.await(needed));
+    }
+
+    private static String errorText(RocksDBException why) {
+        Status status = why.getStatus();
+        return status == null
+                ? String.valueOf(why.getMessage())
+                : status.getCodeString() + ": " + why.getMessage();
+    }
+
+    @Override
+    public void flush(long ticket) {
+        synchronized (flushRequests) {
+            flushRequests.add(new FlushRequest(ticket, writtenBytes.get()));
+            if (flushRequests.size() == 1) flusher.execute(this::flushRequested);
+        }
+    }
+
+    /// Serves all waiting tickets with one flush, until none is left. Retries a failed flush, as on
+    /// a full device: the log keeps everything until the flush is reported.
+    private void flushRequested() {
+        for (List<FlushRequest> served = pendingFlushes();
+                !served.isEmpty();
+                served = pendingFlushes()) {
+            if (hasFlushed()) report(served);
+            else if (quota.hasBegun() || closesWithin(RETRY_MILLIS)) return;
+        }
+    }
+
+    private List<FlushRequest> pendingFlushes() {
+        synchronized (flushRequests) {
+            return List.copyOf(flushRequests);
+        }
+    }
+
+    private boolean hasFlushed() {
+        try (FlushOptions patient =
+                new FlushOptions().setWaitForFlush(true).setAllowWriteStall(true)) {
+            db.flush(patient);
+            return true;
+        } catch (RocksDBException e) {
+            LOG.log(System.Logger.Level.ERROR, "a flush of the store failed: {0}", errorText(e));
+            if (isQuotaExceeded(e)) awaitQuota();
+            return false;
+        }
+    }
+
+    private void report(List<FlushRequest> served) {
+        synchronized (flushRequests) {
+            flushRequests.removeAll(served);
+        }
+        flushedBytes.set(served.getLast().writtenBytes);
+        served.forEach(done -> completions.flushed(done.ticket));
+    }
+
+    private boolean closesWithin(long millis) {
+        try {
+            return closing.await(millis, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return true;
+        }
+    }
+
+    @Override
+    public long unflushedBytes() {
+        return writtenBytes.get() - flushedBytes.get();
+    }
+
+    @Override
+    public boolean requireVersion(int version) {
+        try {
+            requirement.require(version);
+            return true;
+        } catch (RocksDBException e) {
+            return writeResult(e) == WriteResult.DONE;
+        }
+    }
+
+    /// Closes cursors and snapshots, then the database, which writes out what it can. The log
+    /// restores the rest at the next start.
+    @Override
+    public void close() {
+        closing.countDown();
+        flusher.close();
+        compactor.close();
+        List.copyOf(open).forEach(Resource::close);
+        iterators.closeIdle();
+        reads.close();
+        writes.close();
+        requirement.close();
+        options.close();
+    }
+
+    /// A RocksDB resource that must be closed before the database.
+    interface Resource {
+        void close();
+    }
+}

@@ -1,0 +1,206 @@
+package io.capstan.server.port.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.port.KvBatch;
+import io.capstan.core.port.KvStore;
+import io.capstan.core.random.Randomness;
+import io.capstan.server.port.PortFailure;
+import io.capstan.server.port.RecordedCompletions;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class BufferedStoreTest {
+    private static final Bytes KEY = Bytes.utf8("key");
+
+    @TempDir Path folder;
+    private final List<Long> flushes = new ArrayList<>();
+    private Supplier<KvStore.WriteResult> nextResult = () -> KvStore.WriteResult.DONE;
+    private RocksStore rocks;
+    private BufferedStore store;
+
+    @BeforeEach
+    void open() {
+        rocks = new RocksStore(folder, new RecordedCompletions());
+        store = new BufferedStore(new RefusingStore(), Runnable::run);
+    }
+
+    @AfterEach
+    void close() {
+        rocks.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3})
+    void readsSeeAcceptedBatchesAndTheStoreBelowHoldsAPrefixOfThem(long seed) {
+        Randomness random = new Randomness(seed);
+        nextResult = () -> random.pick(List.of(KvStore.WriteResult.values()));
+        TreeMap<Bytes, Bytes> model = new TreeMap<>();
+        List<Map<Bytes, Bytes>> prefixes = new ArrayList<>(List.of(Map.of()));
+        for (int i = 0; i < 400; i++) {
+            KvBatch batch = StoreModel.batch(random, i);
+            if (store.write(batch) == KvStore.WriteResult.DONE) StoreModel.apply(batch, model);
+            prefixes.add(new TreeMap<>(model));
+            if (i % 7 != 0) continue;
+            Bytes key = StoreModel.key(random);
+            assertThat(store.latest().get(key)).isEqualTo(Optional.ofNullable(model.get(key)));
+
+            assertThat(keys(key, Bytes.EMPTY))
+                    .containsExactlyElementsOf(model.tailMap(key).keySet());
+            assertThat(keys(Bytes.EMPTY, key))
+                    .containsExactlyElementsOf(model.headMap(key).keySet());
+            assertThat(StoreModel.rows(store.latest())).isEqualTo(model);
+            assertThat(prefixes).contains(StoreModel.rows(rocks.latest()));
+        }
+    }
+
+    @Test
+    void keysThatDifferOnlyInTheirLengthAreAllKept() {
+        KvBatch batch = new KvBatch();
+        for (int length = 40; length > 0; length--) batch.put(Bytes.wrap(new byte[length]), KEY);
+        store.write(batch);
+        assertThat(keys(Bytes.EMPTY, Bytes.EMPTY)).hasSize(40);
+    }
+
+    @Test
+    void aFlushWaitsUntilTheStoreBelowHasTheBuffer() {
+        put(KEY);
+        nextResult = () -> KvStore.WriteResult.FULL;
+        store.flush(7);
+        assertThat(put(Bytes.EMPTY)).isEqualTo(KvStore.WriteResult.FULL);
+        assertThat(flushes).isEmpty();
+
+        nextResult = () -> KvStore.WriteResult.DONE;
+        store.writeBuffer();
+        assertThat(flushes).containsExactly(7L);
+        assertThat(rocks.latest().get(KEY)).contains(KEY);
+    }
+
+    @Test
+    void aSnapshotOfARefusedBufferDoesNotChange() {
+        put(KEY);
+        nextResult = () -> KvStore.WriteResult.STALLED;
+        try (KvStore.Snapshot snapshot = store.snapshot()) {
+            nextResult = () -> KvStore.WriteResult.DONE;
+            put(Bytes.utf8("later"));
+            store.writeBuffer();
+            assertThat(snapshot.get(KEY)).contains(KEY);
+            assertThat(StoreModel.rows(snapshot)).isEqualTo(Map.of(KEY, KEY));
+        }
+    }
+
+    @Test
+    void aBrokenStoreFailsTheNextWriteAndNoRead() {
+        put(KEY);
+        nextResult =
+                () -> {
+                    throw new PortFailure("broken");
+                };
+        assertThat(keys(Bytes.EMPTY, Bytes.EMPTY)).containsExactly(KEY);
+        assertThatThrownBy(() -> put(KEY)).isInstanceOf(PortFailure.class);
+    }
+
+    @Test
+    void theBufferDoesNotExceedItsLimit() {
+        Bytes half = Bytes.wrap(new byte[(int) BufferedStore.MAX_BYTES / 2]);
+        put(half);
+        assertThat(rocks.latest().get(KEY)).isEmpty();
+        put(half);
+        assertThat(rocks.latest().get(KEY)).isPresent();
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3})
+    void buffersOfAnotherThreadKeepTheirOrderAlsoIfTheyAreRefused(long seed) {
+        Randomness random = new Randomness(seed);
+        Randomness refusals = random.stream("refusals");
+        nextResult =
+                () ->
+                        refusals.below(3) == 0
+                                ? KvStore.WriteResult.STALLED
+                                : KvStore.WriteResult.DONE;
+        TreeMap<Bytes, Bytes> model = new TreeMap<>();
+        try (ExecutorService writer = Executors.newSingleThreadExecutor()) {
+            store = new BufferedStore(new RefusingStore(), writer);
+            for (int i = 1; i <= 60; i++) {
+                KvBatch batch = new KvBatch();
+                batch.put(KEY, Bytes.wrap(new byte[(int) BufferedStore.MAX_BYTES / 4 + i]));
+                batch.put(Bytes.ofLong(i), KEY);
+                if (store.write(batch) == KvStore.WriteResult.DONE) StoreModel.apply(batch, model);
+                if (i % 6 == 0) assertThat(StoreModel.rows(store.latest())).isEqualTo(model);
+            }
+        }
+    }
+
+    @Test
+    void aFailureInTheBackgroundReachesTheLoopBeforeAnyFlush() {
+        Bytes half = Bytes.wrap(new byte[(int) BufferedStore.MAX_BYTES / 2]);
+        put(half);
+        nextResult =
+                () -> {
+                    throw new PortFailure("broken");
+                };
+        assertThat(put(half)).isEqualTo(KvStore.WriteResult.DONE);
+
+        assertThat(store.unflushedBytes()).isGreaterThan(BufferedStore.MAX_BYTES);
+        assertThatThrownBy(() -> store.flush(7)).isInstanceOf(PortFailure.class);
+        assertThat(flushes).isEmpty();
+    }
+
+    private KvStore.WriteResult put(Bytes value) {
+        KvBatch batch = new KvBatch();
+        batch.put(KEY, value);
+        return store.write(batch);
+    }
+
+    private List<Bytes> keys(Bytes from, Bytes until) {
+        List<Bytes> keys = new ArrayList<>();
+        try (KvStore.Cursor cursor = store.latest().scan(from, until)) {
+            while (cursor.next()) keys.add(cursor.key());
+        }
+        return keys;
+    }
+
+    private final class RefusingStore implements KvStore {
+        @Override
+        public View latest() {
+            return rocks.latest();
+        }
+
+        @Override
+        public Snapshot snapshot() {
+            return rocks.snapshot();
+        }
+
+        @Override
+        public WriteResult write(KvBatch batch) {
+            WriteResult result = nextResult.get();
+            return result == WriteResult.DONE ? rocks.write(batch) : result;
+        }
+
+        @Override
+        public void flush(long ticket) {
+            flushes.add(ticket);
+        }
+
+        @Override
+        public long unflushedBytes() {
+            return rocks.unflushedBytes();
+        }
+    }
+}

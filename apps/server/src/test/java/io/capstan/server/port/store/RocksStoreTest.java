@@ -1,0 +1,186 @@
+package io.capstan.server.port.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.port.KvBatch;
+import io.capstan.core.port.KvStore;
+import io.capstan.core.random.Randomness;
+import io.capstan.server.port.RecordedCompletions;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@Tag("slow")
+class RocksStoreTest {
+    @TempDir Path folder;
+    private final RecordedCompletions gathered = new RecordedCompletions();
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3})
+    void theStoreBehavesLikeASortedMap(long seed) {
+        Randomness random = new Randomness(seed);
+        TreeMap<Bytes, Bytes> model = new TreeMap<>();
+        try (RocksStore store = new RocksStore(folder, gathered)) {
+            for (int i = 0; i < 1_000; i++) {
+                KvBatch batch = StoreModel.batch(random, i);
+                assertThat(store.write(batch)).isEqualTo(KvStore.WriteResult.DONE);
+                StoreModel.apply(batch, model);
+                if (i % 100 == 0) store.flush(i);
+                if (i % 50 == 0) assertThat(StoreModel.rows(store.latest())).isEqualTo(model);
+                Bytes key = StoreModel.key(random);
+                assertThat(store.latest().get(key).orElse(Bytes.EMPTY))
+                        .isEqualTo(model.getOrDefault(key, Bytes.EMPTY));
+            }
+        }
+        try (RocksStore again = new RocksStore(folder, gathered)) {
+            assertThat(StoreModel.rows(again.latest())).isEqualTo(model);
+        }
+    }
+
+    @Test
+    void snapshotsAndCursorsDoNotChange() {
+        try (RocksStore store = new RocksStore(folder, gathered)) {
+            put(store, "a", "1");
+            try (KvStore.Snapshot snapshot = store.snapshot();
+                    KvStore.Cursor cursor = store.latest().scan(Bytes.EMPTY, Bytes.EMPTY)) {
+                put(store, "a", "2");
+                put(store, "b", "2");
+                assertThat(snapshot.get(Bytes.utf8("a"))).contains(Bytes.utf8("1"));
+                assertThat(cursor.next()).isTrue();
+                assertThat(cursor.value()).isEqualTo(Bytes.utf8("1"));
+                assertThat(cursor.next()).isFalse();
+            }
+            assertThat(store.latest().get(Bytes.utf8("b"))).contains(Bytes.utf8("2"));
+        }
+    }
+
+    /// Reads reuse iterators; none may show the state before a write.
+    @Test
+    void readsSeeEarlierWrites() {
+        try (RocksStore store = new RocksStore(folder, gathered)) {
+            for (int i = 0; i < 20; i++) {
+                put(store, "a", "old " + i);
+                assertThat(first(store)).isEqualTo("old " + i);
+                KvStore.Cursor across = store.latest().scan(Bytes.EMPTY, Bytes.EMPTY);
+                KvStore.Cursor beside = store.latest().scan(Bytes.EMPTY, Bytes.EMPTY);
+                assertThat(across.next() && beside.next()).isTrue();
+                beside.close();
+                put(store, "a", "new " + i);
+                assertThat(across.value().utf8()).isEqualTo("old " + i);
+                across.close();
+                assertThat(first(store)).isEqualTo("new " + i);
+                if (i % 3 == 0) store.releaseIterators();
+                assertThat(first(store)).isEqualTo("new " + i);
+            }
+        }
+    }
+
+    private static String first(RocksStore store) {
+        try (KvStore.Cursor cursor = store.latest().scan(Bytes.EMPTY, Bytes.EMPTY)) {
+            assertThat(cursor.next()).isTrue();
+            return cursor.value().utf8();
+        }
+    }
+
+    @Test
+    void aScanStaysWithinItsRange() {
+        try (RocksStore store = new RocksStore(folder, gathered)) {
+            for (String key : new String[] {"a", "b", "c", "d"}) put(store, key, "v");
+            TreeMap<Bytes, Bytes> rows = new TreeMap<>();
+            StoreModel.into(rows, store.latest().scan(Bytes.utf8("b"), Bytes.utf8("d")));
+            assertThat(rows.keySet()).containsExactly(Bytes.utf8("b"), Bytes.utf8("c"));
+        }
+    }
+
+    @Test
+    void flushedCoversAllEarlierWrites() throws InterruptedException {
+        try (RocksStore store = new RocksStore(folder, gathered)) {
+            put(store, "a", "1");
+            assertThat(store.unflushedBytes()).isPositive();
+            store.flush(7);
+            store.flush(8);
+            assertThat(gathered.next()).isEqualTo("flushed 7");
+            assertThat(gathered.next()).isEqualTo("flushed 8");
+            assertThat(store.unflushedBytes()).isZero();
+        }
+    }
+
+    /// As those of a dropped table: nobody writes there any more, so RocksDB would leave them.
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void deletedRangesFreeTheirSpace(boolean atOnce) throws InterruptedException, IOException {
+        Randomness random = new Randomness(1);
+        try (RocksStore store = new RocksStore(folder, gathered)) {
+            for (int row = 0; row < 40; row++) {
+                KvBatch batch = new KvBatch();
+                batch.put(Bytes.utf8("dropped/" + row), randomBytes(random, 256 << 10));
+                store.write(batch);
+            }
+            store.flush(1);
+            assertThat(gathered.next()).isEqualTo("flushed 1");
+            assertThat(tableBytes()).isGreaterThan(8L << 20);
+
+            KvBatch drop = new KvBatch();
+            if (atOnce) drop.deleteRange(Bytes.utf8("dropped/"), Bytes.utf8("dropped0"));
+            else for (int row = 0; row < 40; row++) drop.delete(Bytes.utf8("dropped/" + row));
+            store.write(drop);
+            if (!atOnce) store.compact(Bytes.utf8("dropped/"), Bytes.utf8("dropped0"));
+            store.awaitCompactions();
+
+            assertThat(tableBytes()).isLessThan(1 << 20);
+        }
+    }
+
+    private static Bytes randomBytes(Randomness random, int count) {
+        byte[] bytes = new byte[count];
+        for (int i = 0; i < count; i++) bytes[i] = (byte) random.nextLong();
+        return Bytes.wrap(bytes);
+    }
+
+    private long tableBytes() throws IOException {
+        long bytes = 0;
+        try (DirectoryStream<Path> tables = Files.newDirectoryStream(folder, "*.sst")) {
+            for (Path table : tables) bytes += Files.size(table);
+        }
+        return bytes;
+    }
+
+    /// Otherwise RocksDB unpacks it at each start, and a killed process leaves it behind.
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void theNativeLibraryIsLoadedFromTheCache() throws IOException {
+        new RocksStore(folder, gathered).close();
+        assertThat(Files.readAllLines(Path.of("/proc/self/maps")))
+                .filteredOn(line -> line.contains("librocksdb"))
+                .isNotEmpty()
+                .allMatch(line -> line.contains("/capstan/rocksdbjni-"));
+    }
+
+    @Test
+    void closingWithOpenCursorsDoesNotCrash() {
+        RocksStore store = new RocksStore(folder, gathered);
+        put(store, "a", "1");
+        KvStore.Snapshot snapshot = store.snapshot();
+        KvStore.Cursor cursor = snapshot.scan(Bytes.EMPTY, Bytes.EMPTY);
+        assertThat(cursor.next()).isTrue();
+        store.close();
+        cursor.close();
+        snapshot.close();
+    }
+
+    private static void put(RocksStore store, String key, String value) {
+        KvBatch batch = new KvBatch();
+        batch.put(Bytes.utf8(key), Bytes.utf8(value));
+        assertThat(store.write(batch)).isEqualTo(KvStore.WriteResult.DONE);
+    }
+}
