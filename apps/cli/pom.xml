@@ -20,6 +20,7 @@
     <dependency><groupId>io.capstan</groupId><artifactId>capstan-verify</artifactId></dependency>
     <dependency><groupId>io.capstan</groupId><artifactId>capstan-console</artifactId></dependency>
     <dependency><groupId>io.capstan</groupId><artifactId>capstan-backup</artifactId></dependency>
+    <dependency><groupId>io.capstan</groupId><artifactId>capstan-transfer</artifactId></dependency>
     <dependency><groupId>io.capstan</groupId><artifactId>capstan-mutation</artifactId></dependency>
     <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
