@@ -122,4 +122,15 @@ class ColumnRowsTest {
         assertThat(reader.next().orElseThrow().value().utf8())
                 .isEqualTo("{\"price\":3.50,\"tags\":[\"x\",null]}");
     }
+
+    @Test
+    void theBytesOfAStoredObjectAreFixed() throws IOException {
+        assertThat(
+                        read(
+                                "sku,a/b,c\nk,\"é😀\r\n\t\u001f\",\\N\n",
+                                "--key",
+                                "sku",
+                                "--backslash-escapes"))
+                .containsEntry("k", "{\"a/b\":\"é😀\\u000d\\n\\t\\u001f\",\"c\":null}");
+    }
 }

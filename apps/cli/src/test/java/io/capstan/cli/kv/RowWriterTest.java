@@ -7,6 +7,7 @@ import io.capstan.core.Bytes;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -122,5 +123,35 @@ class RowWriterTest {
                             new ByteArrayInputStream(text), "x.csv", RowReaderTest.parsed(), true);
             assertThat(reader.next()).as(key).contains(row);
         }
+    }
+
+    @Test
+    void jsonHasOneCompactObjectInEachLine() throws IOException {
+        String wide = "é" + "😀".repeat(20_000);
+        List<KeyValue> rows =
+                List.of(
+                        new KeyValue(Bytes.utf8("a/\"\\"), Bytes.utf8("\n\t\r\b\f\u001f\u007f")),
+                        new KeyValue(Bytes.utf8("wide"), Bytes.utf8(wide)),
+                        new KeyValue(Bytes.utf8("k"), Bytes.wrap(new byte[] {(byte) 0xff})));
+        assertThat(new String(written(RowReader.Format.JSON, rows), StandardCharsets.UTF_8))
+                .isEqualTo(
+                        "{\"key\":\"a/\\\"\\\\\",\"value\":\"\\n\\t\\u000d\\u0008\\u000c\\u001f\u007f\"}\n"
+                                + ("{\"key\":\"wide\",\"value\":\"" + wide + "\"}\n")
+                                + "{\"key\":\"aw==\",\"value\":\"/w==\",\"encoding\":\"base64\"}\n");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aFullDiskIsAnIoException(RowReader.Format form) {
+        IOException full = new IOException("No space left on device");
+        OutputStream disk =
+                new OutputStream() {
+                    @Override
+                    public void write(int b) throws IOException {
+                        throw full;
+                    }
+                };
+        assertThatThrownBy(() -> new RowWriter(disk, form).write(Bytes.utf8("k"), Bytes.EMPTY))
+                .isSameAs(full);
     }
 }
