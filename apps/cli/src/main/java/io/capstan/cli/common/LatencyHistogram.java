@@ -33,14 +33,11 @@ public final class LatencyHistogram {
                 millis(most));
     }
 
-    /// Fields of a JSON object, each with a comma before it.
-    public String json() {
-        return String.format(
-                Locale.ROOT,
-                ",\"p50_millis\":%.3f,\"p99_millis\":%.3f,\"max_millis\":%.3f",
-                millis(quantile(0.5)),
-                millis(quantile(0.99)),
-                millis(most));
+    /// Adds the same figures to an object.
+    public void addTo(JsonObject object) {
+        object.put("p50_millis", JsonObject.decimal(millis(quantile(0.5)), 3))
+                .put("p99_millis", JsonObject.decimal(millis(quantile(0.99)), 3))
+                .put("max_millis", JsonObject.decimal(millis(most), 3));
     }
 
     private static double millis(long nanos) {

@@ -16,7 +16,7 @@ final class ColumnRows implements RowReader.Rows {
     private static final int MAX_TITLE_ROWS = 20;
 
     private final FieldRows rows;
-    private final InputOptions options;
+    private final ReadSettings settings;
     private final ImportDuplicateKeys repeated = new ImportDuplicateKeys();
     private final List<String> names;
     private final int key;
@@ -25,13 +25,13 @@ final class ColumnRows implements RowReader.Rows {
     private final int value;
 
     /// Reads up to the names of the columns.
-    ColumnRows(FieldRows rows, InputOptions options) throws IOException {
+    ColumnRows(FieldRows rows, ReadSettings settings) throws IOException {
         this.rows = rows;
-        this.options = options;
-        String wanted = options.key().orElseThrow();
+        this.settings = settings;
+        String wanted = settings.key().orElseThrow();
         names = header(wanted);
         key = names.indexOf(wanted);
-        value = options.value().map(this::column).orElse(-1);
+        value = settings.value().map(this::column).orElse(-1);
     }
 
     @Override
@@ -117,7 +117,7 @@ final class ColumnRows implements RowReader.Rows {
             if (key == null) throw new MalformedRow(line(), "the key is null; a row needs one");
             String value = this.value < 0 ? object(row) : row.get(this.value);
             if (value == null) {
-                if (RowReader.skipsNull(options.nulls(), line())) continue;
+                if (RowReader.skipsNull(settings.nulls(), line())) continue;
                 value = "";
             }
             Bytes stored = Bytes.utf8(key);
@@ -127,7 +127,7 @@ final class ColumnRows implements RowReader.Rows {
     }
 
     private void check(List<@Nullable String> row) {
-        if (row.size() < names.size() && !options.shortRows())
+        if (row.size() < names.size() && !settings.shortRows())
             throw new MalformedRow(
                     line(),
                     fields(row)
@@ -146,7 +146,7 @@ final class ColumnRows implements RowReader.Rows {
                                 + FieldSyntax.name(rows.separator())
                                 + " in quotes");
         if (rows.isAfterBlank()
-                && options.lines().isEmpty()
+                && settings.lines().isEmpty()
                 && names.size() > 1
                 && filled(row) == 1)
             throw new MalformedRow(

@@ -5,20 +5,14 @@ import io.capstan.cli.common.ExitCode;
 import io.capstan.cli.common.ServerOptions;
 import io.capstan.cli.common.TableOptions;
 import io.capstan.cli.common.Terminal;
-import io.capstan.client.ReadOptions;
 import io.capstan.client.net.CapstanClient;
-import io.capstan.client.net.Response;
 import io.capstan.client.net.Table;
-import io.capstan.core.Bytes;
-import io.capstan.core.request.Query;
-import io.capstan.core.request.Row;
 import io.capstan.server.port.IoErrorText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.concurrent.Callable;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -28,9 +22,6 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /// `capstan kv export`: all rows of a table into a file that `import` reads back to the same bytes.
-///
-/// The table is read page by page, each page at the level asked for. The pages are not one
-/// snapshot, since a scan cannot name a time.
 @Command(
         name = "export",
         description = {
@@ -85,12 +76,16 @@ final class ExportCommand implements Callable<Integer> {
 
     private int export(CapstanClient client) {
         Table table = common.openTable(client, read);
-        AtomicLong written = new AtomicLong();
+        RowExporter exporter = new RowExporter(table);
+        var weakened = new ResponseOptions.FallbackNotice();
         RowWriter rows;
         try (RowSink sink = RowSink.of(file, terminal.out());
-                ProgressLine _ = progress(written)) {
-            rows = RowWriter.begin(sink.out(), output.form(file, common.json()), output);
-            writeAll(table, rows, written);
+                ProgressLine _ = progress(exporter)) {
+            rows = RowWriter.begin(sink.out(), output.settings(file, common.json()));
+            exporter.run(
+                    read.readOptions(table),
+                    rows,
+                    receipt -> weakened.print(terminal, spec.qualifiedName(), receipt));
             sink.keep();
         } catch (UnrepresentableRow e) {
             return failed(String.valueOf(e.getMessage()));
@@ -101,20 +96,22 @@ final class ExportCommand implements Callable<Integer> {
             failed(
                     "note: to read these rows back as they are, import needs "
                             + rows.importOptions());
-        if (!toOutput()) terminal.out().println(count(written));
+        if (!toOutput()) terminal.out().println(count(exporter));
         return ExitCode.OK;
     }
 
     /// None where the rows themselves appear on the terminal.
-    private @Nullable ProgressLine progress(AtomicLong written) {
+    private @Nullable ProgressLine progress(RowExporter exporter) {
         if (toOutput() && Boolean.getBoolean("capstan.terminal.out")) return null;
         long begun = System.nanoTime();
         return new ProgressLine(
                 () -> {
                     double seconds = Math.max(1, System.nanoTime() - begun) / 1e9;
-                    return count(written)
+                    return count(exporter)
                             + String.format(
-                                    Locale.ROOT, " rows, %,.0f a second", written.get() / seconds);
+                                    Locale.ROOT,
+                                    " rows, %,.0f a second",
+                                    exporter.written() / seconds);
                 },
                 terminal.err());
     }
@@ -124,25 +121,7 @@ final class ExportCommand implements Callable<Integer> {
         return ExitCode.FAILED;
     }
 
-    private static String count(AtomicLong rows) {
-        return String.format(Locale.ROOT, "exported %d", rows.get());
-    }
-
-    private void writeAll(Table table, RowWriter rows, AtomicLong written) throws IOException {
-        ReadOptions readOptions = read.readOptions(table);
-        var weakened = new ResponseOptions.FallbackNotice();
-        Bytes after = Bytes.EMPTY;
-        do {
-            Response<CapstanClient.Page> answer =
-                    table.withReceipts()
-                            .page(Bytes.EMPTY, Bytes.EMPTY, Query.MAX_ROWS, after, readOptions);
-            weakened.print(terminal, spec.qualifiedName(), answer.receipt());
-            CapstanClient.Page page = answer.value();
-            for (Row row : page.rows()) {
-                rows.write(row.key(), row.value());
-                written.incrementAndGet();
-            }
-            after = page.more();
-        } while (!after.isEmpty());
+    private static String count(RowExporter exporter) {
+        return String.format(Locale.ROOT, "exported %d", exporter.written());
     }
 }

@@ -19,27 +19,27 @@ final class FieldRows {
 
     /// `whole`: a file, of which many rows can be looked at before the first is read; of a pipe
     /// only the first line is, so that it means the same however fast it comes.
-    FieldRows(DecodedInput in, RowReader.Format form, InputOptions options, boolean whole)
+    FieldRows(DecodedInput in, RowFormat form, ReadSettings settings, boolean whole)
             throws IOException {
         this.in = in;
-        this.lines = options.lines().orElse(FileLineRange.ALL);
-        boolean tab = form == RowReader.Format.TAB;
+        this.lines = settings.lines().orElse(FileLineRange.ALL);
+        boolean tab = form == RowFormat.TAB;
         FieldSyntax syntax =
                 new FieldSyntax(
-                        '\t', options.quotes().orElse(!tab), options.escapes(), options.trim());
+                        '\t', settings.quotes().orElse(!tab), settings.escapes(), settings.trim());
         while (in.line() < lines.first() && in.next() != DecodedInput.END) {}
         separator =
-                options.separator().isPresent()
-                        ? options.separator().get()
-                        : tab ? '\t' : separator(syntax, options, whole);
+                settings.separator().isPresent()
+                        ? settings.separator().get()
+                        : tab ? '\t' : separator(syntax, settings, whole);
         fields = new FieldReader(in, syntax.withSeparator(separator));
         quoteCheck =
-                tab && options.quotes().isEmpty() && !options.escapes()
+                tab && settings.quotes().isEmpty() && !settings.escapes()
                         ? Optional.of(new QuoteCheck())
                         : Optional.empty();
     }
 
-    private char separator(FieldSyntax syntax, InputOptions options, boolean whole)
+    private char separator(FieldSyntax syntax, ReadSettings settings, boolean whole)
             throws IOException {
         String beginning = in.beginning();
         // A spreadsheet's note to itself, in a line of its own.
@@ -49,7 +49,9 @@ final class FieldRows {
         }
         String looked = whole ? beginning : beginning.strip().lines().findFirst().orElse("");
         SeparatorChoice choice = new SeparatorChoice(looked, syntax, in.line());
-        return options.key().isPresent() ? choice.ofColumn(options.key().get()) : choice.ofPairs();
+        return settings.key().isPresent()
+                ? choice.ofColumn(settings.key().get())
+                : choice.ofPairs();
     }
 
     char separator() {

@@ -12,10 +12,6 @@ record FieldSyntax(char separator, boolean quotes, boolean escapes, boolean trim
         return new FieldSyntax(other, quotes, escapes, trim);
     }
 
-    FieldSyntax withQuotes(boolean on) {
-        return new FieldSyntax(separator, on, escapes, trim);
-    }
-
     /// The separator as `--separator` takes it.
     static String name(char separator) {
         return separator == '\t' ? "tab" : "'" + separator + "'";

@@ -1,6 +1,5 @@
 package io.capstan.cli.kv;
 
-import io.capstan.cli.kv.RowReader.Format;
 import java.util.regex.Pattern;
 
 /// Tells the format of an input from its first line that is not blank.
@@ -28,14 +27,14 @@ final class FormatChoice {
 
     private FormatChoice() {}
 
-    static Format of(String beginning, InputOptions options) {
+    static RowFormat of(String beginning, ReadSettings settings) {
         String first = beginning.strip().lines().findFirst().orElse("");
-        if (first.startsWith("{") || first.matches("\\[\\s*(\\{.*)?")) return Format.JSON;
-        if (first.indexOf('\t') < 0) return Format.CSV;
+        if (first.startsWith("{") || first.matches("\\[\\s*(\\{.*)?")) return RowFormat.JSON;
+        if (first.indexOf('\t') < 0) return RowFormat.CSV;
         // With --key, the line must name that column, so a wrong choice cannot pass.
-        if (options.key().isPresent() || !fitsTwo(first)) return Format.TAB;
-        if (options.separator().isPresent())
-            return options.separator().get() == '\t' ? Format.TAB : Format.CSV;
+        if (settings.key().isPresent() || !fitsTwo(first)) return RowFormat.TAB;
+        if (settings.separator().isPresent())
+            return settings.separator().get() == '\t' ? RowFormat.TAB : RowFormat.CSV;
         throw new MalformedRow(
                 1,
                 "the first row may be CSV with a tab in a field, or KEY<TAB>VALUE; say which with --format csv or --format tab");

@@ -1,6 +1,8 @@
 package io.capstan.cli.kv;
 
 import io.capstan.cli.common.ExitCode;
+import io.capstan.cli.common.JsonObject;
+import io.capstan.cli.common.LatencyHistogram;
 import io.capstan.cli.common.ServerOptions;
 import io.capstan.cli.common.TableOptions;
 import io.capstan.cli.common.Terminal;
@@ -48,6 +50,7 @@ final class ImportCommand implements Callable<Integer> {
     private static final String NAME = "capstan kv import: ";
 
     private final Terminal terminal;
+    private final LatencyHistogram latencies = new LatencyHistogram();
 
     @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -116,9 +119,13 @@ final class ImportCommand implements Callable<Integer> {
         }
         try (list;
                 RowSource source = RowSource.of(file)) {
-            if (source.isFile() && !isValid(source)) return report(ImportCounts.NOTHING, "", false);
+            if (source.isFile() && !isValid(source))
+                return report(ImportCounts.NOTHING, json(ImportCounts.NOTHING), false);
             Optional<OpenLoopSchedule> pace = Optional.ofNullable(rate).map(OpenLoopSchedule::new);
-            return store(new RowImporter(client, table, list, inFlight, pace), source, list);
+            return store(
+                    new RowImporter(client, table, list, inFlight, pace, latencies::add),
+                    source,
+                    list);
         } catch (IOException e) {
             return failed("cannot read " + file + ": " + IoErrorText.of(e));
         }
@@ -132,7 +139,7 @@ final class ImportCommand implements Callable<Integer> {
                         String.format(
                                 Locale.ROOT,
                                 "%schecked %,d rows",
-                                source.progress(),
+                                ProgressLine.prefix(source.partRead()),
                                 checked.get());
         try (ProgressLine _ = new ProgressLine(progress, terminal.err())) {
             RowReader rows = rows(source);
@@ -146,7 +153,7 @@ final class ImportCommand implements Callable<Integer> {
     }
 
     private RowReader rows(RowSource source) throws IOException {
-        return new RowReader(source.in(), file, input, source.isFile());
+        return new RowReader(source.in(), file, input.settings(), source.isFile());
     }
 
     private int store(RowImporter rows, RowSource source, AckedKeys list) throws IOException {
@@ -169,25 +176,48 @@ final class ImportCommand implements Callable<Integer> {
             whole = false;
         }
         if (rate != null && !common.json())
-            terminal.out().println("latency from when due: " + rows.latencies().plain());
-        return report(rows.tally(), rate == null ? "" : rows.latencies().json(), whole);
+            terminal.out().println("latency from when due: " + latencies.plain());
+        JsonObject json = json(rows.tally());
+        if (rate != null) latencies.addTo(json);
+        return report(rows.tally(), json, whole);
     }
 
     private static String progress(RowImporter rows, RowSource source, long begunNanos) {
         ImportCounts now = rows.tally();
         double seconds = Math.max(1, System.nanoTime() - begunNanos) / 1e9;
-        return source.progress()
-                + now.plain()
+        return ProgressLine.prefix(source.partRead())
+                + plain(now)
                 + String.format(Locale.ROOT, ", %,.0f rows a second", now.acknowledged() / seconds);
     }
 
     /// Prints the counts and chooses the exit code: an unknown outcome is worse than a refusal,
     /// after which a row is certainly not stored.
-    private int report(ImportCounts counts, String moreJson, boolean whole) {
-        for (String problem : counts.problems()) failed(problem);
-        terminal.out().println(common.json() ? counts.json(moreJson) : counts.plain());
+    private int report(ImportCounts counts, JsonObject json, boolean whole) {
+        counts.firstRefusal()
+                .ifPresent(why -> failed("refused " + counts.refused() + ", the first: " + why));
+        counts.firstUnknown()
+                .ifPresent(why -> failed("unknown " + counts.unknown() + ", the first: " + why));
+        terminal.out().println(common.json() ? json : plain(counts));
         if (counts.unknown() > 0) return ExitCode.UNKNOWN;
         return whole && counts.refused() == 0 ? ExitCode.OK : ExitCode.FAILED;
+    }
+
+    private static String plain(ImportCounts counts) {
+        return String.format(
+                Locale.ROOT,
+                "acknowledged %d, retried %d, unknown %d%s",
+                counts.acknowledged(),
+                counts.retried(),
+                counts.unknown(),
+                counts.refused() == 0 ? "" : ", refused " + counts.refused());
+    }
+
+    private static JsonObject json(ImportCounts counts) {
+        return new JsonObject()
+                .put("acknowledged", counts.acknowledged())
+                .put("retried", counts.retried())
+                .put("unknown", counts.unknown())
+                .put("refused", counts.refused());
     }
 
     private int failed(String why) {

@@ -2,9 +2,6 @@ package io.capstan.cli.kv;
 
 import io.capstan.client.RequestResult;
 import io.capstan.core.request.Outcome;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 
 /// What became of the rows of an import, so far or in all.
@@ -51,36 +48,5 @@ public record ImportCounts(
     private ImportCounts oneMoreUnknown(String why) {
         Optional<String> first = firstUnknown.or(() -> Optional.of(why));
         return new ImportCounts(acknowledged, retried, unknown + 1, refused, firstRefusal, first);
-    }
-
-    /// One sentence for each kind of failure; empty if there was none.
-    public List<String> problems() {
-        List<String> all = new ArrayList<>();
-        firstRefusal.ifPresent(why -> all.add("refused " + refused + ", the first: " + why));
-        firstUnknown.ifPresent(why -> all.add("unknown " + unknown + ", the first: " + why));
-        return all;
-    }
-
-    /// For people.
-    public String plain() {
-        return String.format(
-                Locale.ROOT,
-                "acknowledged %d, retried %d, unknown %d%s",
-                acknowledged,
-                retried,
-                unknown,
-                refused == 0 ? "" : ", refused " + refused);
-    }
-
-    /// For programs; `more`: further fields, each after a comma.
-    public String json(String more) {
-        return String.format(
-                Locale.ROOT,
-                "{\"acknowledged\":%d,\"retried\":%d,\"unknown\":%d,\"refused\":%d%s}",
-                acknowledged,
-                retried,
-                unknown,
-                refused,
-                more);
     }
 }

@@ -8,9 +8,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/// How the rows of an input are written, as far as the command line says it. What it leaves open is
-/// told from the input where only one meaning is possible.
-public final class InputOptions {
+/// The options that say how the rows of an input are written.
+final class InputOptions {
     @Spec(Spec.Target.MIXEE)
     private CommandSpec mixee = CommandSpec.create();
 
@@ -20,7 +19,7 @@ public final class InputOptions {
             description =
                     "tab, csv or json (default: what the file's name says, else what its first line"
                             + " looks like).")
-    private RowReader.@Nullable Format format;
+    private @Nullable RowFormat format;
 
     @Option(
             names = "--key",
@@ -117,7 +116,7 @@ public final class InputOptions {
             description = "With --key: rows may lack columns at their end, which are then empty.")
     private boolean shortRows;
 
-    private Optional<NullRule> nulls = Optional.empty();
+    private Optional<ReadSettings.NullRule> nulls = Optional.empty();
 
     @Option(
             names = "--null",
@@ -128,8 +127,8 @@ public final class InputOptions {
     void nulls(String text) {
         nulls =
                 switch (text.toLowerCase(Locale.ROOT)) {
-                    case "empty" -> Optional.of(NullRule.EMPTY);
-                    case "skip" -> Optional.of(NullRule.SKIP);
+                    case "empty" -> Optional.of(ReadSettings.NullRule.EMPTY);
+                    case "skip" -> Optional.of(ReadSettings.NullRule.SKIP);
                     default -> throw usage("--null takes empty or skip, not '" + text + "'");
                 };
     }
@@ -147,37 +146,34 @@ public final class InputOptions {
         returnEndsLines = true;
     }
 
-    /// What becomes of a row without a value.
-    enum NullRule {
-        EMPTY,
-        SKIP
-    }
-
     /// Refuses options that do not go together, before anything is read.
-    public void check() {
+    void check() {
         if (value != null && key == null) throw usage("--value goes with --key");
         if (shortRows && key == null) throw usage("--short-rows goes with --key");
         if (key != null && isBinary())
             throw usage("--key reads names and texts, which --encoding binary does not have");
         if (key != null && key.equals(value)) throw usage("--key and --value name the same column");
-        if (format == RowReader.Format.JSON && saysHowFieldsAreWritten())
+        if (format == RowFormat.JSON && settings().saysHowFieldsAreWritten())
             throw usage(
-                    "JSON has no fields to separate: --format json goes without " + FIELD_OPTIONS);
+                    "JSON has no fields to separate: --format json goes without "
+                            + ReadSettings.FIELD_OPTIONS);
     }
 
-    static final String FIELD_OPTIONS =
-            "--separator, --quotes, --backslash-escapes, --trim, --header, --lines, --short-rows"
-                    + " and --line-ends";
-
-    boolean saysHowFieldsAreWritten() {
-        return separator.isPresent()
-                || quotes.isPresent()
-                || escapes
-                || trim
-                || header
-                || shortRows
-                || returnEndsLines
-                || lines.isPresent();
+    ReadSettings settings() {
+        return new ReadSettings(
+                Optional.ofNullable(format),
+                Optional.ofNullable(key),
+                Optional.ofNullable(value),
+                header,
+                encoding,
+                separator,
+                quotes,
+                escapes,
+                trim,
+                lines,
+                shortRows,
+                nulls,
+                returnEndsLines);
     }
 
     private boolean isBinary() {
@@ -186,58 +182,5 @@ public final class InputOptions {
 
     private ParameterException usage(String problem) {
         return new ParameterException(mixee.commandLine(), problem);
-    }
-
-    /// `file`: its name may tell the form.
-    Optional<RowReader.Format> form(String file) {
-        return Optional.ofNullable(format).or(() -> RowReader.Format.ofName(file));
-    }
-
-    Optional<String> key() {
-        return Optional.ofNullable(key);
-    }
-
-    Optional<String> value() {
-        return Optional.ofNullable(value);
-    }
-
-    boolean header() {
-        return header;
-    }
-
-    Optional<TextEncoding> encoding() {
-        return encoding;
-    }
-
-    Optional<Character> separator() {
-        return separator;
-    }
-
-    Optional<Boolean> quotes() {
-        return quotes;
-    }
-
-    boolean escapes() {
-        return escapes;
-    }
-
-    boolean trim() {
-        return trim;
-    }
-
-    Optional<FileLineRange> lines() {
-        return lines;
-    }
-
-    boolean shortRows() {
-        return shortRows;
-    }
-
-    Optional<NullRule> nulls() {
-        return nulls;
-    }
-
-    boolean returnEndsLines() {
-        return returnEndsLines;
     }
 }

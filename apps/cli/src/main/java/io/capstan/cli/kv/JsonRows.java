@@ -4,6 +4,8 @@ import io.capstan.core.Bytes;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
@@ -35,15 +37,15 @@ final class JsonRows implements RowReader.Rows {
     private static final String FORM = "; a row is {\"key\":\"…\",\"value\":\"…\"}";
 
     private final JsonParser in;
-    private final InputOptions options;
+    private final ReadSettings settings;
     private final ImportDuplicateKeys repeated = new ImportDuplicateKeys();
     private boolean begun;
     private boolean inArray;
     private long line = 1;
 
-    JsonRows(DecodedInput text, InputOptions options) {
+    JsonRows(DecodedInput text, ReadSettings settings) {
         this.in = FACTORY.createParser(ObjectReadContext.empty(), text);
-        this.options = options;
+        this.settings = settings;
     }
 
     @Override
@@ -58,7 +60,7 @@ final class JsonRows implements RowReader.Rows {
                 @Nullable JsonToken token = nextRow();
                 if (token == null) return Optional.empty();
                 if (token != JsonToken.START_OBJECT) throw bad("no JSON object" + FORM);
-                Optional<KeyValue> row = options.key().isPresent() ? columns() : pair();
+                Optional<KeyValue> row = settings.key().isPresent() ? columns() : pair();
                 if (row.isPresent()) return row;
             }
         } catch (JacksonException e) {
@@ -120,16 +122,14 @@ final class JsonRows implements RowReader.Rows {
             }
         }
         if (key == null || value == null) throw bad("no \"key\" and \"value\"" + FORM);
-        if (nullValue && RowReader.skipsNull(options.nulls(), line)) return Optional.empty();
+        if (nullValue && RowReader.skipsNull(settings.nulls(), line)) return Optional.empty();
         return Optional.of(
-                new KeyValue(
-                        RowJson.decoded(key, encoding, line),
-                        RowJson.decoded(value, encoding, line)));
+                new KeyValue(decoded(key, encoding, line), decoded(value, encoding, line)));
     }
 
     /// The object without the key's field is the value, written as JSON again.
     private Optional<KeyValue> columns() {
-        String keyName = options.key().orElseThrow();
+        String keyName = settings.key().orElseThrow();
         @Nullable String key = null;
         @Nullable String one = null;
         boolean nullValue = false;
@@ -141,10 +141,10 @@ final class JsonRows implements RowReader.Rows {
                 JsonToken token = in.nextToken();
                 if (name.equals(keyName)) {
                     key = text(name, token);
-                } else if (options.value().isEmpty()) {
+                } else if (settings.value().isEmpty()) {
                     out.writeName(name);
                     out.copyCurrentStructureExact(in);
-                } else if (name.equals(options.value().get())) {
+                } else if (name.equals(settings.value().get())) {
                     nullValue = token == JsonToken.VALUE_NULL;
                     one = nullValue ? "" : text(name, token);
                 } else {
@@ -154,9 +154,9 @@ final class JsonRows implements RowReader.Rows {
             out.writeEndObject();
         }
         if (key == null) throw bad("no field '" + keyName + "', which --key names");
-        if (options.value().isPresent() && one == null)
-            throw bad("no field '" + options.value().get() + "', which --value names");
-        if (nullValue && RowReader.skipsNull(options.nulls(), line)) return Optional.empty();
+        if (settings.value().isPresent() && one == null)
+            throw bad("no field '" + settings.value().get() + "', which --value names");
+        if (nullValue && RowReader.skipsNull(settings.nulls(), line)) return Optional.empty();
         Bytes stored = Bytes.utf8(key);
         repeated.check(stored, line);
         return Optional.of(new KeyValue(stored, Bytes.utf8(one == null ? whole(rest) : one)));
@@ -185,5 +185,19 @@ final class JsonRows implements RowReader.Rows {
 
     private MalformedRow bad(String what) {
         return new MalformedRow(line, what);
+    }
+
+    /// The bytes of a key or value in the encoding that its row names.
+    private static Bytes decoded(String text, String encoding, long number) {
+        if (encoding.isEmpty()) return Bytes.utf8(text);
+        if (!encoding.equals(RowJson.BASE64))
+            throw new MalformedRow(
+                    number,
+                    String.format(Locale.ROOT, "encoding '%s'; only base64 is known", encoding));
+        try {
+            return Bytes.wrap(Base64.getDecoder().decode(text));
+        } catch (IllegalArgumentException e) {
+            throw new MalformedRow(number, "text that is not base64");
+        }
     }
 }

@@ -8,7 +8,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /// How exported rows are written.
-public final class OutputOptions {
+final class OutputOptions {
     @Spec(Spec.Target.MIXEE)
     private CommandSpec mixee = CommandSpec.create();
 
@@ -16,7 +16,7 @@ public final class OutputOptions {
             names = "--format",
             paramLabel = "FORMAT",
             description = "tab, csv or json (default: what the file's name says, else tab).")
-    private RowReader.@Nullable Format format;
+    private @Nullable RowFormat format;
 
     @Option(
             names = "--key",
@@ -51,39 +51,30 @@ public final class OutputOptions {
     private boolean mark;
 
     /// Refuses options that do not go together. `file`: its name may tell the form.
-    public void check(String file, boolean json) {
+    void check(String file, boolean json) {
         if (value != null && key == null) throw usage("--value goes with --key");
         if (key != null && key.equals(value)) throw usage("--key and --value name the same column");
-        boolean csv = form(file, json) == RowReader.Format.CSV;
+        boolean csv = form(file, json) == RowFormat.CSV;
         if (!csv && (mark || key != null || separator != ','))
             throw usage("--key, --separator and --byte-order-mark are for CSV; add --format csv");
     }
 
     /// `json`: whether all output is to be JSON.
-    public RowReader.Format form(String file, boolean json) {
-        if (json) return RowReader.Format.JSON;
-        return Optional.ofNullable(format)
-                .or(() -> RowReader.Format.ofName(file))
-                .orElse(RowReader.Format.TAB);
+    WriteSettings settings(String file, boolean json) {
+        return new WriteSettings(
+                form(file, json),
+                Optional.ofNullable(key),
+                Optional.ofNullable(value),
+                separator,
+                mark);
+    }
+
+    private RowFormat form(String file, boolean json) {
+        if (json) return RowFormat.JSON;
+        return Optional.ofNullable(format).or(() -> RowFormat.ofName(file)).orElse(RowFormat.TAB);
     }
 
     private ParameterException usage(String problem) {
         return new ParameterException(mixee.commandLine(), problem);
-    }
-
-    Optional<String> key() {
-        return Optional.ofNullable(key);
-    }
-
-    Optional<String> value() {
-        return Optional.ofNullable(value);
-    }
-
-    char separator() {
-        return separator;
-    }
-
-    boolean mark() {
-        return mark;
     }
 }

@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
 /// Rows of a key and a value. After a tab-separated key everything is the value, further tabs too.
 final class PairRows implements RowReader.Rows {
     private final FieldRows rows;
-    private final RowReader.Format form;
+    private final RowFormat form;
     private final TextEncoding encoding;
-    private final Optional<InputOptions.NullRule> nulls;
+    private final Optional<ReadSettings.NullRule> nulls;
     private final boolean linesGiven;
     private boolean headerAhead;
 
@@ -20,13 +20,13 @@ final class PairRows implements RowReader.Rows {
 
     private boolean begun;
 
-    PairRows(FieldRows rows, RowReader.Format form, TextEncoding encoding, InputOptions options) {
+    PairRows(FieldRows rows, RowFormat form, TextEncoding encoding, ReadSettings settings) {
         this.rows = rows;
         this.form = form;
         this.encoding = encoding;
-        this.nulls = options.nulls();
-        this.linesGiven = options.lines().isPresent();
-        this.headerAhead = options.header();
+        this.nulls = settings.nulls();
+        this.linesGiven = settings.lines().isPresent();
+        this.headerAhead = settings.header();
     }
 
     @Override
@@ -67,7 +67,7 @@ final class PairRows implements RowReader.Rows {
     }
 
     private @Nullable String value(List<@Nullable String> row) {
-        if (row.size() == 2 || form == RowReader.Format.CSV) return row.get(1);
+        if (row.size() == 2 || form == RowFormat.CSV) return row.get(1);
         return String.join("\t", row.subList(1, row.size()));
     }
 
@@ -77,12 +77,12 @@ final class PairRows implements RowReader.Rows {
     }
 
     private void check(List<@Nullable String> row) {
-        if (form == RowReader.Format.TAB && row.size() < 2)
+        if (form == RowFormat.TAB && row.size() < 2)
             throw new MalformedRow(
                     line(),
                     "no tab; a line is KEY<TAB>VALUE. For fields in quotes that hold line ends say"
                             + " --quotes on, for text above or below the table --lines FROM-TO");
-        if (form == RowReader.Format.TAB || isPair(row)) return;
+        if (form == RowFormat.TAB || isPair(row)) return;
         String found =
                 row.size() == 1
                         ? "no " + FieldSyntax.name(rows.separator()) + " in the row"

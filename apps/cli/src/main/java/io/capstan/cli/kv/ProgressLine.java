@@ -3,6 +3,7 @@ package io.capstan.cli.kv;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.Locale;
+import java.util.OptionalDouble;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -37,7 +38,7 @@ public final class ProgressLine implements AutoCloseable {
     }
 
     /// Whether standard error is a terminal; the launcher knows.
-    static boolean isTerminal() {
+    private static boolean isTerminal() {
         return Boolean.getBoolean("capstan.terminal.err");
     }
 
@@ -51,6 +52,15 @@ public final class ProgressLine implements AutoCloseable {
         } else {
             out.println(now);
         }
+    }
+
+    /// How a line begins: with a bar for a terminal, else with a percentage. `part` from 0 to 1;
+    /// empty if the end is not known.
+    public static String prefix(OptionalDouble part) {
+        if (part.isEmpty()) return "";
+        return isTerminal()
+                ? bar(part.getAsDouble()) + " "
+                : String.format(Locale.ROOT, "%d %%: ", (int) (part.getAsDouble() * 100));
     }
 
     /// `[##########..........] 50 %`; `part` from 0 to 1.

@@ -1,6 +1,5 @@
 package io.capstan.cli.kv;
 
-import io.capstan.cli.common.LatencyHistogram;
 import io.capstan.client.RequestResult;
 import io.capstan.client.Requests;
 import io.capstan.client.net.CapstanClient;
@@ -13,6 +12,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongConsumer;
 
 /// Stores many rows, a bounded number at once, and counts what became of each.
 ///
@@ -33,34 +33,32 @@ public final class RowImporter {
     private final Semaphore room;
     private final AtomicReference<ImportCounts> counts =
             new AtomicReference<>(ImportCounts.NOTHING);
-    private final LatencyHistogram latencies = new LatencyHistogram();
+    private final LongConsumer latencies;
     private final Optional<OpenLoopSchedule> pace;
     private volatile long lastAckNanos = System.nanoTime();
 
     /// `inFlight`: the most rows that are sent and not settled, at least 1. `pace`: when each row
     /// is due; its latency counts from then, even if it had to wait for others. Empty: each row is
-    /// sent as soon as fewer than `inFlight` are on their way.
+    /// sent as soon as fewer than `inFlight` are on their way. `latencies` gets that of each
+    /// acknowledged row, in nanoseconds, on the client's thread.
     public RowImporter(
             CapstanClient client,
             Table table,
             AckedKeys acked,
             int inFlight,
-            Optional<OpenLoopSchedule> pace) {
+            Optional<OpenLoopSchedule> pace,
+            LongConsumer latencies) {
         this.client = client;
         this.table = table;
         this.acked = acked;
         this.inFlight = inFlight;
         this.room = new Semaphore(inFlight);
         this.pace = pace;
+        this.latencies = latencies;
     }
 
     public ImportCounts tally() {
         return counts.get();
-    }
-
-    /// How long acknowledged rows took, from when they were due. Read it after [#run].
-    public LatencyHistogram latencies() {
-        return latencies;
     }
 
     /// Reads all rows and stores them. It returns, or throws a [MalformedRow], once every row that
@@ -96,7 +94,7 @@ public final class RowImporter {
         counts.set(counts.get().with(finished));
         if (finished.outcome() instanceof Outcome.Done) {
             lastAckNanos = System.nanoTime();
-            latencies.add(lastAckNanos - dueNanos);
+            latencies.accept(lastAckNanos - dueNanos);
             acked.add(key);
         }
         room.release();

@@ -11,7 +11,9 @@ import java.util.stream.Collectors;
 /// Writes a row as one object on one line: `{"key":"k","value":"v"}`. If the key or the value is
 /// not UTF-8, both are base64, and `"encoding":"base64"` says so.
 public final class RowJson {
-    private static final String BASE64 = "base64";
+    /// The one value of the field `encoding`.
+    public static final String BASE64 = "base64";
+
     private static final char FIRST_PRINTABLE = 0x20;
 
     private RowJson() {}
@@ -48,20 +50,6 @@ public final class RowJson {
         return isText(key)
                 ? "{\"key\":" + quoted(key.utf8()) + "}"
                 : "{\"key\":\"" + base64(key) + "\",\"encoding\":\"base64\"}";
-    }
-
-    /// The bytes of a key or value in the encoding that its row names.
-    static Bytes decoded(String text, String encoding, long number) {
-        if (encoding.isEmpty()) return Bytes.utf8(text);
-        if (!encoding.equals(BASE64))
-            throw new MalformedRow(
-                    number,
-                    String.format(Locale.ROOT, "encoding '%s'; only base64 is known", encoding));
-        try {
-            return Bytes.wrap(Base64.getDecoder().decode(text));
-        } catch (IllegalArgumentException e) {
-            throw new MalformedRow(number, "text that is not base64");
-        }
     }
 
     public static boolean isText(Bytes bytes) {

@@ -3,7 +3,6 @@ package io.capstan.cli.kv;
 import io.capstan.core.request.RequestLimits;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.Locale;
 import java.util.Optional;
 
 /// Rows from an input, one after another, in one of three forms.
@@ -11,26 +10,6 @@ import java.util.Optional;
 /// Where the input can be meant in two ways it is refused with a [MalformedRow], which names the
 /// line and the option that settles it. Nothing is guessed and nothing is replaced.
 public final class RowReader {
-    /// How rows are written.
-    public enum Format {
-        /// `key<TAB>value`; all further tabs belong to the value.
-        TAB,
-        /// `key,value`, in quotes as RFC 4180 has them.
-        CSV,
-        /// `{"key":…,"value":…}`.
-        JSON;
-
-        /// The form that a file's name tells; empty if it tells none.
-        public static Optional<Format> ofName(String name) {
-            String lower = name.toLowerCase(Locale.ROOT);
-            if (lower.endsWith(".csv")) return Optional.of(CSV);
-            if (lower.endsWith(".json") || lower.endsWith(".jsonl") || lower.endsWith(".ndjson"))
-                return Optional.of(JSON);
-            if (lower.endsWith(".tsv") || lower.endsWith(".tab")) return Optional.of(TAB);
-            return Optional.empty();
-        }
-    }
-
     /// The rows of one form.
     interface Rows {
         /// The next row; empty at the end.
@@ -44,24 +23,24 @@ public final class RowReader {
 
     /// `name`: the file's, which may tell the form. `whole`: the input is a file and not a pipe, so
     /// that many of its rows can be looked at before the first is read.
-    public RowReader(InputStream in, String name, InputOptions options, boolean whole)
+    public RowReader(InputStream in, String name, ReadSettings settings, boolean whole)
             throws IOException {
-        DecodedInput text = new DecodedInput(in, options.encoding(), options.returnEndsLines());
-        Format form = options.form(name).orElse(null);
-        if (form == null) form = FormatChoice.of(text.beginning(), options);
-        if (form == Format.JSON) {
-            if (options.saysHowFieldsAreWritten())
+        DecodedInput text = new DecodedInput(in, settings.encoding(), settings.returnEndsLines());
+        RowFormat form = settings.form(name).orElse(null);
+        if (form == null) form = FormatChoice.of(text.beginning(), settings);
+        if (form == RowFormat.JSON) {
+            if (settings.saysHowFieldsAreWritten())
                 throw new MalformedRow(
-                        1, "the input is JSON, which goes without " + InputOptions.FIELD_OPTIONS);
+                        1, "the input is JSON, which goes without " + ReadSettings.FIELD_OPTIONS);
             if (text.encoding().binary())
                 throw new MalformedRow(1, "the input is JSON, which is text; name its encoding");
-            rows = new JsonRows(text, options);
+            rows = new JsonRows(text, settings);
         } else {
-            FieldRows fields = new FieldRows(text, form, options, whole);
+            FieldRows fields = new FieldRows(text, form, settings, whole);
             rows =
-                    options.key().isPresent()
-                            ? new ColumnRows(fields, options)
-                            : new PairRows(fields, form, text.encoding(), options);
+                    settings.key().isPresent()
+                            ? new ColumnRows(fields, settings)
+                            : new PairRows(fields, form, text.encoding(), settings);
         }
     }
 
@@ -92,12 +71,12 @@ public final class RowReader {
     }
 
     /// Whether a row whose value is null is left out; false: its value is empty.
-    static boolean skipsNull(Optional<InputOptions.NullRule> rule, long line) {
+    static boolean skipsNull(Optional<ReadSettings.NullRule> rule, long line) {
         if (rule.isEmpty())
             throw new MalformedRow(
                     line,
                     "the value is null; say --null empty to store an empty value, or --null skip to"
                             + " leave such rows out");
-        return rule.get() == InputOptions.NullRule.SKIP;
+        return rule.get() == ReadSettings.NullRule.SKIP;
     }
 }

@@ -7,8 +7,8 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.Locale;
 import java.util.Optional;
+import java.util.OptionalDouble;
 
 /// Where rows are read from: a file, which can be read twice and tells how far the reading is, or a
 /// pipe.
@@ -47,19 +47,15 @@ public final class RowSource implements AutoCloseable {
         file.orElseThrow().position(0);
     }
 
-    /// How much of it has been read, and a blank: as a bar for a terminal, else as a percentage.
-    /// Empty if the end is not known.
-    public String progress() {
-        if (file.isEmpty()) return "";
-        double part;
+    /// How much of it has been read, from 0 to 1. Empty if the end is not known.
+    public OptionalDouble partRead() {
+        if (file.isEmpty()) return OptionalDouble.empty();
         try {
-            part = (double) file.get().position() / Math.max(1, file.get().size());
+            return OptionalDouble.of(
+                    (double) file.get().position() / Math.max(1, file.get().size()));
         } catch (IOException e) {
-            part = 1; // closed at the end
+            return OptionalDouble.of(1); // closed at the end
         }
-        return ProgressLine.isTerminal()
-                ? ProgressLine.bar(part) + " "
-                : String.format(Locale.ROOT, "%d %%: ", (int) (part * 100));
     }
 
     @Override

@@ -18,20 +18,20 @@ public final class RowWriter {
     private static final byte[] BYTE_ORDER_MARK = {(byte) 0xef, (byte) 0xbb, (byte) 0xbf};
 
     private final OutputStream out;
-    private final RowReader.Format form;
+    private final RowFormat form;
     private final char separator;
     private final QuoteCheck quoteCheck = new QuoteCheck();
     private final Optional<ColumnWriter> columns;
     private boolean binary;
     private boolean quotes;
 
-    public RowWriter(OutputStream out, RowReader.Format form) {
+    public RowWriter(OutputStream out, RowFormat form) {
         this(out, form, ',', Optional.empty());
     }
 
     /// `keyColumn`: values are written as the columns beside it; empty: as they are.
     private RowWriter(
-            OutputStream out, RowReader.Format form, char separator, Optional<String> keyColumn) {
+            OutputStream out, RowFormat form, char separator, Optional<String> keyColumn) {
         this.out = out;
         this.form = form;
         this.separator = separator;
@@ -39,13 +39,13 @@ public final class RowWriter {
     }
 
     /// Writes what comes before the first row.
-    public static RowWriter begin(OutputStream out, RowReader.Format form, OutputOptions options)
-            throws IOException {
-        if (options.mark()) out.write(BYTE_ORDER_MARK);
-        if (options.value().isEmpty())
-            return new RowWriter(out, form, options.separator(), options.key());
-        RowWriter rows = new RowWriter(out, form, options.separator(), Optional.empty());
-        rows.write(Bytes.utf8(options.key().orElseThrow()), Bytes.utf8(options.value().get()));
+    public static RowWriter begin(OutputStream out, WriteSettings settings) throws IOException {
+        if (settings.byteOrderMark()) out.write(BYTE_ORDER_MARK);
+        if (settings.value().isEmpty())
+            return new RowWriter(out, settings.format(), settings.separator(), settings.key());
+        RowWriter rows =
+                new RowWriter(out, settings.format(), settings.separator(), Optional.empty());
+        rows.write(Bytes.utf8(settings.key().orElseThrow()), Bytes.utf8(settings.value().get()));
         return rows;
     }
 
@@ -61,7 +61,7 @@ public final class RowWriter {
                 out.write('\n');
             }
         }
-        if (form != RowReader.Format.JSON) binary |= !RowJson.isText(key) || !RowJson.isText(value);
+        if (form != RowFormat.JSON) binary |= !RowJson.isText(key) || !RowJson.isText(value);
     }
 
     /// The options that `import` needs to read the rows written so far to the same bytes; empty if

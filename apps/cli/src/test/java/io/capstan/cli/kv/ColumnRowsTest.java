@@ -12,8 +12,6 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import picocli.CommandLine;
-import picocli.CommandLine.Model.CommandSpec;
 
 /// Tables with named columns, into values and back.
 class ColumnRowsTest {
@@ -29,7 +27,7 @@ class ColumnRowsTest {
                 new RowReader(
                         new ByteArrayInputStream(text.getBytes(UTF_8)),
                         "x.csv",
-                        RowReaderTest.parsed(options),
+                        TestOptions.reading(options),
                         true);
         Map<String, String> rows = new LinkedHashMap<>();
         for (Optional<KeyValue> row = reader.next(); row.isPresent(); row = reader.next())
@@ -42,13 +40,8 @@ class ColumnRowsTest {
     }
 
     private static String written(Map<String, String> rows, String... options) throws IOException {
-        OutputOptions output = new OutputOptions();
-        new CommandLine(
-                        CommandSpec.create()
-                                .addMixin("output", CommandSpec.forAnnotatedObject(output)))
-                .parseArgs(options);
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        RowWriter writer = RowWriter.begin(out, RowReader.Format.CSV, output);
+        RowWriter writer = RowWriter.begin(out, TestOptions.writingCsv(options));
         for (Map.Entry<String, String> row : rows.entrySet())
             writer.write(Bytes.utf8(row.getKey()), Bytes.utf8(row.getValue()));
         return out.toString(UTF_8);
@@ -117,7 +110,7 @@ class ColumnRowsTest {
                                 "{\"sku\":\"a1\",\"price\":3.50,\"tags\":[\"x\",null]}"
                                         .getBytes(UTF_8)),
                         "x.jsonl",
-                        RowReaderTest.parsed("--key", "sku"),
+                        TestOptions.reading("--key", "sku"),
                         true);
         assertThat(reader.next().orElseThrow().value().utf8())
                 .isEqualTo("{\"price\":3.50,\"tags\":[\"x\",null]}");

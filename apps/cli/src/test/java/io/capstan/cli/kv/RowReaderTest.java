@@ -18,7 +18,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import picocli.CommandLine;
 
 class RowReaderTest {
     private static KeyValue row(String key, String value) {
@@ -36,23 +35,12 @@ class RowReaderTest {
     private static List<KeyValue> read(String name, byte[] text, String... options)
             throws IOException {
         RowReader reader =
-                new RowReader(new ByteArrayInputStream(text), name, parsed(options), true);
+                new RowReader(
+                        new ByteArrayInputStream(text), name, TestOptions.reading(options), true);
         List<KeyValue> rows = new ArrayList<>();
         for (Optional<KeyValue> row = reader.next(); row.isPresent(); row = reader.next())
             rows.add(row.get());
         return rows;
-    }
-
-    static InputOptions parsed(String... options) {
-        InputOptions input = new InputOptions();
-        new CommandLine(
-                        CommandLine.Model.CommandSpec.create()
-                                .addMixin(
-                                        "input",
-                                        CommandLine.Model.CommandSpec.forAnnotatedObject(input)))
-                .parseArgs(options);
-        input.check();
-        return input;
     }
 
     private static void refused(String text, String... words) {

@@ -17,23 +17,23 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class RowWriterTest {
-    private static byte[] written(RowReader.Format form, List<KeyValue> rows) throws IOException {
+    private static byte[] written(RowFormat form, List<KeyValue> rows) throws IOException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         RowWriter writer = new RowWriter(out, form);
         for (KeyValue row : rows) writer.write(row.key(), row.value());
         return out.toByteArray();
     }
 
-    private static List<KeyValue> read(RowReader.Format form, byte[] text) throws IOException {
+    private static List<KeyValue> read(RowFormat form, byte[] text) throws IOException {
         RowReader reader =
                 new RowReader(
                         new ByteArrayInputStream(text),
                         "-",
-                        RowReaderTest.parsed(
+                        TestOptions.reading(
                                 "--format",
                                 form.name(),
                                 "--encoding",
-                                form == RowReader.Format.JSON ? "UTF-8" : "binary"),
+                                form == RowFormat.JSON ? "UTF-8" : "binary"),
                         true);
         List<KeyValue> rows = new ArrayList<>();
         for (Optional<KeyValue> row = reader.next(); row.isPresent(); row = reader.next())
@@ -53,7 +53,7 @@ class RowWriterTest {
         return rows;
     }
 
-    private static boolean holds(RowReader.Format form, KeyValue row) {
+    private static boolean holds(RowFormat form, KeyValue row) {
         try {
             return written(form, List.of(row)).length > 0;
         } catch (UnrepresentableRow unfit) {
@@ -65,7 +65,7 @@ class RowWriterTest {
 
     @ParameterizedTest
     @EnumSource
-    void everyFormatReadsBackTheSameBytes(RowReader.Format form) throws IOException {
+    void everyFormatReadsBackTheSameBytes(RowFormat form) throws IOException {
         List<KeyValue> held = everyByte().stream().filter(row -> holds(form, row)).toList();
         assertThat(held).hasSizeGreaterThan(750);
         assertThat(read(form, written(form, held))).isEqualTo(held);
@@ -73,9 +73,9 @@ class RowWriterTest {
 
     @Test
     void onlyTheTabFormatHasUnrepresentableRows() {
-        assertThat(everyByte()).allMatch(row -> holds(RowReader.Format.CSV, row));
-        assertThat(everyByte()).allMatch(row -> holds(RowReader.Format.JSON, row));
-        assertThat(everyByte().stream().filter(row -> !holds(RowReader.Format.TAB, row)))
+        assertThat(everyByte()).allMatch(row -> holds(RowFormat.CSV, row));
+        assertThat(everyByte()).allMatch(row -> holds(RowFormat.JSON, row));
+        assertThat(everyByte().stream().filter(row -> !holds(RowFormat.TAB, row)))
                 .allMatch(row -> row.key().concat(row.value()).utf8().matches("(?s).*[\t\n\r].*"))
                 .hasSize(8);
     }
@@ -83,7 +83,7 @@ class RowWriterTest {
     @Test
     void anUnrepresentableRowIsNamedWithAnAlternative() {
         KeyValue row = new KeyValue(Bytes.utf8("k"), Bytes.utf8("a\nb"));
-        assertThatThrownBy(() -> written(RowReader.Format.TAB, List.of(row)))
+        assertThatThrownBy(() -> written(RowFormat.TAB, List.of(row)))
                 .isInstanceOf(UnrepresentableRow.class)
                 .hasMessageContainingAll("{\"key\":\"k\"}", "--format csv");
     }
@@ -92,21 +92,20 @@ class RowWriterTest {
     void longCsvRecordsAreReadInLinearTime() throws IOException {
         byte[] lines = "\n".repeat(1 << 20).getBytes(StandardCharsets.UTF_8);
         KeyValue row = new KeyValue(Bytes.utf8("k"), Bytes.wrap(lines));
-        assertThat(read(RowReader.Format.CSV, written(RowReader.Format.CSV, List.of(row))))
-                .containsExactly(row);
+        assertThat(read(RowFormat.CSV, written(RowFormat.CSV, List.of(row)))).containsExactly(row);
     }
 
     @Test
     void theOptionsThatAnImportNeedsAreNamed() throws IOException {
-        assertThat(importOptions(RowReader.Format.TAB, "k", "v\"")).isEmpty();
-        assertThat(importOptions(RowReader.Format.TAB, "k", "\"v\"")).isEqualTo("--quotes off");
-        assertThat(importOptions(RowReader.Format.CSV, "k", "\"v\"")).isEmpty();
-        RowWriter writer = new RowWriter(new ByteArrayOutputStream(), RowReader.Format.CSV);
+        assertThat(importOptions(RowFormat.TAB, "k", "v\"")).isEmpty();
+        assertThat(importOptions(RowFormat.TAB, "k", "\"v\"")).isEqualTo("--quotes off");
+        assertThat(importOptions(RowFormat.CSV, "k", "\"v\"")).isEmpty();
+        RowWriter writer = new RowWriter(new ByteArrayOutputStream(), RowFormat.CSV);
         writer.write(Bytes.utf8("k"), Bytes.wrap(new byte[] {(byte) 0xff}));
         assertThat(writer.importOptions()).isEqualTo("--encoding binary");
     }
 
-    private static String importOptions(RowReader.Format form, String key, String value)
+    private static String importOptions(RowFormat form, String key, String value)
             throws IOException {
         RowWriter writer = new RowWriter(new ByteArrayOutputStream(), form);
         writer.write(Bytes.utf8(key), Bytes.utf8(value));
@@ -117,10 +116,10 @@ class RowWriterTest {
     void csvThatLooksLikeSomethingElseIsReadBackToTheSame() throws IOException {
         for (String key : List.of("\ufeffid", "a;b", "sep=", "x|y", "{\"a\"", " \"b\"", "a\tb")) {
             KeyValue row = new KeyValue(Bytes.utf8(key), Bytes.utf8("1,5"));
-            byte[] text = written(RowReader.Format.CSV, List.of(row, row));
+            byte[] text = written(RowFormat.CSV, List.of(row, row));
             RowReader reader =
                     new RowReader(
-                            new ByteArrayInputStream(text), "x.csv", RowReaderTest.parsed(), true);
+                            new ByteArrayInputStream(text), "x.csv", TestOptions.reading(), true);
             assertThat(reader.next()).as(key).contains(row);
         }
     }
@@ -133,7 +132,7 @@ class RowWriterTest {
                         new KeyValue(Bytes.utf8("a/\"\\"), Bytes.utf8("\n\t\r\b\f\u001f\u007f")),
                         new KeyValue(Bytes.utf8("wide"), Bytes.utf8(wide)),
                         new KeyValue(Bytes.utf8("k"), Bytes.wrap(new byte[] {(byte) 0xff})));
-        assertThat(new String(written(RowReader.Format.JSON, rows), StandardCharsets.UTF_8))
+        assertThat(new String(written(RowFormat.JSON, rows), StandardCharsets.UTF_8))
                 .isEqualTo(
                         "{\"key\":\"a/\\\"\\\\\",\"value\":\"\\n\\t\\u000d\\u0008\\u000c\\u001f\u007f\"}\n"
                                 + ("{\"key\":\"wide\",\"value\":\"" + wide + "\"}\n")
@@ -142,7 +141,7 @@ class RowWriterTest {
 
     @ParameterizedTest
     @EnumSource
-    void aFullDiskIsAnIoException(RowReader.Format form) {
+    void aFullDiskIsAnIoException(RowFormat form) {
         IOException full = new IOException("No space left on device");
         OutputStream disk =
                 new OutputStream() {

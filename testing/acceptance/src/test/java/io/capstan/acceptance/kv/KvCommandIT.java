@@ -7,7 +7,7 @@ import io.capstan.cli.Capstan;
 import io.capstan.cli.common.ExitCode;
 import io.capstan.cli.common.Terminal;
 import io.capstan.cli.kv.KeyValue;
-import io.capstan.cli.kv.RowReader;
+import io.capstan.cli.kv.RowFormat;
 import io.capstan.cli.kv.RowWriter;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.NodeEntry;
@@ -278,7 +278,7 @@ class KvCommandIT {
                         new KeyValue(Bytes.utf8("long"), bytes(new int[100_000])));
         Path rows = folder.resolve("nasty-" + form + ".jsonl");
         try (OutputStream file = Files.newOutputStream(rows)) {
-            RowWriter writer = new RowWriter(file, RowReader.Format.JSON);
+            RowWriter writer = new RowWriter(file, RowFormat.JSON);
             for (KeyValue row : nasty) writer.write(row.key(), row.value());
         }
         Path first = folder.resolve("first." + form);
