@@ -1,8 +1,8 @@
 package io.capstan.cli.backup;
 
 import io.capstan.backup.job.Progress;
+import io.capstan.cli.common.ProgressLine;
 import io.capstan.cli.common.Terminal;
-import io.capstan.cli.kv.ProgressLine;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import picocli.CommandLine.Model.CommandSpec;

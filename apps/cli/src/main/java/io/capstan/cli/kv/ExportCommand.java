@@ -2,12 +2,17 @@ package io.capstan.cli.kv;
 
 import io.capstan.cli.common.ConsistencyOptions;
 import io.capstan.cli.common.ExitCode;
+import io.capstan.cli.common.ProgressLine;
 import io.capstan.cli.common.ServerOptions;
 import io.capstan.cli.common.TableOptions;
 import io.capstan.cli.common.Terminal;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.Table;
 import io.capstan.server.port.IoErrorText;
+import io.capstan.transfer.write.RowExporter;
+import io.capstan.transfer.write.RowSink;
+import io.capstan.transfer.write.RowWriter;
+import io.capstan.transfer.write.UnrepresentableRow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

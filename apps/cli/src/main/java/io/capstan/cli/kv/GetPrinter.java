@@ -8,6 +8,7 @@ import io.capstan.client.net.Response;
 import io.capstan.client.net.Siblings;
 import io.capstan.core.Bytes;
 import io.capstan.core.request.Row;
+import io.capstan.transfer.row.RowJson;
 import java.util.List;
 
 /// Prints the result of `kv get`: values on standard output, one per line, and everything else on

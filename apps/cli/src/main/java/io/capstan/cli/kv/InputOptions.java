@@ -1,5 +1,9 @@
 package io.capstan.cli.kv;
 
+import io.capstan.transfer.read.FileLineRange;
+import io.capstan.transfer.read.ReadSettings;
+import io.capstan.transfer.read.TextEncoding;
+import io.capstan.transfer.row.RowFormat;
 import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

@@ -1,5 +1,7 @@
 package io.capstan.cli.kv;
 
+import io.capstan.transfer.row.RowFormat;
+import io.capstan.transfer.write.WriteSettings;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;

@@ -2,6 +2,7 @@ package io.capstan.cli.kv;
 
 import io.capstan.client.net.Receipt;
 import io.capstan.core.time.HybridTime;
+import io.capstan.transfer.row.RowJson;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;

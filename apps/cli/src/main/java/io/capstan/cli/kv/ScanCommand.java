@@ -12,6 +12,7 @@ import io.capstan.client.net.Table;
 import io.capstan.core.Bytes;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Row;
+import io.capstan.transfer.row.RowJson;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;

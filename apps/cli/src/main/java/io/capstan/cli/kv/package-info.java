@@ -1,4 +1,4 @@
-/// Rows as people write and read them (tab-separated lines, CSV, JSON), and the import of many.
+/// `capstan kv`: reads and writes rows. The logic of import and export is in `io.capstan.transfer`.
 @NullMarked
 package io.capstan.cli.kv;
 

@@ -1,8 +1,8 @@
 package io.capstan.cli.sql;
 
 import io.capstan.cli.common.ExitCode;
+import io.capstan.cli.common.ProgressLine;
 import io.capstan.cli.common.Terminal;
-import io.capstan.cli.kv.ProgressLine;
 import java.io.PrintWriter;
 import java.sql.SQLException;
 import java.sql.SQLWarning;

@@ -1,8 +1,8 @@
 package io.capstan.cli.txn;
 
-import io.capstan.cli.kv.RowJson;
-import io.capstan.cli.kv.TextLines;
 import io.capstan.core.Bytes;
+import io.capstan.transfer.read.TextLines;
+import io.capstan.transfer.row.RowJson;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -1,12 +1,12 @@
 package io.capstan.cli.txn;
 
-import io.capstan.cli.kv.TextLines;
 import io.capstan.core.Bytes;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.RequestLimits;
 import io.capstan.core.transaction.LockMode;
 import io.capstan.core.transaction.WaitPolicy;
+import io.capstan.transfer.read.TextLines;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;

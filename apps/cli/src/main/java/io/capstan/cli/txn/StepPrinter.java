@@ -1,9 +1,9 @@
 package io.capstan.cli.txn;
 
 import io.capstan.cli.common.JsonText;
-import io.capstan.cli.kv.RowJson;
 import io.capstan.core.Bytes;
 import io.capstan.core.transaction.TransactionId;
+import io.capstan.transfer.row.RowJson;
 import java.util.function.Consumer;
 
 /// Formats the results of steps, one line each, as text or as JSON.

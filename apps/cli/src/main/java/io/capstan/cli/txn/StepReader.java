@@ -1,10 +1,10 @@
 package io.capstan.cli.txn;
 
-import io.capstan.cli.kv.TextLines;
 import io.capstan.core.Bytes;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.RequestLimits;
 import io.capstan.core.transaction.TransactionLimits;
+import io.capstan.transfer.read.TextLines;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;

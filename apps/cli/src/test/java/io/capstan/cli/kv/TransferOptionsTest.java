@@ -2,6 +2,8 @@ package io.capstan.cli.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.capstan.transfer.row.RowFormat;
+import io.capstan.transfer.write.WriteSettings;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

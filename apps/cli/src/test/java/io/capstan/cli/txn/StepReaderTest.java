@@ -3,8 +3,8 @@ package io.capstan.cli.txn;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.capstan.cli.kv.MalformedRow;
 import io.capstan.core.Bytes;
+import io.capstan.transfer.read.MalformedRow;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.Charset;

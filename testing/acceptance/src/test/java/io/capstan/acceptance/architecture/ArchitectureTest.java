@@ -68,7 +68,8 @@ class ArchitectureTest {
         ALLOWED_IMPORTS.put("transfer", withTransitiveImports("client"));
         ALLOWED_IMPORTS.put("sqlsim", withTransitiveImports("sim", "sqlstore", "backup"));
         ALLOWED_IMPORTS.put("mutation", withTransitiveImports("sqlsim"));
-        ALLOWED_IMPORTS.put("cli", withTransitiveImports("console", "verify", "bench", "transfer", "mutation"));
+        ALLOWED_IMPORTS.put(
+                "cli", withTransitiveImports("console", "verify", "bench", "transfer", "mutation"));
     }
 
     /// Code that the simulator runs, or that must behave the same there as in production.
