@@ -2,158 +2,136 @@ package io.capstan.server.admin;
 
 import io.capstan.core.actor.ActorStatus;
 import io.capstan.node.host.NodeStatus;
+import java.io.StringWriter;
 import java.util.List;
 import java.util.Locale;
-import java.util.function.Function;
-import java.util.stream.Collectors;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.SerializableString;
+import tools.jackson.core.io.CharacterEscapes;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.json.JsonWriteFeature;
 
 /// A node's status as one line of JSON.
 final class StatusJson {
-    private static final char FIRST_PRINTABLE = 0x20;
+    private static final JsonFactory FACTORY =
+            JsonFactory.builder()
+                    .characterEscapes(new NumericEscapes())
+                    .disable(JsonWriteFeature.WRITE_HEX_UPPER_CASE)
+                    .build();
 
-    private StatusJson() {}
+    private final JsonGenerator out;
+
+    private StatusJson(JsonGenerator out) {
+        this.out = out;
+    }
 
     static String of(NodeStatus status) {
-        return "{"
-                + text("id", status.id().toString())
-                + ","
-                + text("name", status.name())
-                + ","
-                + text("cluster", status.cluster().toString())
-                + ","
-                + number("incarnation", status.incarnation())
-                + ","
-                + number("catalog_version", status.catalogVersion())
-                + ","
-                + number("cluster_version", status.version().active())
-                + ","
-                + number("wanted_version", status.version().wanted())
-                + ","
-                + number("oldest_version", status.version().program().oldest())
-                + ","
-                + number("newest_version", status.version().program().newest())
-                + ","
-                + text("stopped", status.stopped())
-                + ","
-                + text("disk", status.disk().name().toLowerCase(Locale.ROOT))
-                + ","
-                + list("replicas", status.replicas(), StatusJson::replica)
-                + ","
-                + list("lost", status.lost(), StatusJson::lost)
-                + ","
-                + list("peers", status.peers(), StatusJson::peer)
-                + "}";
-    }
-
-    private static String replica(NodeStatus.ReplicaStatus replica) {
-        ActorStatus status = replica.status();
-        return "{"
-                + number("shard", replica.address().shard().value())
-                + ","
-                + number("table", replica.descriptor().table().value())
-                + ","
-                + number("replica", replica.address().replica().value())
-                + ","
-                + number("epoch", replica.descriptor().epoch())
-                + ","
-                + number("voters", replica.descriptor().configuration().voters().size())
-                + ","
-                + quoted("leaderless")
-                + ":"
-                + replica.isLeaderless()
-                + ","
-                + text("role", status.label())
-                + ","
-                + number("term", status.term())
-                + ","
-                + number("commit", status.commit())
-                + ","
-                + number("applied", status.applied())
-                + ","
-                + number("last", status.last())
-                + ","
-                + text("leader", status.leader().toString())
-                + ","
-                + text("detail", status.detail())
-                + ","
-                + text("failure", replica.failure())
-                + ","
-                + list("progress", status.peers(), StatusJson::progress)
-                + "}";
-    }
-
-    private static String progress(ActorStatus.PeerProgress peer) {
-        return "{"
-                + text("node", peer.node().toString())
-                + ","
-                + number("match", peer.match())
-                + "}";
-    }
-
-    private static String lost(NodeStatus.LostReplica lost) {
-        return "{" + number("shard", lost.shard().value()) + "," + text("why", lost.why()) + "}";
-    }
-
-    private static String peer(NodeStatus.PeerStatus peer) {
-        return "{"
-                + text("id", peer.id().toString())
-                + ","
-                + text("name", peer.name())
-                + ","
-                + text("address", peer.address())
-                + ","
-                + text("admin", peer.admin())
-                + ","
-                + text("liveness", peer.liveness().name().toLowerCase(Locale.ROOT))
-                + ","
-                + text("refused", peer.refusedFrames())
-                + peer.suspicion().map(StatusJson::suspicion).orElse("")
-                + "}";
-    }
-
-    private static String suspicion(NodeStatus.Suspicion suspicion) {
-        return ","
-                + number("for_ms", suspicion.forMillis())
-                + ","
-                + text("why", suspicion.why())
-                + ","
-                + quoted("phi")
-                + ":"
-                + String.format(Locale.ROOT, "%.1f", suspicion.phi())
-                + ","
-                + quoted("accusers")
-                + ":"
-                + suspicion.accusers().stream()
-                        .map(StatusJson::quoted)
-                        .collect(Collectors.joining(",", "[", "]"));
-    }
-
-    private static <T> String list(String name, List<T> items, Function<T, String> form) {
-        return quoted(name)
-                + ":"
-                + items.stream().map(form).collect(Collectors.joining(",", "[", "]"));
-    }
-
-    private static String text(String name, String value) {
-        return quoted(name) + ":" + quoted(value);
-    }
-
-    private static String number(String name, long value) {
-        return quoted(name) + ":" + value;
-    }
-
-    private static String quoted(String text) {
-        StringBuilder out = new StringBuilder("\"");
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            if (c == '"' || c == '\\') out.append('\\').append(c);
-            else if (c < FIRST_PRINTABLE) out.append("\\u00").append(hex(c));
-            else out.append(c);
+        StringWriter text = new StringWriter();
+        try (JsonGenerator out = FACTORY.createGenerator(ObjectWriteContext.empty(), text)) {
+            out.writeStartObject();
+            new StatusJson(out).node(status);
+            out.writeEndObject();
         }
-        return out.append('"').toString();
+        return text.toString();
     }
 
-    private static String hex(char c) {
-        return Integer.toHexString(0x100 | c).substring(1);
+    private void node(NodeStatus status) {
+        out.writeStringProperty("id", status.id().toString());
+        out.writeStringProperty("name", status.name());
+        out.writeStringProperty("cluster", status.cluster().toString());
+        out.writeNumberProperty("incarnation", status.incarnation());
+        out.writeNumberProperty("catalog_version", status.catalogVersion());
+        out.writeNumberProperty("cluster_version", status.version().active());
+        out.writeNumberProperty("wanted_version", status.version().wanted());
+        out.writeNumberProperty("oldest_version", status.version().program().oldest());
+        out.writeNumberProperty("newest_version", status.version().program().newest());
+        out.writeStringProperty("stopped", status.stopped());
+        out.writeStringProperty("disk", status.disk().name().toLowerCase(Locale.ROOT));
+        objects("replicas", status.replicas(), this::replica);
+        objects("lost", status.lost(), this::lost);
+        objects("peers", status.peers(), this::peer);
+    }
+
+    private void replica(NodeStatus.ReplicaStatus replica) {
+        ActorStatus status = replica.status();
+        out.writeNumberProperty("shard", replica.address().shard().value());
+        out.writeNumberProperty("table", replica.descriptor().table().value());
+        out.writeNumberProperty("replica", replica.address().replica().value());
+        out.writeNumberProperty("epoch", replica.descriptor().epoch());
+        out.writeNumberProperty("voters", replica.descriptor().configuration().voters().size());
+        out.writeBooleanProperty("leaderless", replica.isLeaderless());
+        out.writeStringProperty("role", status.label());
+        out.writeNumberProperty("term", status.term());
+        out.writeNumberProperty("commit", status.commit());
+        out.writeNumberProperty("applied", status.applied());
+        out.writeNumberProperty("last", status.last());
+        out.writeStringProperty("leader", status.leader().toString());
+        out.writeStringProperty("detail", status.detail());
+        out.writeStringProperty("failure", replica.failure());
+        objects("progress", status.peers(), this::progress);
+    }
+
+    private void progress(ActorStatus.PeerProgress peer) {
+        out.writeStringProperty("node", peer.node().toString());
+        out.writeNumberProperty("match", peer.match());
+    }
+
+    private void lost(NodeStatus.LostReplica lost) {
+        out.writeNumberProperty("shard", lost.shard().value());
+        out.writeStringProperty("why", lost.why());
+    }
+
+    private void peer(NodeStatus.PeerStatus peer) {
+        out.writeStringProperty("id", peer.id().toString());
+        out.writeStringProperty("name", peer.name());
+        out.writeStringProperty("address", peer.address());
+        out.writeStringProperty("admin", peer.admin());
+        out.writeStringProperty("liveness", peer.liveness().name().toLowerCase(Locale.ROOT));
+        out.writeStringProperty("refused", peer.refusedFrames());
+        peer.suspicion().ifPresent(this::suspicion);
+    }
+
+    private void suspicion(NodeStatus.Suspicion suspicion) {
+        out.writeNumberProperty("for_ms", suspicion.forMillis());
+        out.writeStringProperty("why", suspicion.why());
+        out.writeName("phi").writeNumber(String.format(Locale.ROOT, "%.1f", suspicion.phi()));
+        out.writeArrayPropertyStart("accusers");
+        suspicion.accusers().forEach(out::writeString);
+        out.writeEndArray();
+    }
+
+    /// Writes an array with one object for each item.
+    private <T> void objects(String name, List<T> items, Consumer<T> fields) {
+        out.writeArrayPropertyStart(name);
+        for (T item : items) {
+            out.writeStartObject();
+            fields.accept(item);
+            out.writeEndObject();
+        }
+        out.writeEndArray();
+    }
+
+    /// Escapes every control character by its number, as this page always has.
+    private static final class NumericEscapes extends CharacterEscapes {
+        private static final long serialVersionUID = 1L;
+
+        private final int[] codes = standardAsciiEscapesForJSON();
+
+        NumericEscapes() {
+            for (char control = 0; control < ' '; control++) codes[control] = ESCAPE_STANDARD;
+        }
+
+        @Override
+        public int[] getEscapeCodesForAscii() {
+            return codes;
+        }
+
+        @Override
+        public @Nullable SerializableString getEscapeSequence(int character) {
+            return null;
+        }
     }
 }

@@ -131,6 +131,21 @@ class ReadinessTest {
     }
 
     @Test
+    void theStatusPageKeepsItsFieldsAndEscapes() {
+        assertThat(StatusJson.of(healthy(replica(3, node(2), "a \"b\"\n\033é"))))
+                .startsWith("{\"id\":\"n1\",\"name\":\"n1\",\"cluster\":\"k9\",\"incarnation\":1,")
+                .contains(
+                        """
+                        "stopped":"","disk":"normal","replicas":[{"shard":2,"table":2,"replica":1,\
+                        "epoch":1,"voters":3,"leaderless":false,"role":"F","term":3,"commit":7,\
+                        "applied":7,"last":7,"leader":"n2","detail":"",\
+                        "failure":"a \\"b\\"\\u000a\\u001bé","progress":[]}],"lost":[],\
+                        "peers":[{"id":"n2","name":"n2","address":"127.0.0.1:7401","admin":"",\
+                        "liveness":"alive","refused":""},\
+                        """);
+    }
+
+    @Test
     void aReplicaThatHasStoppedIsNamedWithTheReason() {
         assertThat(Readiness.missing(healthy(replica(3, node(2), "rot in batch 7"))))
                 .singleElement()
