@@ -1,6 +1,6 @@
 package io.capstan.cli.node;
 
-import io.capstan.cli.common.JsonText;
+import io.capstan.cli.common.JsonObject;
 import io.capstan.cli.common.TextTable;
 import io.capstan.cli.status.ClusterReport;
 import io.capstan.cli.status.NodeState;
@@ -8,7 +8,6 @@ import io.capstan.core.catalog.JobEntry;
 import io.capstan.core.catalog.NodeEntry;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 
 /// Formats the nodes in the catalog, with address, state, replicas and current job.
@@ -52,16 +51,15 @@ public final class NodeFormatter {
 
     private String json(NodeEntry node) {
         NodeState standing = nodeState(node);
-        return String.format(
-                Locale.ROOT,
-                "{\"node\":%s,\"id\":%s,\"address\":%s,\"replicas\":%d,\"leads\":%d%s,\"state\":%s}",
-                JsonText.quoted(node.name()),
-                JsonText.quoted(node.id().toString()),
-                JsonText.quoted(node.address()),
-                standing.replicas(),
-                standing.leads(),
-                job(node).map(job -> ",\"job\":" + job.id()).orElse(""),
-                JsonText.quoted(standing.state()));
+        JsonObject json =
+                new JsonObject()
+                        .put("node", node.name())
+                        .put("id", node.id())
+                        .put("address", node.address())
+                        .put("replicas", standing.replicas())
+                        .put("leads", standing.leads());
+        job(node).ifPresent(job -> json.put("job", job.id()));
+        return json.put("state", standing.state()).toString();
     }
 
     private NodeState nodeState(NodeEntry node) {

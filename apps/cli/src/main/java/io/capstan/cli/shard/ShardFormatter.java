@@ -1,6 +1,6 @@
 package io.capstan.cli.shard;
 
-import io.capstan.cli.common.JsonText;
+import io.capstan.cli.common.JsonObject;
 import io.capstan.cli.common.TextTable;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.NodeEntry;
@@ -12,8 +12,8 @@ import io.capstan.core.shard.Member;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.shard.ShardDescriptor;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -77,40 +77,41 @@ public final class ShardFormatter {
 
     private String replicas(ShardDescriptor shard) {
         return shard.members().stream()
-                .map(member -> node(member.node()) + role(shard, member))
+                .map(member ->
+                        node(member.node())
+                                + unusualRole(shard, member)
+                                        .map(role -> "(" + role + ")")
+                                        .orElse(""))
                 .collect(Collectors.joining(" "));
     }
 
-    private static String role(ShardDescriptor shard, Member member) {
-        if (shard.configuration().isLearner(member.replica())) return "(learner)";
-        if (shard.configuration().isSpare(member.replica())) return "(spare)";
-        return shard.configuration().voters().contains(member.replica()) ? "" : "(leaving)";
+    /// Empty for a voter that stays.
+    private static Optional<String> unusualRole(ShardDescriptor shard, Member member) {
+        if (shard.configuration().isLearner(member.replica())) return Optional.of("learner");
+        if (shard.configuration().isSpare(member.replica())) return Optional.of("spare");
+        return shard.configuration().voters().contains(member.replica())
+                ? Optional.empty()
+                : Optional.of("leaving");
     }
 
     private String json(ShardDescriptor shard, String leader) {
-        String replicas =
-                shard.members().stream()
-                        .map(member -> json(shard, member))
-                        .collect(Collectors.joining(",", "[", "]"));
-        return String.format(
-                Locale.ROOT,
-                "{\"shard\":%s,\"table\":%s,\"from\":%s,\"until\":%s,\"leader\":%s,\"epoch\":%d,\"replicas\":%s}",
-                JsonText.quoted(shard.shard().toString()),
-                JsonText.quoted(table(shard)),
-                JsonText.quoted(bound(shard, shard.range().from())),
-                JsonText.quoted(bound(shard, shard.range().until())),
-                JsonText.quoted(leader),
-                shard.epoch(),
-                replicas);
+        return new JsonObject()
+                .put("shard", shard.shard())
+                .put("table", table(shard))
+                .put("from", bound(shard, shard.range().from()))
+                .put("until", bound(shard, shard.range().until()))
+                .put("leader", leader)
+                .put("epoch", shard.epoch())
+                .put(
+                        "replicas",
+                        shard.members().stream().map(member -> json(shard, member)).toList())
+                .toString();
     }
 
-    private String json(ShardDescriptor shard, Member member) {
-        String role = role(shard, member);
-        return String.format(
-                Locale.ROOT,
-                "{\"replica\":%s,\"node\":%s,\"role\":%s}",
-                JsonText.quoted(member.replica().toString()),
-                JsonText.quoted(node(member.node())),
-                JsonText.quoted(role.isEmpty() ? "voter" : role.substring(1, role.length() - 1)));
+    private JsonObject json(ShardDescriptor shard, Member member) {
+        return new JsonObject()
+                .put("replica", member.replica())
+                .put("node", node(member.node()))
+                .put("role", unusualRole(shard, member).orElse("voter"));
     }
 }

@@ -1,6 +1,6 @@
 package io.capstan.cli.shard;
 
-import io.capstan.cli.common.JsonText;
+import io.capstan.cli.common.JsonObject;
 import io.capstan.client.ReplicaComparator;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.ReplicaComparison;
@@ -42,7 +42,8 @@ public final class ShardVerifier {
 
     private Finding finding(ShardDescriptor shard, ReplicaComparator.ComparisonResult verdict) {
         String head = shard.shard() + " " + names.table(shard) + "  ";
-        String json = "{\"shard\":" + quoted(shard.shard()) + ",\"table\":" + table(shard);
+        JsonObject json =
+                new JsonObject().put("shard", shard.shard()).put("table", names.table(shard));
         return switch (verdict) {
             case ReplicaComparator.ComparisonResult.Equal(long rows, long digest) -> {
                 String hex = String.format(Locale.ROOT, "%016x", digest);
@@ -55,12 +56,10 @@ public final class ShardVerifier {
                                 + hex
                                 + " replicas="
                                 + shard.holders().size(),
-                        json
-                                + ",\"verdict\":\"equal\",\"rows\":"
-                                + rows
-                                + ",\"digest\":\""
-                                + hex
-                                + "\"}");
+                        json.put("verdict", "equal")
+                                .put("rows", rows)
+                                .put("digest", hex)
+                                .toString());
             }
             case ReplicaComparator.ComparisonResult.Different(long equal, Bytes after, var found) ->
                     new Finding(
@@ -73,19 +72,16 @@ public final class ShardVerifier {
                                     + ": "
                                     + agreeingNodes(found)
                                     + "; replace the wrong replica with: capstan node replace",
-                            json
-                                    + ",\"verdict\":\"different\",\"equal_rows\":"
-                                    + equal
-                                    + ",\"after\":"
-                                    + JsonText.quoted(after.hex())
-                                    + ",\"digests\":"
-                                    + digests(found)
-                                    + "}");
+                            json.put("verdict", "different")
+                                    .put("equal_rows", equal)
+                                    .put("after", after.hex())
+                                    .put("digests", digests(found))
+                                    .toString());
             case ReplicaComparator.ComparisonResult.Unknown(var silent) ->
                     new Finding(
                             Verdict.UNKNOWN,
                             head + "unknown  " + describeSilent(silent),
-                            json + ",\"verdict\":\"unknown\",\"silent\":" + object(silent) + "}");
+                            json.put("verdict", "unknown").put("silent", silent).toString());
         };
     }
 
@@ -100,29 +96,15 @@ public final class ShardVerifier {
         return String.join(" | ", sides.values());
     }
 
-    private static String digests(Map<String, Result.RowsDigest> found) {
+    private static Map<String, String> digests(Map<String, Result.RowsDigest> found) {
         Map<String, String> hashes = new LinkedHashMap<>();
         found.forEach((node, page) -> hashes.put(node, page.hash().hex()));
-        return object(hashes);
+        return hashes;
     }
 
     private static String describeSilent(Map<String, String> silent) {
         return silent.entrySet().stream()
                 .map(e -> e.getKey() + ": " + e.getValue())
                 .collect(Collectors.joining("; "));
-    }
-
-    private static String object(Map<String, String> fields) {
-        return fields.entrySet().stream()
-                .map(e -> JsonText.quoted(e.getKey()) + ":" + JsonText.quoted(e.getValue()))
-                .collect(Collectors.joining(",", "{", "}"));
-    }
-
-    private static String quoted(Object value) {
-        return JsonText.quoted(value.toString());
-    }
-
-    private String table(ShardDescriptor shard) {
-        return JsonText.quoted(names.table(shard));
     }
 }

@@ -1,19 +1,12 @@
 package io.capstan.cli.status;
 
-import io.capstan.cli.common.JsonText;
-import io.capstan.cli.common.TextTable;
 import io.capstan.client.net.Address;
-import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.id.ShardId;
-import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.server.admin.ClusterHealth;
 import io.capstan.server.admin.NodeReport;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 
 /// The state of a cluster: its nodes, and the status that each reports.
 public record ClusterReport(String cluster, List<Node> nodes) {
@@ -71,7 +64,8 @@ public record ClusterReport(String cluster, List<Node> nodes) {
         return node.isAlive() && node.report().orElseThrow().isCutOffFrom(reports());
     }
 
-    private String state(Node node) {
+    /// `alive`, or what is wrong with the node.
+    String state(Node node) {
         return isCutOff(node) ? "cut off" : node.state();
     }
 
@@ -122,101 +116,5 @@ public record ClusterReport(String cluster, List<Node> nodes) {
                         .replicas()
                         .put(node.name(), replica);
         return List.copyOf(shards.values());
-    }
-
-    /// For people: problems with advice, tables of nodes, tables and shards, and the running jobs.
-    public List<String> lines(
-            List<TableEntry> tables, List<ShardDescriptor> shards, JobFormatter jobs) {
-        List<String> lines = new ArrayList<>();
-        lines.add("cluster " + cluster);
-        lines.add(version().line());
-        lines.addAll(ClusterProblems.of(this).problems());
-        lines.add(FaultTolerance.describe(this, tables, shards));
-        lines.add("");
-        TextTable nodeRows = new TextTable("NODE", "ADDRESS", "REPLICAS", "LEADS", "STATE");
-        for (Node node : nodes)
-            nodeRows.row(
-                    node.name(),
-                    node.address(),
-                    Integer.toString(node.replicas()),
-                    Long.toString(node.leads()),
-                    state(node));
-        lines.addAll(nodeRows.lines());
-        lines.add("");
-        SuspicionReport suspicions = new SuspicionReport(this);
-        if (!suspicions.isEmpty()) {
-            lines.addAll(suspicions.lines());
-            lines.add("");
-        }
-        if (!jobs.running().isEmpty()) {
-            lines.addAll(jobs.running());
-            lines.add("");
-        }
-        TextTable tableRows = new TextTable("TABLE", "REPLICATION", "REPLICAS", "SHARDS", "READS");
-        for (TableEntry table : tables)
-            tableRows.row(
-                    table.name(),
-                    table.policy().replication(),
-                    Integer.toString(table.policy().replicas()),
-                    Integer.toString(table.policy().shards()),
-                    table.policy().consistency().toString());
-        lines.addAll(tableRows.lines());
-        lines.add("");
-        lines.addAll(shardLines(tables));
-        return lines;
-    }
-
-    private List<String> shardLines(List<TableEntry> tables) {
-        TextTable rows = new TextTable("SHARD", "TABLE", "LEADER", "TERM", "APPLIED");
-        for (ShardReport shard : shards())
-            rows.row(
-                    "s" + shard.id(),
-                    nameOf(shard.table(), tables),
-                    shard.leaderText(),
-                    Long.toString(shard.term()),
-                    shard.applied());
-        return rows.lines();
-    }
-
-    private static String nameOf(long table, List<TableEntry> tables) {
-        return tables.stream()
-                .filter(t -> t.id().value() == table)
-                .map(TableEntry::name)
-                .findFirst()
-                .orElse(table == 1 ? "system" : "t" + table);
-    }
-
-    /// For programs: one object per node, then per shard, then per job.
-    public List<String> json(List<TableEntry> tables, JobFormatter jobs) {
-        List<String> lines = new ArrayList<>();
-        for (Node node : nodes)
-            lines.add(
-                    String.format(
-                            Locale.ROOT,
-                            "{\"node\":%s,\"address\":%s,\"replicas\":%d,\"leads\":%d,\"state\":%s}",
-                            JsonText.quoted(node.name()),
-                            JsonText.quoted(node.address()),
-                            node.replicas(),
-                            node.leads(),
-                            JsonText.quoted(state(node))));
-        for (ShardReport shard : shards())
-            lines.add(
-                    String.format(
-                            Locale.ROOT,
-                            "{\"shard\":%d,\"table\":%s,\"leader\":%s,\"term\":%d,\"applied\":%s}",
-                            shard.id(),
-                            JsonText.quoted(nameOf(shard.table(), tables)),
-                            JsonText.quoted(shard.leaderText()),
-                            shard.term(),
-                            applied(shard)));
-        lines.addAll(new SuspicionReport(this).json());
-        lines.addAll(jobs.json());
-        return lines;
-    }
-
-    private static String applied(ShardReport shard) {
-        return shard.replicas().entrySet().stream()
-                .map(r -> JsonText.quoted(r.getKey()) + ":" + r.getValue().applied())
-                .collect(Collectors.joining(",", "{", "}"));
     }
 }

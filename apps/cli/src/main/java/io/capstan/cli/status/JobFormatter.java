@@ -1,6 +1,6 @@
 package io.capstan.cli.status;
 
-import io.capstan.cli.common.JsonText;
+import io.capstan.cli.common.JsonObject;
 import io.capstan.client.net.ClusterCatalog;
 import io.capstan.core.catalog.JobEntry;
 import io.capstan.core.catalog.JobEntry.Work;
@@ -81,19 +81,16 @@ public final class JobFormatter {
     }
 
     public String json(JobEntry job) {
-        return String.format(
-                Locale.ROOT,
-                "{\"job\":%d,\"work\":\"%s\",\"node\":%s%s,\"state\":\"%s\",\"left\":%d,\"detail\":%s}",
-                job.id(),
-                job.work() instanceof Work.Remove ? "remove" : "replace",
-                JsonText.quoted(name(job.work().node())),
-                job.work()
-                        .target()
-                        .map(t -> ",\"replacement\":" + JsonText.quoted(name(t)))
-                        .orElse(""),
-                job.state().name().toLowerCase(Locale.ROOT),
-                job.isRunning() ? remainingShards(job) : 0,
-                JsonText.quoted(job.detail()));
+        JsonObject json =
+                new JsonObject()
+                        .put("job", job.id())
+                        .put("work", job.work() instanceof Work.Remove ? "remove" : "replace")
+                        .put("node", name(job.work().node()));
+        job.work().target().ifPresent(target -> json.put("replacement", name(target)));
+        return json.put("state", job.state().name().toLowerCase(Locale.ROOT))
+                .put("left", job.isRunning() ? remainingShards(job) : 0)
+                .put("detail", job.detail())
+                .toString();
     }
 
     private String name(NodeId node) {

@@ -3,7 +3,6 @@ package io.capstan.cli.status;
 import io.capstan.server.admin.NodeReport;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 
 /// The state of one shard as reported by its replicas, by node name.
 record ShardReport(long id, long table, TreeMap<String, NodeReport.ReplicaReport> replicas) {
@@ -47,16 +46,5 @@ record ShardReport(long id, long table, TreeMap<String, NodeReport.ReplicaReport
                 .filter(each -> each.failure().isEmpty() && each.voters() > 0)
                 .filter(each -> !each.role().isCatchingUp() && !each.isSpare())
                 .count();
-    }
-
-    String applied() {
-        return replicas.entrySet().stream()
-                .map(r -> r.getKey() + ":" + appliedText(r.getValue()))
-                .collect(Collectors.joining(" "));
-    }
-
-    private static String appliedText(NodeReport.ReplicaReport replica) {
-        if (!replica.failure().isEmpty()) return "failed";
-        return replica.isSpare() ? "spare" : Long.toString(replica.applied());
     }
 }

@@ -57,12 +57,12 @@ public final class StatusCommand implements Callable<Integer> {
                     JobFormatter jobs = JobFormatter.of(map);
                     List<String> lines =
                             json
-                                    ? report.get().json(tables, jobs)
-                                    : report.get()
-                                            .lines(
+                                    ? new StatusFormatter(report.get(), tables, jobs).json()
+                                    : new StatusFormatter(
+                                                    report.get(),
                                                     SqlTableNames.renamed(client, tables),
-                                                    map.shards(),
-                                                    jobs);
+                                                    jobs)
+                                            .lines(map.shards());
                     lines.forEach(terminal.out()::println);
                     return report.get().isHealthy() ? ExitCode.OK : ExitCode.FAILED;
                 });

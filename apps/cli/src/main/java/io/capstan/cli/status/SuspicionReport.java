@@ -1,6 +1,6 @@
 package io.capstan.cli.status;
 
-import io.capstan.cli.common.JsonText;
+import io.capstan.cli.common.JsonObject;
 import io.capstan.cli.common.TextTable;
 import io.capstan.server.admin.NodeReport;
 import io.capstan.server.admin.NodeReport.PeerReport;
@@ -8,7 +8,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 
 /// Formats which node considers which other one suspected or dead, for how long, and why: one line
 /// per pair, ordered by the suspected node. This way a broken link looks different from a crashed
@@ -56,14 +55,13 @@ final class SuspicionReport {
     }
 
     private static String json(Suspicion each) {
-        return String.format(
-                Locale.ROOT,
-                "{\"suspect\":%s,\"held\":%s,\"by\":%s,\"for_ms\":%d,\"confirmed_by\":[%s],\"why\":%s}",
-                JsonText.quoted(each.of.name()),
-                JsonText.quoted(each.of.liveness()),
-                JsonText.quoted(each.by),
-                each.of.forMillis(),
-                String.join(",", each.others().stream().map(JsonText::quoted).toList()),
-                JsonText.quoted(each.of.why()));
+        return new JsonObject()
+                .put("suspect", each.of.name())
+                .put("held", each.of.liveness())
+                .put("by", each.by)
+                .put("for_ms", each.of.forMillis())
+                .put("confirmed_by", each.others())
+                .put("why", each.of.why())
+                .toString();
     }
 }

@@ -1,11 +1,9 @@
 package io.capstan.cli.status;
 
-import io.capstan.cli.common.JsonText;
 import io.capstan.core.format.ClusterVersion;
 import io.capstan.server.admin.NodeReport;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
 
 /// Which version a cluster is at, and what it could be raised to, as its nodes say.
 ///
@@ -80,22 +78,5 @@ public record VersionReport(
         return wanted > active
                 ? now + ", being raised to " + wanted
                 : now + "; can be raised to " + newest + ": capstan upgrade finish";
-    }
-
-    /// For programs, one object.
-    public String json() {
-        return "{\"cluster_version\":"
-                + active
-                + ",\"wanted\":"
-                + wanted
-                + ",\"newest\":"
-                + newest
-                + ",\"can_be_raised\":"
-                + canBeRaised()
-                + ",\"obstacles\":"
-                + obstacles().stream()
-                        .map(JsonText::quoted)
-                        .collect(Collectors.joining(",", "[", "]"))
-                + "}";
     }
 }

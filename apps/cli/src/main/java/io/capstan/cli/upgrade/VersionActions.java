@@ -1,6 +1,7 @@
 package io.capstan.cli.upgrade;
 
 import io.capstan.cli.common.ExitCode;
+import io.capstan.cli.common.JsonObject;
 import io.capstan.cli.common.ServerOptions;
 import io.capstan.cli.common.Terminal;
 import io.capstan.cli.status.ClusterReport;
@@ -61,8 +62,18 @@ record VersionActions(Terminal terminal, ServerOptions server, String command, b
     }
 
     private int print(VersionReport report) {
-        terminal.out().println(json ? report.json() : report.line());
+        terminal.out().println(json ? json(report) : report.line());
         return ExitCode.OK;
+    }
+
+    private static String json(VersionReport report) {
+        return new JsonObject()
+                .put("cluster_version", report.active())
+                .put("wanted", report.wanted())
+                .put("newest", report.newest())
+                .put("can_be_raised", report.canBeRaised())
+                .put("obstacles", report.obstacles())
+                .toString();
     }
 
     private int failed(String why) {

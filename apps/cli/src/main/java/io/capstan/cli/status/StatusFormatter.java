@@ -1,0 +1,117 @@
+package io.capstan.cli.status;
+
+import io.capstan.cli.common.JsonObject;
+import io.capstan.cli.common.TextTable;
+import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.server.admin.NodeReport;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/// Formats the output of `capstan status`.
+record StatusFormatter(ClusterReport report, List<TableEntry> tables, JobFormatter jobs) {
+    /// For people: problems with advice, tables of nodes, tables and shards, and the running jobs.
+    List<String> lines(List<ShardDescriptor> shards) {
+        List<String> lines = new ArrayList<>();
+        lines.add("cluster " + report.cluster());
+        lines.add(report.version().line());
+        lines.addAll(ClusterProblems.of(report).problems());
+        lines.add(FaultTolerance.describe(report, tables, shards));
+        lines.add("");
+        TextTable nodeRows = new TextTable("NODE", "ADDRESS", "REPLICAS", "LEADS", "STATE");
+        for (ClusterReport.Node node : report.nodes())
+            nodeRows.row(
+                    node.name(),
+                    node.address(),
+                    Integer.toString(node.replicas()),
+                    Long.toString(node.leads()),
+                    report.state(node));
+        lines.addAll(nodeRows.lines());
+        lines.add("");
+        SuspicionReport suspicions = new SuspicionReport(report);
+        if (!suspicions.isEmpty()) {
+            lines.addAll(suspicions.lines());
+            lines.add("");
+        }
+        if (!jobs.running().isEmpty()) {
+            lines.addAll(jobs.running());
+            lines.add("");
+        }
+        TextTable tableRows = new TextTable("TABLE", "REPLICATION", "REPLICAS", "SHARDS", "READS");
+        for (TableEntry table : tables)
+            tableRows.row(
+                    table.name(),
+                    table.policy().replication(),
+                    Integer.toString(table.policy().replicas()),
+                    Integer.toString(table.policy().shards()),
+                    table.policy().consistency().toString());
+        lines.addAll(tableRows.lines());
+        lines.add("");
+        lines.addAll(shardLines());
+        return lines;
+    }
+
+    private List<String> shardLines() {
+        TextTable rows = new TextTable("SHARD", "TABLE", "LEADER", "TERM", "APPLIED");
+        for (ShardReport shard : report.shards())
+            rows.row(
+                    "s" + shard.id(),
+                    nameOf(shard.table()),
+                    shard.leaderText(),
+                    Long.toString(shard.term()),
+                    appliedText(shard));
+        return rows.lines();
+    }
+
+    private String nameOf(long table) {
+        return tables.stream()
+                .filter(t -> t.id().value() == table)
+                .map(TableEntry::name)
+                .findFirst()
+                .orElse(table == 1 ? "system" : "t" + table);
+    }
+
+    private static String appliedText(ShardReport shard) {
+        return shard.replicas().entrySet().stream()
+                .map(r -> r.getKey() + ":" + appliedText(r.getValue()))
+                .collect(Collectors.joining(" "));
+    }
+
+    private static String appliedText(NodeReport.ReplicaReport replica) {
+        if (!replica.failure().isEmpty()) return "failed";
+        return replica.isSpare() ? "spare" : Long.toString(replica.applied());
+    }
+
+    /// For programs: one object per node, then per shard, then per job.
+    List<String> json() {
+        List<String> lines = new ArrayList<>();
+        report.nodes().forEach(node -> lines.add(json(node)));
+        report.shards().forEach(shard -> lines.add(json(shard)));
+        lines.addAll(new SuspicionReport(report).json());
+        lines.addAll(jobs.json());
+        return lines;
+    }
+
+    private String json(ClusterReport.Node node) {
+        return new JsonObject()
+                .put("node", node.name())
+                .put("address", node.address())
+                .put("replicas", node.replicas())
+                .put("leads", node.leads())
+                .put("state", report.state(node))
+                .toString();
+    }
+
+    private String json(ShardReport shard) {
+        JsonObject applied = new JsonObject();
+        shard.replicas().forEach((node, replica) -> applied.put(node, replica.applied()));
+        return new JsonObject()
+                .put("shard", shard.id())
+                .put("table", nameOf(shard.table()))
+                .put("leader", shard.leaderText())
+                .put("term", shard.term())
+                .put("applied", applied)
+                .toString();
+    }
+}
