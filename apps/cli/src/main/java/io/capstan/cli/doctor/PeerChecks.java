@@ -1,10 +1,10 @@
 package io.capstan.cli.doctor;
 
 import io.capstan.cli.status.AdminClient;
-import io.capstan.cli.status.ClusterReport;
 import io.capstan.cli.status.StatusQuery;
 import io.capstan.client.net.Address;
 import io.capstan.server.config.MachineRequirements;
+import io.capstan.server.health.ClusterReport;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;

@@ -2,10 +2,10 @@ package io.capstan.cli.node;
 
 import io.capstan.cli.common.JsonObject;
 import io.capstan.cli.common.TextTable;
-import io.capstan.cli.status.ClusterReport;
-import io.capstan.cli.status.NodeState;
 import io.capstan.core.catalog.JobEntry;
 import io.capstan.core.catalog.NodeEntry;
+import io.capstan.server.health.ClusterReport;
+import io.capstan.server.health.NodeState;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;

@@ -2,6 +2,9 @@ package io.capstan.cli.status;
 
 import io.capstan.console.cluster.ClusterSample;
 import io.capstan.console.cluster.Summary;
+import io.capstan.server.health.ClusterProblems;
+import io.capstan.server.health.ClusterReport;
+import io.capstan.server.health.FaultTolerance;
 import java.util.Optional;
 
 /// Gives the web console the summary of `capstan status`, so that the two never disagree.

@@ -5,6 +5,7 @@ import io.capstan.cli.common.ServerOptions;
 import io.capstan.cli.common.Terminal;
 import io.capstan.client.net.Address;
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.server.health.ClusterReport;
 import io.capstan.sqlstore.SqlTableNames;
 import java.util.List;
 import java.util.Optional;

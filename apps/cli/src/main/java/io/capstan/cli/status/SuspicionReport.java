@@ -2,8 +2,9 @@ package io.capstan.cli.status;
 
 import io.capstan.cli.common.JsonObject;
 import io.capstan.cli.common.TextTable;
-import io.capstan.server.admin.NodeReport;
-import io.capstan.server.admin.NodeReport.PeerReport;
+import io.capstan.server.health.ClusterReport;
+import io.capstan.server.health.NodeReport;
+import io.capstan.server.health.NodeReport.PeerReport;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,6 +1,6 @@
 package io.capstan.cli.trace;
 
-import io.capstan.server.admin.NodeReport;
+import io.capstan.server.health.NodeReport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,12 +1,12 @@
 package io.capstan.cli.trace;
 
 import io.capstan.cli.status.AdminClient;
-import io.capstan.cli.status.ClusterReport;
 import io.capstan.cli.status.StatusQuery;
 import io.capstan.client.net.Address;
 import io.capstan.client.net.security.Credentials;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.trace.TraceContext;
+import io.capstan.server.health.ClusterReport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

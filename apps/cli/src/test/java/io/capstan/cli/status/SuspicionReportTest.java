@@ -3,7 +3,9 @@ package io.capstan.cli.status;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.client.net.Address;
-import io.capstan.server.admin.NodeReport;
+import io.capstan.server.health.ClusterProblems;
+import io.capstan.server.health.ClusterReport;
+import io.capstan.server.health.NodeReport;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

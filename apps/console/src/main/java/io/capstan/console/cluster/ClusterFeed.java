@@ -4,7 +4,7 @@ import io.capstan.console.http.EventFeed;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.id.TableId;
 import io.capstan.core.shard.ShardDescriptor;
-import io.capstan.server.admin.NodeReport;
+import io.capstan.server.health.NodeReport;
 import io.capstan.server.telemetry.RequestTotals;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -5,7 +5,7 @@ import io.capstan.console.http.RequestRefusedException;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.shard.ShardDescriptor;
-import io.capstan.server.admin.NodeReport;
+import io.capstan.server.health.NodeReport;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -15,7 +15,7 @@ import io.capstan.core.id.TableId;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.node.host.NodeStatus;
 import io.capstan.server.RestartableNode;
-import io.capstan.server.admin.NodeReport;
+import io.capstan.server.health.NodeReport;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -2,9 +2,9 @@ package io.capstan.console.cluster;
 
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.TableEntry;
-import io.capstan.server.admin.ClusterHealth;
-import io.capstan.server.admin.NodeReport;
-import io.capstan.server.admin.ShardHealth;
+import io.capstan.server.health.ClusterHealth;
+import io.capstan.server.health.NodeReport;
+import io.capstan.server.health.ShardHealth;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;

@@ -4,7 +4,7 @@ import io.capstan.console.access.ClusterAccess;
 import io.capstan.console.cluster.ClusterSample;
 import io.capstan.console.http.RequestRefusedException;
 import io.capstan.core.trace.TraceContext;
-import io.capstan.server.admin.NodeReport;
+import io.capstan.server.health.NodeReport;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

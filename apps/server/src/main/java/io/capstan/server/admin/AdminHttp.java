@@ -1,6 +1,8 @@
 package io.capstan.server.admin;
 
 import io.capstan.node.host.NodeStatus;
+import io.capstan.server.health.Readiness;
+import io.capstan.server.health.StopSafety;
 import io.capstan.server.port.PortFailure;
 import io.capstan.server.port.network.AcceptFailures;
 import io.capstan.server.port.network.RefusalReason;

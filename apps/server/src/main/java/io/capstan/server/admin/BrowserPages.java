@@ -2,6 +2,7 @@ package io.capstan.server.admin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.capstan.server.health.NodeReport;
 import io.capstan.server.security.Peer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;

@@ -3,6 +3,7 @@ package io.capstan.server.admin;
 import io.capstan.core.actor.Liveness;
 import io.capstan.core.id.NodeId;
 import io.capstan.node.host.NodeStatus;
+import io.capstan.server.health.NodeReport;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;

@@ -3,7 +3,7 @@ package io.capstan.acceptance.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.console.http.Json;
-import io.capstan.server.admin.NodeReport;
+import io.capstan.server.health.NodeReport;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;

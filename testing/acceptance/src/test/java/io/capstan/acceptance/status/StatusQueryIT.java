@@ -3,7 +3,6 @@ package io.capstan.acceptance.status;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.cli.status.AdminClient;
-import io.capstan.cli.status.ClusterReport;
 import io.capstan.cli.status.StatusQuery;
 import io.capstan.client.net.Address;
 import io.capstan.node.host.HostOptions;
@@ -11,6 +10,7 @@ import io.capstan.server.Addresses;
 import io.capstan.server.BootstrapSource;
 import io.capstan.server.NodeRunner;
 import io.capstan.server.NodeSettings;
+import io.capstan.server.health.ClusterReport;
 import io.capstan.server.port.network.EventLoops;
 import io.capstan.server.port.network.Transport;
 import io.capstan.server.telemetry.LogFormat;

@@ -1,7 +1,6 @@
-package io.capstan.cli.status;
+package io.capstan.server.health;
 
 import io.capstan.core.format.ClusterVersion;
-import io.capstan.server.admin.NodeReport;
 import java.util.ArrayList;
 import java.util.List;
 

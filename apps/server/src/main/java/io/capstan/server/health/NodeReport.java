@@ -1,4 +1,4 @@
-package io.capstan.server.admin;
+package io.capstan.server.health;
 
 import io.capstan.core.actor.ReplicaRole;
 import java.util.ArrayList;

@@ -1,4 +1,4 @@
-package io.capstan.server.admin;
+package io.capstan.server.health;
 
 import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.consistency.TablePolicy;

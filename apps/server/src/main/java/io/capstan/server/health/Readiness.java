@@ -1,4 +1,4 @@
-package io.capstan.server.admin;
+package io.capstan.server.health;
 
 import io.capstan.node.host.NodeStatus;
 import io.capstan.node.host.NodeStatus.ReplicaStatus;
@@ -8,11 +8,11 @@ import java.util.List;
 /// Decides whether a node serves requests: it has loaded the catalog, its data path runs, and every
 /// replica on it runs and knows its shard's leader or, in a leaderless shard, has caught up. It
 /// says nothing about the rest of the cluster; that is [StopSafety].
-final class Readiness {
+public final class Readiness {
     private Readiness() {}
 
     /// What is missing, one line each; empty if the node is ready.
-    static List<String> missing(NodeStatus status) {
+    public static List<String> missing(NodeStatus status) {
         List<String> missing = new ArrayList<>();
         if (!status.stopped().isEmpty())
             missing.add("the data path has stopped: " + status.stopped());

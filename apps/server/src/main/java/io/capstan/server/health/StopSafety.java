@@ -1,4 +1,4 @@
-package io.capstan.server.admin;
+package io.capstan.server.health;
 
 import io.capstan.node.host.NodeStatus;
 import io.capstan.node.host.NodeStatus.ReplicaStatus;
@@ -12,12 +12,13 @@ import java.util.stream.Collectors;
 ///
 /// Readiness does not answer that question: of three ready nodes one may stop, not two, and
 /// Kubernetes' readiness probe looks at one pod at a time.
-final class StopSafety {
+public final class StopSafety {
     private StopSafety() {}
 
     /// The shards that would refuse requests, one line each; empty if the node can be stopped.
     /// `others`: the status of the other nodes that answered.
-    static List<String> shardsLosingMajority(NodeStatus status, Collection<NodeReport> others) {
+    public static List<String> shardsLosingMajority(
+            NodeStatus status, Collection<NodeReport> others) {
         List<NodeReport> reports = new ArrayList<>(others);
         reports.add(NodeReport.parse(StatusJson.of(status)));
         ClusterHealth health = ClusterHealth.trustingPeers(reports);

@@ -1,4 +1,4 @@
-package io.capstan.server.admin;
+package io.capstan.server.health;
 
 import io.capstan.core.actor.ActorStatus;
 import io.capstan.node.host.NodeStatus;
@@ -15,7 +15,7 @@ import tools.jackson.core.json.JsonFactory;
 import tools.jackson.core.json.JsonWriteFeature;
 
 /// A node's status as one line of JSON.
-final class StatusJson {
+public final class StatusJson {
     private static final JsonFactory FACTORY =
             JsonFactory.builder()
                     .characterEscapes(new NumericEscapes())
@@ -28,7 +28,7 @@ final class StatusJson {
         this.out = out;
     }
 
-    static String of(NodeStatus status) {
+    public static String of(NodeStatus status) {
         StringWriter text = new StringWriter();
         try (JsonGenerator out = FACTORY.createGenerator(ObjectWriteContext.empty(), text)) {
             out.writeStartObject();

@@ -1,4 +1,4 @@
-package io.capstan.server.admin;
+package io.capstan.server.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,8 +12,8 @@ import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.Member;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.shard.ShardDescriptor;
-import io.capstan.server.admin.NodeReport.PeerReport;
-import io.capstan.server.admin.NodeReport.ReplicaReport;
+import io.capstan.server.health.NodeReport.PeerReport;
+import io.capstan.server.health.NodeReport.ReplicaReport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

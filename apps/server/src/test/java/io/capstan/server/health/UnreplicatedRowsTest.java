@@ -1,4 +1,4 @@
-package io.capstan.cli.node;
+package io.capstan.server.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.capstan.cli.status;
+package io.capstan.server.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -20,10 +20,9 @@ import io.capstan.core.shard.Partitioning;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.node.catalog.BootstrapRows;
 import io.capstan.node.identity.InitialCluster;
-import io.capstan.server.admin.NodeReport;
-import io.capstan.server.admin.NodeReport.LostReport;
-import io.capstan.server.admin.NodeReport.PeerReport;
-import io.capstan.server.admin.NodeReport.ReplicaReport;
+import io.capstan.server.health.NodeReport.LostReport;
+import io.capstan.server.health.NodeReport.PeerReport;
+import io.capstan.server.health.NodeReport.ReplicaReport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

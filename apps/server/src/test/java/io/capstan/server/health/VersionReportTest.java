@@ -1,9 +1,8 @@
-package io.capstan.cli.status;
+package io.capstan.server.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.client.net.Address;
-import io.capstan.server.admin.NodeReport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,11 +1,9 @@
-package io.capstan.cli.status;
+package io.capstan.server.health;
 
 import io.capstan.core.catalog.SystemGroupSize;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.shard.ShardDescriptor;
-import io.capstan.server.admin.ClusterHealth;
-import io.capstan.server.admin.ShardHealth;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -33,7 +31,7 @@ public record FaultTolerance(ClusterHealth health, ShardHealth weakest) {
     }
 
     /// One line for people.
-    static String describe(
+    public static String describe(
             ClusterReport report, List<TableEntry> tables, List<ShardDescriptor> shards) {
         return of(report, tables, shards)
                 .map(known -> known.line() + known.growth(report.nodes().size()))

@@ -1,13 +1,11 @@
-package io.capstan.cli.status;
+package io.capstan.server.health;
 
-import io.capstan.server.admin.ClusterHealth;
-import io.capstan.server.admin.NodeReport;
 import java.util.ArrayList;
 import java.util.List;
 
 /// The problems of a cluster with advice, one sentence each; empty if there are none.
-record ClusterProblems(List<String> problems) {
-    static ClusterProblems of(ClusterReport report) {
+public record ClusterProblems(List<String> problems) {
+    public static ClusterProblems of(ClusterReport report) {
         List<String> problems = new ArrayList<>();
         for (ClusterReport.Node node : report.nodes()) {
             if (!node.isAlive()) problems.add(silent(node));

@@ -1,6 +1,5 @@
-package io.capstan.cli.status;
+package io.capstan.server.health;
 
-import io.capstan.server.admin.NodeReport;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Stream;

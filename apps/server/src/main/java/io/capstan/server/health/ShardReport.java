@@ -1,11 +1,10 @@
-package io.capstan.cli.status;
+package io.capstan.server.health;
 
-import io.capstan.server.admin.NodeReport;
 import java.util.Map;
 import java.util.TreeMap;
 
 /// The state of one shard as reported by its replicas, by node name.
-record ShardReport(long id, long table, TreeMap<String, NodeReport.ReplicaReport> replicas) {
+public record ShardReport(long id, long table, TreeMap<String, NodeReport.ReplicaReport> replicas) {
     /// The name of the leader's node; `none` if no replica reports that it leads.
     String leader() {
         return replicas.entrySet().stream()
@@ -16,7 +15,7 @@ record ShardReport(long id, long table, TreeMap<String, NodeReport.ReplicaReport
     }
 
     /// Like [#leader], but `-` if the shard has no leaders by design.
-    String leaderText() {
+    public String leaderText() {
         return hasLeaders() ? leader() : "-";
     }
 
@@ -36,7 +35,7 @@ record ShardReport(long id, long table, TreeMap<String, NodeReport.ReplicaReport
                 && replicas.values().stream().allMatch(each -> each.role().isCatchingUp());
     }
 
-    long term() {
+    public long term() {
         return replicas.values().stream().mapToLong(NodeReport.ReplicaReport::term).max().orElse(0);
     }
 

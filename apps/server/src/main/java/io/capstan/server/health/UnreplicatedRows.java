@@ -1,4 +1,4 @@
-package io.capstan.cli.node;
+package io.capstan.server.health;
 
 import io.capstan.client.net.ClusterCatalog;
 import io.capstan.core.catalog.TableEntry;
@@ -14,11 +14,11 @@ import java.util.SortedSet;
 
 /// Finds tables of which a node may hold acknowledged rows that no other node has. They are lost if
 /// the node is given up. Only tables without a leader can have such rows.
-final class UnreplicatedRows {
+public final class UnreplicatedRows {
     private UnreplicatedRows() {}
 
     /// The names of these tables, by the current catalog.
-    static List<String> tablesAtRisk(NodeId node, ClusterCatalog catalog) {
+    public static List<String> tablesAtRisk(NodeId node, ClusterCatalog catalog) {
         List<ShardDescriptor> shards = catalog.shards();
         return catalog.tables().stream()
                 .filter(table -> table.policy().quorum().isPresent())

@@ -1,4 +1,4 @@
-package io.capstan.server.admin;
+package io.capstan.server.health;
 
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.id.NodeId;

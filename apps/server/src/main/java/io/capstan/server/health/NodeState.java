@@ -1,4 +1,4 @@
-package io.capstan.cli.status;
+package io.capstan.server.health;
 
 /// The state of one node: `alive` or its problem, the number of its replicas, and how many of them
 /// are leaders.

@@ -1,9 +1,7 @@
-package io.capstan.cli.status;
+package io.capstan.server.health;
 
 import io.capstan.client.net.Address;
 import io.capstan.core.id.ShardId;
-import io.capstan.server.admin.ClusterHealth;
-import io.capstan.server.admin.NodeReport;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -30,11 +28,11 @@ public record ClusterReport(String cluster, List<Node> nodes) {
                     : "stopped: " + report.get().stopped();
         }
 
-        long leads() {
+        public long leads() {
             return replicaReports().stream().filter(NodeReport.ReplicaReport::leads).count();
         }
 
-        boolean isAlive() {
+        public boolean isAlive() {
             return state().equals("alive");
         }
 
@@ -46,7 +44,7 @@ public record ClusterReport(String cluster, List<Node> nodes) {
             return report.map(NodeReport::replicas).orElse(List.of());
         }
 
-        int replicas() {
+        public int replicas() {
             return replicaReports().size();
         }
     }
@@ -60,12 +58,12 @@ public record ClusterReport(String cluster, List<Node> nodes) {
         return nodes.stream().flatMap(node -> node.report().stream()).toList();
     }
 
-    boolean isCutOff(Node node) {
+    public boolean isCutOff(Node node) {
         return node.isAlive() && node.report().orElseThrow().isCutOffFrom(reports());
     }
 
     /// `alive`, or what is wrong with the node.
-    String state(Node node) {
+    public String state(Node node) {
         return isCutOff(node) ? "cut off" : node.state();
     }
 
@@ -89,7 +87,7 @@ public record ClusterReport(String cluster, List<Node> nodes) {
                 .orElse("none");
     }
 
-    boolean lacksSystemLeader() {
+    public boolean lacksSystemLeader() {
         return leaderName(ShardId.SYSTEM.value()).equals("none");
     }
 
@@ -106,7 +104,7 @@ public record ClusterReport(String cluster, List<Node> nodes) {
         return VersionReport.of(this);
     }
 
-    List<ShardReport> shards() {
+    public List<ShardReport> shards() {
         TreeMap<Long, ShardReport> shards = new TreeMap<>();
         for (Node node : nodes)
             for (NodeReport.ReplicaReport replica : node.replicaReports())
