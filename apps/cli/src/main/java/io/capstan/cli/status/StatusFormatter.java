@@ -33,7 +33,7 @@ record StatusFormatter(ClusterReport report, List<TableEntry> tables, JobFormatt
                     report.state(node));
         lines.addAll(nodeRows.lines());
         lines.add("");
-        SuspicionReport suspicions = new SuspicionReport(report);
+        SuspicionFormatter suspicions = new SuspicionFormatter(report);
         if (!suspicions.isEmpty()) {
             lines.addAll(suspicions.lines());
             lines.add("");
@@ -92,7 +92,7 @@ record StatusFormatter(ClusterReport report, List<TableEntry> tables, JobFormatt
         List<String> lines = new ArrayList<>();
         report.nodes().forEach(node -> lines.add(json(node)));
         report.shards().forEach(shard -> lines.add(json(shard)));
-        lines.addAll(new SuspicionReport(report).json());
+        lines.addAll(new SuspicionFormatter(report).json());
         lines.addAll(jobs.json());
         return lines;
     }

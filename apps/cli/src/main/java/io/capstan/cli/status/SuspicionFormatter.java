@@ -13,7 +13,7 @@ import java.util.List;
 /// Formats which node considers which other one suspected or dead, for how long, and why: one line
 /// per pair, ordered by the suspected node. This way a broken link looks different from a crashed
 /// node.
-final class SuspicionReport {
+final class SuspicionFormatter {
     private record Suspicion(String by, PeerReport of) {
         /// The other nodes that have probed it without an answer.
         List<String> others() {
@@ -25,7 +25,7 @@ final class SuspicionReport {
 
     private final List<Suspicion> all = new ArrayList<>();
 
-    SuspicionReport(ClusterReport report) {
+    SuspicionFormatter(ClusterReport report) {
         for (ClusterReport.Node node : report.nodes())
             for (PeerReport peer : node.report().map(NodeReport::peers).orElse(List.of()))
                 if (!peer.why().isEmpty()) all.add(new Suspicion(node.name(), peer));
@@ -52,7 +52,7 @@ final class SuspicionReport {
 
     /// For programs, one object per line.
     List<String> json() {
-        return all.stream().map(SuspicionReport::json).toList();
+        return all.stream().map(SuspicionFormatter::json).toList();
     }
 
     private static String json(Suspicion each) {

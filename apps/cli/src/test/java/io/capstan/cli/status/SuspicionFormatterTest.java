@@ -11,11 +11,11 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /// Tests what `status` prints about suspected nodes, from the nodes' own status pages.
-class SuspicionReportTest {
+class SuspicionFormatterTest {
     private static final Address ADMIN = new Address("127.0.0.1", 1);
 
-    private static SuspicionReport of(String... pages) {
-        return new SuspicionReport(report(pages));
+    private static SuspicionFormatter of(String... pages) {
+        return new SuspicionFormatter(report(pages));
     }
 
     private static ClusterReport report(String... pages) {
@@ -31,7 +31,7 @@ class SuspicionReportTest {
 
     @Test
     void eachSuspicionShowsObserverDurationAndReason() {
-        SuspicionReport suspicions =
+        SuspicionFormatter suspicions =
                 of(
                         """
                         {"name":"n1","peers":[{"name":"n2","liveness":"alive"},\
@@ -65,7 +65,7 @@ class SuspicionReportTest {
 
     @Test
     void withoutSuspicionsNothingIsPrinted() {
-        SuspicionReport suspicions =
+        SuspicionFormatter suspicions =
                 of("{\"name\":\"n1\",\"peers\":[{\"name\":\"n2\",\"liveness\":\"alive\"}]}");
         assertThat(suspicions.isEmpty()).isTrue();
     }
