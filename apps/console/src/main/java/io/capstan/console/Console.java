@@ -3,8 +3,6 @@ package io.capstan.console;
 import io.capstan.client.net.CapstanException;
 import io.capstan.console.access.Permission;
 import io.capstan.console.access.RequestGuard;
-import io.capstan.console.cluster.ClusterSample;
-import io.capstan.console.cluster.Summary;
 import io.capstan.console.http.Json;
 import io.capstan.console.http.RequestRefusedException;
 import io.capstan.console.http.StaticFiles;
@@ -23,7 +21,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
-import java.util.function.Function;
 
 /// The web console of one node. Every request passes through [#answer], on a thread of its own.
 /// Before the first one the console has no thread, timer or connection.
@@ -53,11 +50,8 @@ public final class Console implements ConsoleHandler {
     }
 
     /// Serves a console on the node's admin port until the node ends.
-    public static void mount(
-            RestartableNode node,
-            ConsoleSettings settings,
-            Function<ClusterSample, Summary> summarizer) {
-        Routes routes = new Routes(node, settings, summarizer);
+    public static void mount(RestartableNode node, ConsoleSettings settings) {
+        Routes routes = new Routes(node, settings);
         node.mountConsole(
                 new Console(
                         new RequestGuard(

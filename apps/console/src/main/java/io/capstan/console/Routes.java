@@ -7,12 +7,10 @@ import static io.capstan.console.access.Permission.STATUS;
 import io.capstan.console.access.ClusterAccess;
 import io.capstan.console.access.Permission;
 import io.capstan.console.cluster.ClusterFeed;
-import io.capstan.console.cluster.ClusterSample;
 import io.capstan.console.cluster.ClusterSampler;
 import io.capstan.console.cluster.NodeFigures;
 import io.capstan.console.cluster.RoundTrips;
 import io.capstan.console.cluster.ShardListPage;
-import io.capstan.console.cluster.Summary;
 import io.capstan.console.fault.FaultChange;
 import io.capstan.console.fault.NodeFaults;
 import io.capstan.console.http.EventFeed;
@@ -54,16 +52,13 @@ final class Routes implements AutoCloseable {
     private final RoundTrips roundTrips = new RoundTrips();
     private final Semaphore comparisons = new Semaphore(1);
 
-    Routes(
-            RestartableNode node,
-            ConsoleSettings settings,
-            Function<ClusterSample, Summary> summarizer) {
+    Routes(RestartableNode node, ConsoleSettings settings) {
         this.node = node;
         faultsAllowed = settings.faultsAllowed();
         access = new ClusterAccess(node);
         sampler = new ClusterSampler(node, access);
         faults = new NodeFaults(node, NodeFaults.HEAL_AFTER);
-        clusterFeed = new EventFeed(new ClusterFeed(sampler, summarizer));
+        clusterFeed = new EventFeed(new ClusterFeed(sampler));
         addStatusRoutes();
         addRowRoutes();
         addLabRoutes(new FaultLab(sampler, access));

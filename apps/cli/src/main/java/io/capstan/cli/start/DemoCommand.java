@@ -4,7 +4,6 @@ import io.capstan.cli.common.ExitCode;
 import io.capstan.cli.common.TemporaryFolders;
 import io.capstan.cli.common.Terminal;
 import io.capstan.cli.security.DemoSecurity;
-import io.capstan.cli.status.ConsoleSummary;
 import io.capstan.cli.table.TableCommand;
 import io.capstan.client.net.Address;
 import io.capstan.client.net.CapstanClient;
@@ -137,8 +136,7 @@ public final class DemoCommand implements Callable<Integer> {
     }
 
     private int run(LocalCluster cluster, Path folder, Shutdown shutdown) {
-        for (RestartableNode node : cluster.nodes())
-            Console.mount(node, ConsoleSettings.DEMO, ConsoleSummary::of);
+        for (RestartableNode node : cluster.nodes()) Console.mount(node, ConsoleSettings.DEMO);
         printNodes(cluster, folder);
         awaitReady(cluster.entries());
         String admin = Addresses.print(cluster.nodes().getFirst().runner().settings().admin());

@@ -6,7 +6,6 @@ import io.capstan.cli.common.ExitCode;
 import io.capstan.cli.common.Terminal;
 import io.capstan.cli.config.ConfigCommand;
 import io.capstan.cli.config.ConfigFlags;
-import io.capstan.cli.status.ConsoleSummary;
 import io.capstan.client.net.Address;
 import io.capstan.console.Console;
 import io.capstan.core.Invariant;
@@ -168,7 +167,7 @@ public final class StartCommand implements Callable<Integer> {
     private static RestartableNode start(
             Supplier<NodeRunner> launcher, ConsoleSettings console, Shutdown shutdown) {
         RestartableNode node = new RestartableNode(launcher);
-        Console.mount(node, console, ConsoleSummary::of);
+        Console.mount(node, console);
         node.awaitReady();
         shutdown.setAction(() -> {
             node.drain();

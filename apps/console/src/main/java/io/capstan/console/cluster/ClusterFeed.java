@@ -4,6 +4,7 @@ import io.capstan.console.http.EventFeed;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.id.TableId;
 import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.server.health.ClusterReport;
 import io.capstan.server.health.NodeReport;
 import io.capstan.server.telemetry.RequestTotals;
 import java.time.Duration;
@@ -11,7 +12,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /// The events that every page of the console receives. They list nodes and tables but no shards, so
@@ -45,11 +45,9 @@ public final class ClusterFeed implements EventFeed.Source {
     record TableRow(String name, String replication, long shards, String level) {}
 
     private final ClusterSampler sampler;
-    private final Function<ClusterSample, Summary> summarizer;
 
-    public ClusterFeed(ClusterSampler sampler, Function<ClusterSample, Summary> summarizer) {
+    public ClusterFeed(ClusterSampler sampler) {
         this.sampler = sampler;
-        this.summarizer = summarizer;
     }
 
     @Override
@@ -60,13 +58,12 @@ public final class ClusterFeed implements EventFeed.Source {
                         .collect(
                                 Collectors.groupingBy(
                                         ShardDescriptor::table, Collectors.counting()));
-        List<NodeReport> reports =
-                sample.nodes().stream().flatMap(node -> node.report().stream()).toList();
+        ClusterReport report = sample.report();
         return new Event(
                 sample.self(),
                 sample.timeMillis(),
-                shortened(summarizer.apply(sample)),
-                sample.nodes().stream().map(node -> node(node, reports)).toList(),
+                shortened(Summary.of(sample)),
+                sample.nodes().stream().map(node -> node(node, report)).toList(),
                 sample.tables().stream()
                         .map(table -> row(table, shards.getOrDefault(table.id(), 0L)))
                         .toList(),
@@ -90,17 +87,16 @@ public final class ClusterFeed implements EventFeed.Source {
                 table.policy().consistency().toString());
     }
 
-    private static Node node(ClusterSample.Node node, List<NodeReport> all) {
-        List<NodeReport.ReplicaReport> replicas =
-                node.report().map(NodeReport::replicas).orElse(List.of());
+    private static Node node(ClusterSample.Node node, ClusterReport cluster) {
+        ClusterReport.Node reported = node.reported();
         List<NodeReport.PeerReport> peers = node.report().map(NodeReport::peers).orElse(List.of());
         return new Node(
                 node.name(),
                 node.entry().address(),
-                node.report().filter(report -> report.stopped().isEmpty()).isPresent(),
-                node.report().filter(report -> report.isCutOffFrom(all)).isPresent(),
-                replicas.size(),
-                replicas.stream().filter(NodeReport.ReplicaReport::leads).count(),
+                reported.isAlive(),
+                cluster.isCutOff(reported),
+                reported.replicas(),
+                reported.leads(),
                 peers.stream()
                         .filter(peer -> !peer.liveness().equals("alive"))
                         .map(NodeReport.PeerReport::name)

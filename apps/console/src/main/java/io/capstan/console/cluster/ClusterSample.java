@@ -1,10 +1,12 @@
 package io.capstan.console.cluster;
 
+import io.capstan.client.net.Address;
 import io.capstan.console.fault.NodeFaults;
 import io.capstan.console.http.RequestRefusedException;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.server.health.ClusterReport;
 import io.capstan.server.health.NodeReport;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +39,18 @@ public record ClusterSample(
         public Optional<NodeFaults.Report> faults() {
             return figures.flatMap(NodeFigures::faults);
         }
+
+        /// The node as the health rules see it.
+        ClusterReport.Node reported() {
+            String admin = entry.adminAddress().isEmpty() ? entry.address() : entry.adminAddress();
+            return new ClusterReport.Node(
+                    name(), entry.address(), Address.parse(admin), report, "", "");
+        }
+    }
+
+    /// The cluster as the health rules see it.
+    ClusterReport report() {
+        return new ClusterReport("", nodes.stream().map(Node::reported).toList());
     }
 
     public Node node(String name) {

@@ -36,9 +36,7 @@ public record ShardListPage(int total, int pageSize, List<Shard> shards) {
 
     public static ShardListPage of(ClusterSample sample, Request request) {
         TableEntry table = sample.table(request.table());
-        ClusterHealth health =
-                ClusterHealth.of(
-                        sample.nodes().stream().flatMap(node -> node.report().stream()).toList());
+        ClusterHealth health = sample.report().health();
         List<ShardHealth> all =
                 sample.shards().stream()
                         .filter(shard -> shard.table().equals(table.id()))

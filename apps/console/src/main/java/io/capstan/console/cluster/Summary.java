@@ -1,5 +1,8 @@
 package io.capstan.console.cluster;
 
+import io.capstan.server.health.ClusterProblems;
+import io.capstan.server.health.ClusterReport;
+import io.capstan.server.health.FaultTolerance;
 import java.util.List;
 import java.util.Optional;
 
@@ -10,4 +13,14 @@ public record Summary(
         List<String> problems,
         String faultTolerance,
         Optional<Integer> spareNodes,
-        String version) {}
+        String version) {
+    static Summary of(ClusterSample sample) {
+        ClusterReport report = sample.report();
+        return new Summary(
+                ClusterProblems.of(report).problems(),
+                FaultTolerance.describe(report, sample.tables(), sample.shards()),
+                FaultTolerance.of(report, sample.tables(), sample.shards())
+                        .map(known -> known.weakest().spareNodes()),
+                report.reports().isEmpty() ? "" : report.version().line());
+    }
+}

@@ -112,7 +112,7 @@ public final class ClusterHealth {
 
     /// Whether the node cannot write to its log. An older program does not say; its replicas fall
     /// behind.
-    public static boolean isDiskFull(NodeReport report) {
+    static boolean isDiskFull(NodeReport report) {
         return !report.disk().isEmpty() && !report.disk().equals(DISK_NORMAL);
     }
 

@@ -50,11 +50,12 @@ public record ClusterReport(String cluster, List<Node> nodes) {
     }
 
     /// What the nodes' reports say about the replicas of each shard.
-    ClusterHealth health() {
+    public ClusterHealth health() {
         return ClusterHealth.of(reports());
     }
 
-    private List<NodeReport> reports() {
+    /// The reports of the nodes that answered.
+    public List<NodeReport> reports() {
         return nodes.stream().flatMap(node -> node.report().stream()).toList();
     }
 

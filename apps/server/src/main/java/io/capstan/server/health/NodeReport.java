@@ -109,7 +109,7 @@ public record NodeReport(
     }
 
     /// Whether other nodes run, as their reports show, and this one hears none of its peers.
-    public boolean isCutOffFrom(Collection<NodeReport> all) {
+    boolean isCutOffFrom(Collection<NodeReport> all) {
         return peers.stream()
                         .allMatch(peer -> List.of("suspected", "dead").contains(peer.liveness()))
                 && all.stream()

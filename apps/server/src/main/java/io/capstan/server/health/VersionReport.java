@@ -19,8 +19,7 @@ public record VersionReport(
     }
 
     static VersionReport of(ClusterReport cluster) {
-        List<NodeReport> answers =
-                cluster.nodes().stream().flatMap(node -> node.report().stream()).toList();
+        List<NodeReport> answers = cluster.reports();
         long newest =
                 answers.stream()
                         .mapToLong(node -> node.version().newest())

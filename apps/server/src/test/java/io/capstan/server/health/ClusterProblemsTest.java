@@ -273,6 +273,15 @@ class ClusterProblemsTest {
     }
 
     @Test
+    void aRoleOfALaterReleaseIsNoProblem() {
+        NodeReport later =
+                NodeReport.parse("{\"replicas\":[{\"shard\":2,\"voters\":3,\"role\":\"W\"}]}");
+        ClusterReport report = with(node("n3", later.replicas(), List.of()));
+        assertThat(problems(report)).isEmpty();
+        assertThat(report.leaderName(2)).isEqualTo("n1");
+    }
+
+    @Test
     void aLearnerDoesNotCountAsAVoter() {
         ClusterReport learns =
                 with(node("n3", List.of(replica(ReplicaRole.LEARNER, "")), List.of()));

@@ -1,6 +1,5 @@
 package io.capstan.acceptance.console;
 
-import io.capstan.cli.status.ConsoleSummary;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.console.Console;
 import io.capstan.console.access.RequestGuard;
@@ -56,7 +55,7 @@ final class ConsoleCluster implements AutoCloseable {
     }
 
     void mount(int number, ConsoleSettings settings) {
-        Console.mount(node(number), settings, ConsoleSummary::of);
+        Console.mount(node(number), settings);
     }
 
     String url(int number) {

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.capstan.cli.status.ConsoleSummary;
 import io.capstan.client.ReadOptions;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.Table;
@@ -416,9 +415,7 @@ class AccessIT {
 
     @Test
     void theConsoleActsWithTheGrantsOfItsUser() {
-        cluster.nodes
-                .nodes()
-                .forEach(node -> Console.mount(node, ConsoleSettings.DEMO, ConsoleSummary::of));
+        cluster.nodes.nodes().forEach(node -> Console.mount(node, ConsoleSettings.DEMO));
         Credentials viewer = cluster.user("viewer", Grant.on(READ, "orders"));
         assertThat(console(Credentials.ofPassword(cluster.certs, "viewer", "wrong"), "card", "{}"))
                 .startsWith("401");
