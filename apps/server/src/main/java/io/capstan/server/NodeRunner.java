@@ -42,6 +42,7 @@ import io.capstan.server.postgres.ClusterSessions;
 import io.capstan.server.postgres.NodeSessions;
 import io.capstan.server.postgres.PeerSessions;
 import io.capstan.server.postgres.PostgresPort;
+import io.capstan.server.postgres.PostgresProtocol;
 import io.capstan.server.postgres.SessionPages;
 import io.capstan.server.security.NodeSecurity;
 import io.capstan.server.telemetry.NodeMetrics;
@@ -234,7 +235,12 @@ public final class NodeRunner implements AutoCloseable {
     }
 
     private void openSqlPort() {
-        PostgresPort port = PostgresPort.open(settings.sql(), sqlSessions, telemetry, security);
+        PostgresPort port =
+                PostgresPort.open(
+                        settings.sql().listener(),
+                        new PostgresProtocol(sqlSessions),
+                        telemetry,
+                        security);
         sqlPort = Optional.of(port);
         telemetry.metrics().registerConnections("sql", port, PostgresPort::connections);
     }

@@ -15,12 +15,14 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 
-/// Listens for PostgreSQL clients. One thread accepts connections and watches their deadlines.
+/// Listens for the clients of one [ClientProtocol]. One thread accepts connections and watches
+/// their deadlines.
 public final class PostgresPort implements AutoCloseable {
     private static final int BACKLOG = 1024;
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
 
-    private final ServerSocket listener;
+    private final ClientProtocol protocol;
+    private final ServerSocket serverSocket;
     private final InetSocketAddress address;
     private final PostgresConnections connections;
     private final Thread acceptor;
@@ -28,41 +30,51 @@ public final class PostgresPort implements AutoCloseable {
 
     /// Starts to listen. Throws a [PortFailure] if an address that was asked for cannot be bound.
     public static PostgresPort open(
-            PostgresSettings settings,
-            SessionFactory sessions,
+            ListenerSettings settings,
+            ClientProtocol protocol,
             RefusalListener refusals,
             Optional<NodeSecurity> security) {
         var port =
                 new PostgresPort(
-                        listen(settings),
-                        new PostgresConnections(settings, sessions, refusals, security));
+                        protocol,
+                        listen(settings, protocol),
+                        new PostgresConnections(settings, protocol, refusals, security));
         port.acceptor.start();
         return port;
     }
 
-    private PostgresPort(ServerSocket listener, PostgresConnections connections) {
-        this.listener = listener;
+    private PostgresPort(
+            ClientProtocol protocol, ServerSocket serverSocket, PostgresConnections connections) {
+        this.protocol = protocol;
+        this.serverSocket = serverSocket;
         this.connections = connections;
-        address = (InetSocketAddress) listener.getLocalSocketAddress();
-        acceptor = Thread.ofPlatform().name("capstan-sql").daemon().unstarted(this::run);
+        address = (InetSocketAddress) serverSocket.getLocalSocketAddress();
+        acceptor =
+                Thread.ofPlatform()
+                        .name("capstan-" + protocol.portName())
+                        .daemon()
+                        .unstarted(this::run);
     }
 
-    private static ServerSocket listen(PostgresSettings settings) {
+    private static ServerSocket listen(ListenerSettings settings, ClientProtocol protocol) {
         try {
-            return bind(settings.listen());
+            return bind(settings.listen(), protocol);
         } catch (PortFailure taken) {
             if (!settings.isDefaultAddress()) throw taken;
-            ServerSocket other = bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+            ServerSocket other =
+                    bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), protocol);
             warn(
+                    protocol,
                     taken.getMessage()
                             + "; using loopback port "
                             + other.getLocalPort()
-                            + " instead. Choose an address with --sql");
+                            + " instead. Choose an address with --"
+                            + protocol.portName());
             return other;
         }
     }
 
-    private static ServerSocket bind(InetSocketAddress at) {
+    private static ServerSocket bind(InetSocketAddress at, ClientProtocol protocol) {
         try {
             ServerSocketChannel channel = ServerSocketChannel.open();
             try {
@@ -75,7 +87,9 @@ public final class PostgresPort implements AutoCloseable {
             }
         } catch (IOException e) {
             throw new PortFailure(
-                    "cannot listen for SQL on "
+                    "cannot listen for "
+                            + protocol.displayName()
+                            + " on "
                             + at.getHostString()
                             + ":"
                             + at.getPort()
@@ -95,7 +109,7 @@ public final class PostgresPort implements AutoCloseable {
     }
 
     private void run() {
-        while (!listener.isClosed()) {
+        while (!serverSocket.isClosed()) {
             acceptOne();
             connections.checkDeadlines();
         }
@@ -103,14 +117,21 @@ public final class PostgresPort implements AutoCloseable {
 
     private void acceptOne() {
         try {
-            listener.setSoTimeout(connections.count() == 0 ? 0 : (int) CHECK_INTERVAL.toMillis());
-            serve(listener.accept());
+            serverSocket.setSoTimeout(
+                    connections.count() == 0 ? 0 : (int) CHECK_INTERVAL.toMillis());
+            serve(serverSocket.accept());
             acceptFails = false;
         } catch (SocketTimeoutException _) {
             // It is time to check the deadlines.
         } catch (IOException e) {
-            if (listener.isClosed()) return;
-            if (!acceptFails) warn("cannot accept SQL connections: " + e.getMessage());
+            if (serverSocket.isClosed()) return;
+            if (!acceptFails)
+                warn(
+                        protocol,
+                        "cannot accept "
+                                + protocol.displayName()
+                                + " connections: "
+                                + e.getMessage());
             acceptFails = true;
             // Without free descriptors, every attempt would fail at once.
             LockSupport.parkNanos(CHECK_INTERVAL.toNanos());
@@ -125,19 +146,22 @@ public final class PostgresPort implements AutoCloseable {
         }
     }
 
-    private static void warn(String message) {
-        System.getLogger("capstan.sql").log(System.Logger.Level.WARNING, message);
+    private static void warn(ClientProtocol protocol, String message) {
+        System.getLogger("capstan." + protocol.portName())
+                .log(System.Logger.Level.WARNING, message);
     }
 
-    /// Stops listening and ends all sessions with 57P01. Their transactions are rolled back.
+    /// Stops listening and ends all sessions. Their transactions are rolled back.
     @Override
     public void close() {
-        if (listener.isClosed()) return;
+        if (serverSocket.isClosed()) return;
         try {
-            listener.close();
+            serverSocket.close();
             acceptor.join();
         } catch (IOException e) {
-            warn("cannot close the SQL port: " + e.getMessage());
+            warn(
+                    protocol,
+                    "cannot close the " + protocol.displayName() + " port: " + e.getMessage());
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }

@@ -39,6 +39,10 @@ public record PostgresSettings(
                 DEFAULT_MAX_SNAPSHOT_AGE);
     }
 
+    public ListenerSettings listener() {
+        return new ListenerSettings(listen, isDefaultAddress, maxConnections, writeTimeout);
+    }
+
     /// A third of the heap, in whole mebibytes. The rest is for replicas, messages and garbage.
     public static long defaultMemoryBytes() {
         return (Runtime.getRuntime().maxMemory() / 3) >> 20 << 20;

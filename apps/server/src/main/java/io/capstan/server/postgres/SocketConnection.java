@@ -25,9 +25,10 @@ import org.jspecify.annotations.Nullable;
 
 /// A client's socket, read and written by the session's thread with blocking calls.
 ///
-/// Those calls set no timers. They publish their deadlines, and the port's thread ends the ones
-/// that are overdue. The package-private methods are for other threads, unless stated otherwise.
-final class SocketConnection implements ClientConnection, SessionSocket {
+/// Those calls set no timers. They publish their deadlines, and the listener's thread ends the ones
+/// that are overdue. Methods beyond the two interfaces are for other threads, unless stated
+/// otherwise.
+public final class SocketConnection implements ClientConnection, SessionSocket {
     /// A write makes progress whenever this much has been taken.
     private static final int WRITE_BYTES = 64 << 10;
 
@@ -40,12 +41,10 @@ final class SocketConnection implements ClientConnection, SessionSocket {
     /// The most input that those probes read ahead of the session.
     private static final int READ_AHEAD_BYTES = 16 << 10;
 
-    /// A ParameterStatus that changes nothing. The protocol allows one between any two messages.
-    private static final Bytes HARMLESS_MESSAGE = Bytes.utf8("S\0\0\0\031server_encoding\0UTF8\0");
-
     private static final long NEVER = Long.MAX_VALUE;
 
     private final SocketChannel channel;
+    private final ClientProtocol protocol;
     private final SocketAddress peer;
     private final Semaphore creditBytes;
     private final Optional<NodeSecurity> security;
@@ -64,10 +63,15 @@ final class SocketConnection implements ClientConnection, SessionSocket {
     private volatile long lastReadNanos;
     private volatile boolean probeDue;
 
-    SocketConnection(SocketChannel channel, Semaphore creditBytes, Optional<NodeSecurity> security)
+    SocketConnection(
+            SocketChannel channel,
+            ClientProtocol protocol,
+            Semaphore creditBytes,
+            Optional<NodeSecurity> security)
             throws IOException {
         this.security = security;
         this.channel = channel;
+        this.protocol = protocol;
         this.creditBytes = creditBytes;
         peer = channel.getRemoteAddress();
         channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
@@ -83,7 +87,7 @@ final class SocketConnection implements ClientConnection, SessionSocket {
     public void startTls() {
         readingUntilNanos = readDeadlineNanos;
         try {
-            tls = security.orElseThrow().tls().accept("sql", channel.socket());
+            tls = security.orElseThrow().tls().accept(protocol.portName(), channel.socket());
         } catch (IOException _) {
             throw new ConnectionEnded(Reason.CLOSED);
         } finally {
@@ -95,7 +99,7 @@ final class SocketConnection implements ClientConnection, SessionSocket {
     @Override
     public LoginStep authenticate(String claimedName) {
         if (security.isEmpty()) return new LoginStep.Accepted(new User(claimedName));
-        return new SqlLogin(security.get().logins(), claimedName)
+        return new SqlLogin(protocol, security.get().logins(), claimedName)
                 .start(peer, Optional.ofNullable(tls).map(SSLSocket::getSession));
     }
 
@@ -183,7 +187,7 @@ final class SocketConnection implements ClientConnection, SessionSocket {
         probeDue = false;
         lastReadNanos = ageNanos();
         try {
-            if (readAhead.remaining() == READ_AHEAD_BYTES) write(HARMLESS_MESSAGE);
+            if (readAhead.remaining() == READ_AHEAD_BYTES) write(protocol.harmlessMessage());
             // A node that stops has ended the input itself, and lets statements finish.
             else if (!readAhead() && endReason == Reason.CLOSED) close();
         } catch (IOException | ConnectionEnded _) {
@@ -225,10 +229,10 @@ final class SocketConnection implements ClientConnection, SessionSocket {
 
     @Override
     public void reportDefect(Throwable defect) {
-        System.getLogger("capstan.sql")
+        System.getLogger("capstan." + protocol.portName())
                 .log(
                         System.Logger.Level.ERROR,
-                        "internal error in the SQL session of " + peer,
+                        "internal error in the " + protocol.displayName() + " session of " + peer,
                         defect);
     }
 
@@ -259,7 +263,7 @@ final class SocketConnection implements ClientConnection, SessionSocket {
 
     /// Discards input until the client closes. Closing a socket with unread input resets it, and
     /// the client could lose the last message. Only for the session's thread.
-    void linger() {
+    public void linger() {
         setReadDeadline(LINGER_MILLIS);
         byte[] discarded = new byte[4096];
         try {
@@ -275,7 +279,7 @@ final class SocketConnection implements ClientConnection, SessionSocket {
         release(reservedBytes);
     }
 
-    SocketAddress peer() {
+    public SocketAddress peer() {
         return peer;
     }
 
@@ -283,7 +287,7 @@ final class SocketConnection implements ClientConnection, SessionSocket {
         return System.nanoTime() - originNanos;
     }
 
-    void cancel() {
+    public void cancel() {
         cancelled = true;
     }
 

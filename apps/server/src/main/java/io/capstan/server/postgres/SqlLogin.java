@@ -13,16 +13,14 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLSession;
 
-/// The login of one client of a secure node's SQL port: by its certificate if it has one, else by
-/// password.
-record SqlLogin(Logins logins, String claimedName) {
+/// The login of one client of a secure node: by its certificate if it has one, else by password.
+record SqlLogin(ClientProtocol protocol, Logins logins, String claimedName) {
     private static final String WITH_BINDING = "SCRAM-SHA-256-PLUS";
     private static final List<String> MECHANISMS = List.of(WITH_BINDING, "SCRAM-SHA-256");
-    private static final String TLS_REMEDY =
-            "connect with sslmode=verify-full and its ca.crt as sslrootcert, or with --certs";
 
     LoginStep start(SocketAddress address, Optional<SSLSession> session) {
-        return orRefused(() -> start(Peer.of("sql", address, session, TLS_REMEDY)));
+        return orRefused(
+                () -> start(Peer.of(protocol.portName(), address, session, protocol.tlsRemedy())));
     }
 
     private LoginStep start(Peer peer) {

@@ -135,16 +135,19 @@ class LimitsIT {
                         throw SqlException.unsupported("SQL");
                     }
                 };
+        var protocol = new PostgresProtocol(none);
         var askedFor = new PostgresSettings(node.address(), false, 1, Duration.ofSeconds(1));
         try (var telemetry = new Telemetry("n2", Optional.empty());
                 var port =
                         PostgresPort.open(
-                                PostgresSettings.onLoopback(node.address().getPort()),
-                                none,
+                                PostgresSettings.onLoopback(node.address().getPort()).listener(),
+                                protocol,
                                 telemetry,
                                 Optional.empty())) {
             assertThat(port.address()).isNotEqualTo(node.address());
-            assertThatThrownBy(() -> PostgresPort.open(askedFor, none, telemetry, Optional.empty()))
+            assertThatThrownBy(() ->
+                            PostgresPort.open(
+                                    askedFor.listener(), protocol, telemetry, Optional.empty()))
                     .hasMessageContaining("cannot listen for SQL");
         }
     }
