@@ -24,6 +24,7 @@ import io.capstan.server.admin.AdminHttp;
 import io.capstan.server.admin.PeerHttp;
 import io.capstan.server.bootstrap.BootstrapRunner;
 import io.capstan.server.bootstrap.JoinVerifier;
+import io.capstan.server.listener.Listener;
 import io.capstan.server.port.PortFailure;
 import io.capstan.server.port.SystemClock;
 import io.capstan.server.port.SystemEntropy;
@@ -41,7 +42,6 @@ import io.capstan.server.port.store.RocksStore;
 import io.capstan.server.postgres.ClusterSessions;
 import io.capstan.server.postgres.NodeSessions;
 import io.capstan.server.postgres.PeerSessions;
-import io.capstan.server.postgres.PostgresPort;
 import io.capstan.server.postgres.PostgresProtocol;
 import io.capstan.server.postgres.SessionPages;
 import io.capstan.server.security.NodeSecurity;
@@ -91,7 +91,7 @@ public final class NodeRunner implements AutoCloseable {
     private final ClusterSessions sqlSessions;
 
     /// Opened last, so that clients with several hosts pass over a node that is not ready.
-    private volatile Optional<PostgresPort> sqlPort = Optional.empty();
+    private volatile Optional<Listener> sqlPort = Optional.empty();
 
     /// Starts the node. When this returns, the node belongs to a cluster, has recovered and
     /// listens. It may wait for other founding nodes. Throws a [io.capstan.server.port.PortFailure]
@@ -235,14 +235,14 @@ public final class NodeRunner implements AutoCloseable {
     }
 
     private void openSqlPort() {
-        PostgresPort port =
-                PostgresPort.open(
+        Listener port =
+                Listener.open(
                         settings.sql().listener(),
                         new PostgresProtocol(sqlSessions),
                         telemetry,
                         security);
         sqlPort = Optional.of(port);
-        telemetry.metrics().registerConnections("sql", port, PostgresPort::connections);
+        telemetry.metrics().registerConnections("sql", port, Listener::connections);
     }
 
     /// Where the node listens for PostgreSQL clients, once it is ready.
@@ -403,7 +403,7 @@ public final class NodeRunner implements AutoCloseable {
     public void drain() {
         admin.markStopping();
         telemetry.logStopping();
-        sqlPort.ifPresent(PostgresPort::close);
+        sqlPort.ifPresent(Listener::close);
         long until = System.nanoTime() + MAX_DRAIN.toNanos();
         try {
             loop.query(
@@ -449,7 +449,7 @@ public final class NodeRunner implements AutoCloseable {
 
     private void stopLoop() {
         // Sessions need the loop to roll back.
-        sqlPort.ifPresent(PostgresPort::close);
+        sqlPort.ifPresent(Listener::close);
         if (!loop.ended().isDone()) loop.stop();
         loop.ended().exceptionally(_ -> null).join();
     }

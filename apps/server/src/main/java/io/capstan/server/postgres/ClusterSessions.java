@@ -4,6 +4,7 @@ import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.LocalNode;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.trace.TraceContext;
+import io.capstan.server.listener.SessionSocket;
 import io.capstan.server.security.Caller;
 import io.capstan.server.security.NodeSecurity;
 import io.capstan.sql.api.OpenSessionRequest;

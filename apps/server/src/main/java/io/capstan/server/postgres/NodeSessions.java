@@ -1,6 +1,7 @@
 package io.capstan.server.postgres;
 
 import io.capstan.core.id.NodeId;
+import io.capstan.server.listener.SessionSocket;
 import io.capstan.server.security.AuditLog;
 import io.capstan.server.security.Caller;
 import io.capstan.sql.activity.LockGroup;

@@ -3,6 +3,9 @@ package io.capstan.server.postgres;
 import io.capstan.core.Bytes;
 import io.capstan.gateway.postgres.BackendKey;
 import io.capstan.gateway.postgres.PostgresSession;
+import io.capstan.server.listener.ClientProtocol;
+import io.capstan.server.listener.OpenConnections;
+import io.capstan.server.listener.SocketConnection;
 import io.capstan.server.port.network.RefusalReason;
 import io.capstan.server.security.Caller;
 import io.capstan.sql.api.SqlEngine;
@@ -57,7 +60,7 @@ public final class PostgresProtocol implements ClientProtocol {
     }
 
     @Override
-    public void serve(int id, SocketConnection socket, PostgresConnections connections) {
+    public void serve(int id, SocketConnection socket, OpenConnections connections) {
         BackendKey key = new BackendKey(id, secrets.nextInt());
         sockets.put(key, socket);
         try {
@@ -74,7 +77,7 @@ public final class PostgresProtocol implements ClientProtocol {
         }
     }
 
-    private SqlEngine engine(SocketConnection socket, PostgresConnections connections) {
+    private SqlEngine engine(SocketConnection socket, OpenConnections connections) {
         return (request, client) -> {
             if (!connections.admit(socket)) throw tooManyClients(connections.maxSessions());
             String address = ((InetSocketAddress) socket.peer()).getAddress().getHostAddress();

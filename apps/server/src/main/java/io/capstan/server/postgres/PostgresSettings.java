@@ -1,5 +1,6 @@
 package io.capstan.server.postgres;
 
+import io.capstan.server.listener.ListenerSettings;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;

@@ -1,5 +1,6 @@
 package io.capstan.server.postgres;
 
+import io.capstan.server.listener.SessionSocket;
 import io.capstan.server.security.Caller;
 import io.capstan.sql.api.OpenSessionRequest;
 import io.capstan.sql.api.SqlClient;

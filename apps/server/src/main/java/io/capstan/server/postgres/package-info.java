@@ -1,5 +1,5 @@
-/// The SQL port: sockets, threads and limits for the sessions of `io.capstan.gateway.postgres`, and
-/// their way to the cluster's data. Start with [io.capstan.server.postgres.PostgresPort].
+/// The SQL port: runs the sessions of `io.capstan.gateway.postgres` on a listener, and gives them
+/// their way to the cluster's data. Start with [io.capstan.server.postgres.PostgresProtocol].
 @NullMarked
 package io.capstan.server.postgres;
 

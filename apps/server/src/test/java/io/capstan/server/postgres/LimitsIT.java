@@ -3,6 +3,9 @@ package io.capstan.server.postgres;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.capstan.server.listener.Listener;
+import io.capstan.server.listener.OpenConnections;
+import io.capstan.server.listener.SessionSocket;
 import io.capstan.server.security.Caller;
 import io.capstan.server.telemetry.Telemetry;
 import io.capstan.sql.api.OpenSessionRequest;
@@ -107,7 +110,7 @@ class LimitsIT {
 
     @Test
     void silentConnectionsKeepNobodyOut() throws IOException {
-        for (int i = 0; i < 2 * PostgresConnections.SPARE_SOCKETS; i++) open();
+        for (int i = 0; i < 2 * OpenConnections.SPARE_SOCKETS; i++) open();
         assertThat(connect().query("select 1")).contains("D:1");
         assertThat(clients.getFirst().readUntil('Z')).isEqualTo("closed");
     }
@@ -139,14 +142,14 @@ class LimitsIT {
         var askedFor = new PostgresSettings(node.address(), false, 1, Duration.ofSeconds(1));
         try (var telemetry = new Telemetry("n2", Optional.empty());
                 var port =
-                        PostgresPort.open(
+                        Listener.open(
                                 PostgresSettings.onLoopback(node.address().getPort()).listener(),
                                 protocol,
                                 telemetry,
                                 Optional.empty())) {
             assertThat(port.address()).isNotEqualTo(node.address());
             assertThatThrownBy(() ->
-                            PostgresPort.open(
+                            Listener.open(
                                     askedFor.listener(), protocol, telemetry, Optional.empty()))
                     .hasMessageContaining("cannot listen for SQL");
         }

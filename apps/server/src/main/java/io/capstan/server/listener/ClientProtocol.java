@@ -1,4 +1,4 @@
-package io.capstan.server.postgres;
+package io.capstan.server.listener;
 
 import io.capstan.core.Bytes;
 
@@ -22,7 +22,7 @@ public interface ClientProtocol {
     int newConnectionId();
 
     /// Serves a connection until it ends, on the connection's own thread. Calls
-    /// [PostgresConnections#admit] before it opens a session. The listener closes the socket
+    /// [OpenConnections#admit] before it opens a session. The listener closes the socket
     /// afterwards.
-    void serve(int id, SocketConnection socket, PostgresConnections connections);
+    void serve(int id, SocketConnection socket, OpenConnections connections);
 }

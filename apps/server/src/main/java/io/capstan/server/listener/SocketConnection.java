@@ -1,4 +1,4 @@
-package io.capstan.server.postgres;
+package io.capstan.server.listener;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.trace.TraceContext;
@@ -99,7 +99,7 @@ public final class SocketConnection implements ClientConnection, SessionSocket {
     @Override
     public LoginStep authenticate(String claimedName) {
         if (security.isEmpty()) return new LoginStep.Accepted(new User(claimedName));
-        return new SqlLogin(protocol, security.get().logins(), claimedName)
+        return new SaslLogin(protocol, security.get().logins(), claimedName)
                 .start(peer, Optional.ofNullable(tls).map(SSLSocket::getSession));
     }
 

@@ -1,4 +1,4 @@
-package io.capstan.server.postgres;
+package io.capstan.server.listener;
 
 import io.capstan.gateway.session.ConnectionEnded;
 import io.capstan.server.port.network.RefusalListener;
@@ -18,10 +18,10 @@ import java.util.concurrent.locks.LockSupport;
 ///
 /// The threads are not virtual, because those are not preempted: as many busy statements as there
 /// are cores would stall all other sessions, and the requests to cancel them.
-public final class PostgresConnections {
+public final class OpenConnections {
     /// Sockets allowed beyond `maxSessions`, so that cancel requests and refusals get through to a
     /// full node. One more closes the oldest socket that has no session.
-    static final int SPARE_SOCKETS = 128;
+    public static final int SPARE_SOCKETS = 128;
 
     /// Memory for large messages that are being read or carried out; beyond it, they are refused.
     private static final int CREDIT_BYTES = 128 << 20;
@@ -40,7 +40,7 @@ public final class PostgresConnections {
     private final Semaphore freeSessions;
     private final Semaphore creditBytes = new Semaphore(CREDIT_BYTES);
 
-    PostgresConnections(
+    OpenConnections(
             ListenerSettings settings,
             ClientProtocol protocol,
             RefusalListener refusals,

@@ -1,4 +1,4 @@
-package io.capstan.server.postgres;
+package io.capstan.server.listener;
 
 import java.net.InetSocketAddress;
 import java.time.Duration;

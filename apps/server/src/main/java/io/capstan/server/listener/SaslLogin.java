@@ -1,4 +1,4 @@
-package io.capstan.server.postgres;
+package io.capstan.server.listener;
 
 import io.capstan.core.Bytes;
 import io.capstan.gateway.session.LoginStep;
@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLSession;
 
 /// The login of one client of a secure node: by its certificate if it has one, else by password.
-record SqlLogin(ClientProtocol protocol, Logins logins, String claimedName) {
+record SaslLogin(ClientProtocol protocol, Logins logins, String claimedName) {
     private static final String WITH_BINDING = "SCRAM-SHA-256-PLUS";
     private static final List<String> MECHANISMS = List.of(WITH_BINDING, "SCRAM-SHA-256");
 

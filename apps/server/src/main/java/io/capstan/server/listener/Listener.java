@@ -1,4 +1,4 @@
-package io.capstan.server.postgres;
+package io.capstan.server.listener;
 
 import io.capstan.server.port.PortFailure;
 import io.capstan.server.port.network.RefusalListener;
@@ -17,34 +17,34 @@ import java.util.concurrent.locks.LockSupport;
 
 /// Listens for the clients of one [ClientProtocol]. One thread accepts connections and watches
 /// their deadlines.
-public final class PostgresPort implements AutoCloseable {
+public final class Listener implements AutoCloseable {
     private static final int BACKLOG = 1024;
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
 
     private final ClientProtocol protocol;
     private final ServerSocket serverSocket;
     private final InetSocketAddress address;
-    private final PostgresConnections connections;
+    private final OpenConnections connections;
     private final Thread acceptor;
     private boolean acceptFails;
 
     /// Starts to listen. Throws a [PortFailure] if an address that was asked for cannot be bound.
-    public static PostgresPort open(
+    public static Listener open(
             ListenerSettings settings,
             ClientProtocol protocol,
             RefusalListener refusals,
             Optional<NodeSecurity> security) {
         var port =
-                new PostgresPort(
+                new Listener(
                         protocol,
                         listen(settings, protocol),
-                        new PostgresConnections(settings, protocol, refusals, security));
+                        new OpenConnections(settings, protocol, refusals, security));
         port.acceptor.start();
         return port;
     }
 
-    private PostgresPort(
-            ClientProtocol protocol, ServerSocket serverSocket, PostgresConnections connections) {
+    private Listener(
+            ClientProtocol protocol, ServerSocket serverSocket, OpenConnections connections) {
         this.protocol = protocol;
         this.serverSocket = serverSocket;
         this.connections = connections;
