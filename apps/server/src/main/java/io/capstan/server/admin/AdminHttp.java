@@ -3,17 +3,12 @@ package io.capstan.server.admin;
 import io.capstan.node.host.NodeStatus;
 import io.capstan.server.health.Readiness;
 import io.capstan.server.health.StopSafety;
-import io.capstan.server.port.PortFailure;
-import io.capstan.server.port.network.AcceptFailures;
+import io.capstan.server.port.network.ListeningSocket;
 import io.capstan.server.port.network.RefusalReason;
 import io.capstan.server.port.network.Transport;
 import io.capstan.server.security.NodeSecurity;
 import io.capstan.server.telemetry.Telemetry;
-import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelInitializer;
-import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.codec.http.HttpServerCodec;
@@ -59,7 +54,8 @@ public final class AdminHttp implements AutoCloseable {
     private final LinkedHashSet<AdminConnection> activeConnections = new LinkedHashSet<>();
     private boolean checkScheduled;
 
-    /// Listens at this address. Throws a [PortFailure] if it cannot be bound.
+    /// Listens at this address. Throws a [io.capstan.server.port.PortFailure] if it cannot be
+    /// bound.
     public static AdminHttp serve(
             InetSocketAddress at,
             Supplier<CompletableFuture<NodeStatus>> status,
@@ -80,33 +76,9 @@ public final class AdminHttp implements AutoCloseable {
         this.security = security;
         this.handlers = new AdminHandlers(status, telemetry, new PeerHttp(security));
         this.telemetry = telemetry;
-        ChannelFuture bound =
-                new ServerBootstrap()
-                        .group(transport.admin())
-                        .channel(transport.serverChannelType())
-                        .option(ChannelOption.SO_BACKLOG, BACKLOG)
-                        .option(ChannelOption.SO_REUSEADDR, true)
-                        .childOption(ChannelOption.TCP_NODELAY, true)
-                        .childHandler(
-                                new ChannelInitializer<SocketChannel>() {
-                                    @Override
-                                    protected void initChannel(SocketChannel made) {
-                                        accept(made);
-                                    }
-                                })
-                        .bind(at)
-                        .awaitUninterruptibly();
-        if (!bound.isSuccess())
-            throw new PortFailure(
-                    "cannot listen on "
-                            + at.getHostString()
-                            + ":"
-                            + at.getPort()
-                            + " (admin): "
-                            + bound.cause().getMessage(),
-                    bound.cause());
-        listener = bound.channel();
-        AcceptFailures.log(listener);
+        listener =
+                new ListeningSocket(transport, transport.admin(), BACKLOG, this::accept)
+                        .bind(at, " (admin)");
     }
 
     private void accept(SocketChannel made) {

@@ -6,14 +6,14 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 
 /// Logs why a port cannot accept a connection, which mostly means that the process has too many
 /// open files. Netty then pauses the port for a second and tries again.
-public final class AcceptFailures extends ChannelInboundHandlerAdapter {
+final class AcceptFailures extends ChannelInboundHandlerAdapter {
     private static final System.Logger LOG = System.getLogger("capstan.network");
 
     private AcceptFailures() {}
 
     /// Call this once the channel listens: Netty's own handler, which pauses the port, must come
     /// before this one.
-    public static void log(Channel listener) {
+    static void log(Channel listener) {
         listener.pipeline().addLast(new AcceptFailures());
     }
 

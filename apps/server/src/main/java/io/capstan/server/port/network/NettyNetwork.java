@@ -8,11 +8,7 @@ import io.capstan.core.port.Network.Priority;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.wire.FrameCodec;
 import io.capstan.core.wire.MalformedDataException;
-import io.capstan.server.port.PortFailure;
-import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.WriteBufferWaterMark;
@@ -107,42 +103,18 @@ public final class NettyNetwork implements FrameInbox.Reader, AutoCloseable {
     }
 
     /// Starts to accept connections; their frames go to `into`. Returns the port, which the system
-    /// chooses if `at` has port 0. Throws a [PortFailure] if the address cannot be bound.
+    /// chooses if `at` has port 0. Throws a [io.capstan.server.port.PortFailure] if the address
+    /// cannot be bound.
     public int listen(InetSocketAddress at, FrameInbox into) {
         inbox = into;
-        ChannelFuture bound =
-                new ServerBootstrap()
-                        .group(loops.connections())
-                        .channel(loops.transport().serverChannelType())
-                        .option(ChannelOption.SO_BACKLOG, BACKLOG)
-                        .option(ChannelOption.SO_REUSEADDR, true)
-                        .childOption(ChannelOption.TCP_NODELAY, true)
-                        .childOption(ChannelOption.SO_KEEPALIVE, true)
-                        .childOption(
+        int answerBytes = inboundConnections.bounds().answerBytes();
+        listener =
+                new ListeningSocket(loops.transport(), loops.connections(), BACKLOG, this::accept)
+                        .connectionOption(ChannelOption.SO_KEEPALIVE, true)
+                        .connectionOption(
                                 ChannelOption.WRITE_BUFFER_WATER_MARK,
-                                new WriteBufferWaterMark(
-                                        inboundConnections.bounds().answerBytes() / 2,
-                                        inboundConnections.bounds().answerBytes()))
-                        .childHandler(
-                                new ChannelInitializer<SocketChannel>() {
-                                    @Override
-                                    protected void initChannel(SocketChannel made) {
-                                        accept(made);
-                                    }
-                                })
-                        .bind(at)
-                        .awaitUninterruptibly();
-        if (!bound.isSuccess())
-            throw new PortFailure(
-                    "cannot listen on "
-                            + at.getHostString()
-                            + ":"
-                            + at.getPort()
-                            + ": "
-                            + bound.cause().getMessage(),
-                    bound.cause());
-        listener = bound.channel();
-        AcceptFailures.log(listener);
+                                new WriteBufferWaterMark(answerBytes / 2, answerBytes))
+                        .bind(at, "");
         return ((InetSocketAddress) listener.localAddress()).getPort();
     }
 

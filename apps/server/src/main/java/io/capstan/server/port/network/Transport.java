@@ -48,7 +48,7 @@ public final class Transport implements AutoCloseable {
         return admin;
     }
 
-    public Class<? extends ServerChannel> serverChannelType() {
+    Class<? extends ServerChannel> serverChannelType() {
         return epoll ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
     }
 

@@ -1,0 +1,58 @@
+package io.capstan.server.port.network;
+
+import io.capstan.server.port.PortFailure;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.socket.SocketChannel;
+import java.net.InetSocketAddress;
+import java.util.function.Consumer;
+
+/// Sets up the listening socket of a port that Netty serves.
+public final class ListeningSocket {
+    private final ServerBootstrap bootstrap;
+
+    /// `accept` is called for each new connection, on its thread, which is one of `threads`.
+    public ListeningSocket(
+            Transport transport,
+            EventLoopGroup threads,
+            int backlog,
+            Consumer<SocketChannel> accept) {
+        bootstrap =
+                new ServerBootstrap()
+                        .group(threads)
+                        .channel(transport.serverChannelType())
+                        .option(ChannelOption.SO_BACKLOG, backlog)
+                        .option(ChannelOption.SO_REUSEADDR, true)
+                        .childOption(ChannelOption.TCP_NODELAY, true)
+                        .childHandler(
+                                new ChannelInitializer<SocketChannel>() {
+                                    @Override
+                                    protected void initChannel(SocketChannel made) {
+                                        accept.accept(made);
+                                    }
+                                });
+    }
+
+    <T> ListeningSocket connectionOption(ChannelOption<T> option, T value) {
+        bootstrap.childOption(option, value);
+        return this;
+    }
+
+    /// Starts to listen. Throws a [PortFailure] if the address cannot be bound; in its message,
+    /// `note` follows the address.
+    public Channel bind(InetSocketAddress at, String note) {
+        ChannelFuture bound = bootstrap.bind(at).awaitUninterruptibly();
+        if (!bound.isSuccess()) {
+            String address = at.getHostString() + ":" + at.getPort() + note;
+            throw new PortFailure(
+                    "cannot listen on " + address + ": " + bound.cause().getMessage(),
+                    bound.cause());
+        }
+        AcceptFailures.log(bound.channel());
+        return bound.channel();
+    }
+}
