@@ -1,5 +1,6 @@
 package io.capstan.core.request;
 
+import io.capstan.core.Internal;
 import io.capstan.core.access.RoleChange;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.id.NodeId;
@@ -51,9 +52,11 @@ public sealed interface AdminOperation extends Operation {
     record DropTable(String name) implements ClusterAdminOperation {}
 
     /// Like [DropTable], if the name still belongs to this id.
+    @Internal
     record DropTableWithId(TableId id, String name) implements ClusterAdminOperation {}
 
     /// Renames the tables of a SQL database, all or none, if they still have these ids.
+    @Internal
     record RenameTables(List<Table> tables) implements ClusterAdminOperation {
         /// More do not fit into one write to the system table, and are refused.
         public static final int MAX_TABLES = 128;

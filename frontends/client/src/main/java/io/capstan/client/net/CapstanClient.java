@@ -10,6 +10,7 @@ import io.capstan.client.SessionTokenText;
 import io.capstan.client.Wish;
 import io.capstan.client.transaction.TransactionOptions;
 import io.capstan.core.Bytes;
+import io.capstan.core.Internal;
 import io.capstan.core.access.RoleChange;
 import io.capstan.core.access.Roles;
 import io.capstan.core.catalog.CatalogKeys;
@@ -96,6 +97,7 @@ public final class CapstanClient implements AutoCloseable {
     }
 
     /// For code beside the client that must run in the simulator too.
+    @Internal
     public ClientRuntime runtime() {
         return connection.runtime();
     }

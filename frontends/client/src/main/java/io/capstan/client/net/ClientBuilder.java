@@ -2,6 +2,7 @@ package io.capstan.client.net;
 
 import io.capstan.client.ClientOptions;
 import io.capstan.client.net.security.Credentials;
+import io.capstan.core.Internal;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.Durations;
 import io.capstan.core.request.RequestLimits;
@@ -103,6 +104,7 @@ public final class ClientBuilder {
     }
 
     /// The same with clocks and a loop of the caller's choice, as the simulator needs it.
+    @Internal
     public CapstanClient buildFor(
             NodeLink node, ClientRuntime runtime, Supplier<TraceContext> callerTrace) {
         return new CapstanClient(

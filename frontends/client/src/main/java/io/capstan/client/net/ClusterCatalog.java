@@ -2,6 +2,7 @@ package io.capstan.client.net;
 
 import io.capstan.client.ReadOptions;
 import io.capstan.core.Bytes;
+import io.capstan.core.Internal;
 import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.ConfirmedSteps;
 import io.capstan.core.catalog.JobEntry;
@@ -105,6 +106,7 @@ public final class ClusterCatalog {
     }
 
     /// The number of voters of the system group.
+    @Internal
     public int systemVoters() {
         return SystemGroupSize.of(
                 all(

@@ -8,6 +8,7 @@ import io.capstan.client.transaction.ScanPage;
 import io.capstan.client.transaction.SnapshotInUse;
 import io.capstan.client.transaction.TransactionCore;
 import io.capstan.core.Bytes;
+import io.capstan.core.Internal;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Row;
@@ -141,6 +142,7 @@ public final class Transaction implements AutoCloseable {
     }
 
     /// An estimate of the memory for its writes, locks and remembered reads.
+    @Internal
     public long heapBytes() {
         return port.call(core::heapBytes);
     }

@@ -6,6 +6,7 @@ import io.capstan.client.transaction.SmallBatch;
 import io.capstan.client.transaction.TransactionCore;
 import io.capstan.client.transaction.TransactionFailure;
 import io.capstan.client.transaction.TransactionOptions;
+import io.capstan.core.Internal;
 import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.catalog.TransactionalTables;
@@ -84,6 +85,7 @@ public final class Transactions {
     }
 
     /// `tables`: empty for all. No snapshot is held once it is older than `maxAge`.
+    @Internal
     public HeldVersions holdVersions(List<TableId> tables, Duration maxAge) {
         return new HeldVersions(
                 new EventLoopPort(connection, requestDeadline), connection, tables, maxAge);

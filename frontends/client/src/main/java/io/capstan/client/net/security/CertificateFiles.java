@@ -2,6 +2,7 @@ package io.capstan.client.net.security;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.capstan.core.Internal;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -121,6 +122,7 @@ public record CertificateFiles(Path certificate, Path key, String command) {
     }
 
     /// When a certificate of this file expires, and how to replace it; empty unless that is soon.
+    @Internal
     public Optional<String> expiryWarning(X509Certificate one) {
         if (!Certificates.expiresSoon(one)) return Optional.empty();
         String expires = " expires at " + Certificates.expiry(one) + "; ";

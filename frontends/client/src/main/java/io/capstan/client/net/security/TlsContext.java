@@ -1,5 +1,6 @@
 package io.capstan.client.net.security;
 
+import io.capstan.core.Internal;
 import io.netty.handler.ssl.NotSslRecordException;
 import java.io.IOException;
 import java.net.http.HttpClient;
@@ -75,6 +76,7 @@ public final class TlsContext {
 
     /// What still works but needs attention: certificates that expire soon, anywhere in the chain,
     /// and one that rules out passwords.
+    @Internal
     public List<String> warnings() {
         List<String> warnings = new ArrayList<>();
         for (X509Certificate each : authorities)
@@ -87,6 +89,7 @@ public final class TlsContext {
 
     /// The certificate of the chain that expires first. From then on the other side refuses the
     /// whole chain.
+    @Internal
     public X509Certificate firstToExpire() {
         return Collections.min(chain, Comparator.comparing(Certificates::expiry));
     }
