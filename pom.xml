@@ -73,6 +73,7 @@
     <hikari.version>7.1.0</hikari.version>
     <hibernate.version>7.1.0.Final</hibernate.version>
     <jmh.version>1.37</jmh.version>
+    <japicmp.version>0.24.2</japicmp.version>
   </properties>
 
   <dependencyManagement>
