@@ -30,7 +30,6 @@ public final class ClientCore {
     /// sent.
     public static final int MAX_REQUEST_BYTES = 4 << 20;
 
-    private final NodeId endpoint;
     private final Contacts contacts;
     private final FramePacker frames;
     private final Session session = new Session();
@@ -47,7 +46,6 @@ public final class ClientCore {
             Randomness random,
             ClientOptions options) {
         Invariant.check(endpoint.isClient(), "%s is no client's endpoint", endpoint);
-        this.endpoint = endpoint;
         this.contacts = new Contacts(contacts, random);
         InFlightWindow window = new InFlightWindow(endpoint, id, options);
         this.frames = new FramePacker(endpoint);
@@ -59,10 +57,6 @@ public final class ClientCore {
                         new RetrySchedule(options, random),
                         session,
                         clock);
-    }
-
-    public NodeId endpoint() {
-        return endpoint;
     }
 
     public Session session() {
