@@ -75,9 +75,9 @@ compile_release() {
 }
 
 japicmp_library() {
-    # shellcheck disable=SC2016
-    echo '<dependency><groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp</artifactId>
-        <version>${japicmp.version}</version></dependency>' | library_path japicmp
+    library_path japicmp <<'END'
+<dependency><groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp</artifactId><version>${japicmp.version}</version></dependency>
+END
 }
 
 # A type's name includes its nested types, but not a supertype that is not public: FormerNamesProgram calls the methods
