@@ -39,7 +39,7 @@ public final class BootstrapRunner implements FrameInbox, CompletionListener {
 
     private final ArrayBlockingQueue<Consumer<ClusterBootstrap>> events =
             new ArrayBlockingQueue<>(MAX_QUEUED + RESERVED_FOR_COMPLETIONS);
-    private volatile String waitsFor = "";
+    private String waitsFor = "";
 
     /// Returns once the initial cluster is durable in the node's folder. Waits forever if a listed
     /// node never starts. Throws a [PortFailure] that tells people why the cluster cannot form.
@@ -64,11 +64,6 @@ public final class BootstrapRunner implements FrameInbox, CompletionListener {
                 new ClusterBootstrap(
                         disk, entropy, wanted, new SocketMessenger(caller, network, wanted));
         return run(bootstrap);
-    }
-
-    /// What the bootstrap waits for, in words; empty before the first check.
-    public String waitsFor() {
-        return waitsFor;
     }
 
     private InitialCluster run(ClusterBootstrap bootstrap) {

@@ -210,11 +210,6 @@ public final class StreamingRegisterChecker {
         return frontier.states();
     }
 
-    /// The current number of possible explanations.
-    public int explanations() {
-        return frontier.size();
-    }
-
     /// The number of reads that stayed open for too long to be checked.
     public int unjudgedReads() {
         return unjudged;

@@ -13,14 +13,13 @@ import java.util.Optional;
 /// timestamp. Report each acknowledged write and each answered read in the order of the answers.
 /// The result is a [GuaranteeViolation] if the operation's version is older than the guarantees
 /// allow. An operation depends on what its session knew when it was *invoked*: take the
-/// [KnownVersions] then, or omit it if a session has at most one open operation.
+/// [KnownVersions] then.
 ///
-/// A read without a value and a version counts as older than all versions. It is a violation if its
-/// session knew any version, unless the key may have been deleted ([#mayBeDeleted]); then it is
-/// only counted.
+/// A read that found neither a value nor a version has [#NO_VERSION], which is older than all
+/// versions.
 ///
 /// Memory: two numbers for each pair of session and key, up to [#MAX_PAIRS]; operations of further
-/// pairs are only counted ([#untracked]). Deterministic.
+/// pairs are not remembered. Deterministic.
 public final class StreamingSessionChecker {
     /// Maximum number of pairs of session and key, about a hundred bytes each.
     public static final int MAX_PAIRS = 1 << 20;
@@ -28,11 +27,7 @@ public final class StreamingSessionChecker {
     /// Older than every version: the state of a key before the first write.
     public static final long NO_VERSION = Long.MIN_VALUE;
 
-    private final EnumSet<SessionGuarantee> guarantees;
     private final Map<SessionKey, KnownVersions> knownVersions = new LinkedHashMap<>();
-    private final Map<Value, Boolean> deleted = new LinkedHashMap<>();
-    private long untracked;
-    private long unjudged;
 
     private record SessionKey(long session, Value key) {}
 
@@ -50,32 +45,13 @@ public final class StreamingSessionChecker {
         }
     }
 
-    /// @param guarantees the guarantees to check, unless an operation names others
-    public StreamingSessionChecker(EnumSet<SessionGuarantee> guarantees) {
-        this.guarantees = guarantees.clone();
-    }
-
-    /// Checks all four guarantees.
-    public StreamingSessionChecker() {
-        this(EnumSet.allOf(SessionGuarantee.class));
-    }
-
     /// What a session currently knows about a key.
     public KnownVersions knownVersions(long session, Value key) {
         return knownVersions.getOrDefault(new SessionKey(session, key), KnownVersions.NONE);
     }
 
-    /// A deletion of the key was requested, whatever its outcome.
-    public void mayBeDeleted(Value key) {
-        deleted.put(key, true);
-    }
-
-    /// A session's write or deletion was acknowledged with this version.
-    public Optional<GuaranteeViolation> writeAcknowledged(long session, Value key, long version) {
-        return writeAcknowledged(session, key, version, knownVersions(session, key), guarantees);
-    }
-
-    /// The same, compared with what the session knew at the invocation.
+    /// A session's write or deletion was acknowledged with this version. `before`: what the session
+    /// knew at the invocation; `held`: the guarantees to check.
     public Optional<GuaranteeViolation> writeAcknowledged(
             long session,
             Value key,
@@ -89,11 +65,6 @@ public final class StreamingSessionChecker {
     }
 
     /// A session's read found this version, of a value or of a deletion.
-    public Optional<GuaranteeViolation> read(long session, Value key, long version) {
-        return read(session, key, version, knownVersions(session, key), guarantees);
-    }
-
-    /// The same, compared with what the session knew at the invocation.
     public Optional<GuaranteeViolation> read(
             long session,
             Value key,
@@ -106,21 +77,6 @@ public final class StreamingSessionChecker {
                 .or(() -> action.check(SessionGuarantee.MONOTONIC_READS, held, before.read));
     }
 
-    /// A session's read found no value and no version.
-    public Optional<GuaranteeViolation> readNothing(long session, Value key) {
-        return readNothing(session, key, knownVersions(session, key), guarantees);
-    }
-
-    /// The same, compared with what the session knew at the invocation.
-    public Optional<GuaranteeViolation> readNothing(
-            long session, Value key, KnownVersions before, EnumSet<SessionGuarantee> held) {
-        if (deleted.containsKey(key)) {
-            unjudged++;
-            return Optional.empty();
-        }
-        return read(session, key, NO_VERSION, before, held);
-    }
-
     private void remember(long session, Value key, KnownVersions standing) {
         SessionKey pair = new SessionKey(session, key);
         if (standing.equals(KnownVersions.NONE)) {
@@ -128,21 +84,7 @@ public final class StreamingSessionChecker {
         }
         if (knownVersions.size() < MAX_PAIRS || knownVersions.containsKey(pair)) {
             knownVersions.put(pair, standing);
-        } else {
-            untracked++;
         }
-    }
-
-    /// The number of operations of pairs beyond [#MAX_PAIRS]; later operations are not compared
-    /// with them.
-    public long untracked() {
-        return untracked;
-    }
-
-    /// The number of reads without a value that were not checked, because the key may have been
-    /// deleted.
-    public long unjudgedReads() {
-        return unjudged;
     }
 
     /// An operation with the version that it wrote or read.

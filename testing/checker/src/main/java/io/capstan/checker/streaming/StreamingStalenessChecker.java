@@ -15,8 +15,7 @@ import java.util.Optional;
 /// Report acknowledgements in the order of their times. Report reads when they are answered; they
 /// may have been invoked long before. Memory: for each key, the latest [#MAX_VERSIONS]
 /// acknowledgements that raised its newest version, for up to [#MAX_KEYS] keys. Reads that reach
-/// further back are not checked; writes of further keys are only counted ([#untracked]).
-/// Deterministic.
+/// further back are not checked; writes of further keys are not remembered. Deterministic.
 public final class StreamingStalenessChecker {
     /// Acknowledgements remembered for each key.
     public static final int MAX_VERSIONS = 4096;
@@ -26,9 +25,6 @@ public final class StreamingStalenessChecker {
 
     private final long clockErrorNanos;
     private final Map<Value, Deque<AcknowledgedVersion>> acknowledged = new LinkedHashMap<>();
-    private final Map<Value, Boolean> deleted = new LinkedHashMap<>();
-    private long untracked;
-    private long unjudged;
 
     /// From this time on a read could find this version.
     private record AcknowledgedVersion(long nanos, long version) {}
@@ -39,15 +35,9 @@ public final class StreamingStalenessChecker {
         this.clockErrorNanos = clockErrorNanos;
     }
 
-    /// A deletion of the key was requested, whatever its outcome.
-    public void mayBeDeleted(Value key) {
-        deleted.put(key, true);
-    }
-
     /// A write or deletion was acknowledged at this time with this version.
     public void writeAcknowledged(Value key, long version, long nanos) {
         if (acknowledged.size() >= MAX_KEYS && !acknowledged.containsKey(key)) {
-            untracked++;
             return;
         }
         Deque<AcknowledgedVersion> known =
@@ -67,16 +57,6 @@ public final class StreamingStalenessChecker {
                 requiredVersion(key, invokedNanos - boundNanos - clockErrorNanos);
         return floor.filter(step -> version < step.version)
                 .map(step -> violation(session, key, version, invokedNanos, boundNanos, step));
-    }
-
-    /// A read invoked at this time found no value and no version.
-    public Optional<GuaranteeViolation> readNothing(
-            long session, Value key, long invokedNanos, long boundNanos) {
-        if (deleted.containsKey(key)) {
-            unjudged++;
-            return Optional.empty();
-        }
-        return read(session, key, StreamingSessionChecker.NO_VERSION, invokedNanos, boundNanos);
     }
 
     /// The newest version acknowledged before this time.
@@ -111,16 +91,5 @@ public final class StreamingStalenessChecker {
                         + " ns before the read began.";
         return new GuaranteeViolation(
                 "a staleness of at most " + bound + " ns", key, missed.version, story);
-    }
-
-    /// The number of writes to keys beyond [#MAX_KEYS].
-    public long untracked() {
-        return untracked;
-    }
-
-    /// The number of reads without a value that were not checked, because the key may have been
-    /// deleted.
-    public long unjudgedReads() {
-        return unjudged;
     }
 }

@@ -22,7 +22,27 @@ class StreamingSessionCheckerTest {
     private static final Value X = Value.of("x");
     private static final Value Y = Value.of("y");
 
-    private final StreamingSessionChecker sessions = new StreamingSessionChecker();
+    private final Sessions sessions = new Sessions();
+
+    /// Sessions that have at most one open operation each.
+    private record Sessions(StreamingSessionChecker checker, EnumSet<SessionGuarantee> held) {
+        Sessions() {
+            this(new StreamingSessionChecker(), EnumSet.allOf(SessionGuarantee.class));
+        }
+
+        Optional<GuaranteeViolation> writeAcknowledged(long session, Value key, long version) {
+            return checker.writeAcknowledged(
+                    session, key, version, checker.knownVersions(session, key), held);
+        }
+
+        Optional<GuaranteeViolation> read(long session, Value key, long version) {
+            return checker.read(session, key, version, checker.knownVersions(session, key), held);
+        }
+
+        Optional<GuaranteeViolation> readNothing(long session, Value key) {
+            return read(session, key, StreamingSessionChecker.NO_VERSION);
+        }
+    }
 
     @Test
     void anOlderVersionThanTheSessionKnowsIsAViolation() {
@@ -42,29 +62,29 @@ class StreamingSessionCheckerTest {
     }
 
     @Test
-    void anEmptyReadIsAViolationUnlessTheKeyMayBeDeleted() {
+    void anEmptyReadIsAViolationIfTheSessionKnowsAVersion() {
         sessions.writeAcknowledged(1, X, 10);
         assertThat(sessions.readNothing(2, X)).isEmpty();
         assertThat(sessions.readNothing(1, X).orElseThrow().explanation()).contains("read nothing");
-        sessions.mayBeDeleted(X);
-        assertThat(sessions.readNothing(1, X)).isEmpty();
-        assertThat(sessions.unjudgedReads()).isEqualTo(1);
     }
 
     @Test
     void anOperationDependsOnWhatItsSessionKnewAtInvocation() {
-        StreamingSessionChecker.KnownVersions before = sessions.knownVersions(1, X);
+        StreamingSessionChecker checker = sessions.checker();
+        StreamingSessionChecker.KnownVersions before = checker.knownVersions(1, X);
         sessions.writeAcknowledged(1, X, 10);
         EnumSet<SessionGuarantee> held = EnumSet.allOf(SessionGuarantee.class);
-        assertThat(sessions.read(1, X, 5, before, held)).isEmpty();
+        assertThat(checker.read(1, X, 5, before, held)).isEmpty();
         held.remove(SessionGuarantee.READ_YOUR_WRITES);
-        assertThat(sessions.read(1, X, 5, sessions.knownVersions(1, X), held)).isEmpty();
+        assertThat(checker.read(1, X, 5, checker.knownVersions(1, X), held)).isEmpty();
     }
 
     @Test
     void anOlderReadDoesNotLowerTheKnownVersion() {
-        StreamingSessionChecker some =
-                new StreamingSessionChecker(EnumSet.of(SessionGuarantee.WRITES_FOLLOW_READS));
+        Sessions some =
+                new Sessions(
+                        new StreamingSessionChecker(),
+                        EnumSet.of(SessionGuarantee.WRITES_FOLLOW_READS));
         assertThat(some.read(1, X, 10)).isEmpty();
         assertThat(some.read(1, X, 5)).isEmpty();
         assertThat(some.writeAcknowledged(1, X, 7).orElseThrow().guarantee())
@@ -95,7 +115,7 @@ class StreamingSessionCheckerTest {
     }
 
     private static Optional<GuaranteeViolation> stream(History history) {
-        StreamingSessionChecker sessions = new StreamingSessionChecker();
+        Sessions sessions = new Sessions();
         for (int row = 0; row < history.size(); row++) {
             if (history.outcome(row) != OperationOutcome.OK) continue;
             Value key = history.key(history.keyOf(row));

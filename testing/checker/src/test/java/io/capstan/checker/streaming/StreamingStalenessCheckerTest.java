@@ -33,13 +33,10 @@ class StreamingStalenessCheckerTest {
     }
 
     @Test
-    void anEmptyReadIsAViolationUnlessTheKeyMayBeDeleted() {
-        assertThat(bounded.readNothing(1, X, 1000, 0)).isEmpty();
+    void anEmptyReadIsAViolationOnceAWriteWasAcknowledged() {
+        assertThat(bounded.read(1, X, StreamingSessionChecker.NO_VERSION, 1000, 0)).isEmpty();
         bounded.writeAcknowledged(X, 1, 100);
-        assertThat(bounded.readNothing(1, X, 1000, 0)).isPresent();
-        bounded.mayBeDeleted(X);
-        assertThat(bounded.readNothing(1, X, 1000, 0)).isEmpty();
-        assertThat(bounded.unjudgedReads()).isEqualTo(1);
+        assertThat(bounded.read(1, X, StreamingSessionChecker.NO_VERSION, 1000, 0)).isPresent();
     }
 
     @Test

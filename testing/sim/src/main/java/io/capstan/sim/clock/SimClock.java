@@ -94,12 +94,4 @@ public final class SimClock implements Clock {
     public void setOffset(long millis) {
         offsetMillis = millis;
     }
-
-    public long ratePpm() {
-        return ratePpm;
-    }
-
-    public long offsetMillis() {
-        return offsetMillis;
-    }
 }

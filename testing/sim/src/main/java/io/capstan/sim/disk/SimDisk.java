@@ -43,7 +43,6 @@ public final class SimDisk implements Disk {
     private long stalledUntil;
     private double slowdown = 1;
     private int syncsToFail;
-    private boolean writesFail;
 
     public SimDisk(DiskProfile profile, DeviceScheduler scheduler, Randomness random) {
         this.profile = profile;
@@ -85,7 +84,6 @@ public final class SimDisk implements Disk {
 
     @Override
     public WriteResult write(String file, long offset, Bytes data) {
-        if (writesFail) return WriteResult.FAILED;
         SimFile found = directory.find(file);
         int size = found == null ? 0 : found.size();
         long growth = Math.max(0, offset + data.length() - size);
@@ -281,11 +279,6 @@ public final class SimDisk implements Disk {
     /// The next `count` syncs fail, and the data that they covered never becomes durable.
     public void failSyncs(int count) {
         syncsToFail = count;
-    }
-
-    /// Whether every write fails from now on.
-    public void setWritesFail(boolean now) {
-        writesFail = now;
     }
 
     /// Corrupts up to `count` durable bytes of the log, but only where the log claims to detect it:

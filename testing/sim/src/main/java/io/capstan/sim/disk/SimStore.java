@@ -114,7 +114,6 @@ public final class SimStore implements KvStore {
     }
 
     private void flushSpontaneously() {
-        faultCounts.countSpontaneousFlush();
         markDurable(written - random.below(Math.min(written - durable, 8) + 1));
     }
 

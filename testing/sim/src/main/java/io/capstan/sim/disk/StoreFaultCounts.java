@@ -5,7 +5,6 @@ public final class StoreFaultCounts {
     private long lostBatches;
     private long writesRefusedStalled;
     private long writesRefusedFull;
-    private long spontaneousFlushes;
 
     /// Batches that were written but not flushed, and lost in a crash.
     public long lostBatches() {
@@ -22,11 +21,6 @@ public final class StoreFaultCounts {
         return writesRefusedFull;
     }
 
-    /// Flushes that the store started by itself.
-    public long spontaneousFlushes() {
-        return spontaneousFlushes;
-    }
-
     void countLostBatches(long batches) {
         lostBatches += batches;
     }
@@ -37,9 +31,5 @@ public final class StoreFaultCounts {
 
     void countFullWrite() {
         writesRefusedFull++;
-    }
-
-    void countSpontaneousFlush() {
-        spontaneousFlushes++;
     }
 }

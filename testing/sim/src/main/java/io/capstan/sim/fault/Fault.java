@@ -19,10 +19,6 @@ public record Fault(
         targets = List.copyOf(targets);
     }
 
-    public long endNanos() {
-        return atNanos + durationNanos;
-    }
-
     /// The first target; 0 if there is none.
     public int target() {
         return targets.isEmpty() ? 0 : targets.getFirst();

@@ -1,6 +1,5 @@
 package io.capstan.sim.fault;
 
-import java.util.Collections;
 import java.util.EnumMap;
 import java.util.Map;
 
@@ -23,10 +22,5 @@ public final class FaultCounts {
 
     public void add(FaultCounts other) {
         other.counts.forEach((kind, count) -> counts.merge(kind, count, Long::sum));
-    }
-
-    /// Every kind that took effect at least once, in the order of the constants.
-    public Map<FaultKind, Long> all() {
-        return Collections.unmodifiableMap(counts);
     }
 }

@@ -41,11 +41,11 @@ public record LevelSeparation(
         for (String command : steps) commands.add(command.replace("LEVEL", asked.toString()));
         commands.add("judge " + allowedBy);
         commands.add("judge " + forbiddenBy);
-        return new PlayedHistory(this, ScenarioInterpreter.run(commands));
+        return new PlayedHistory(ScenarioInterpreter.run(commands));
     }
 
     /// The scenario's output.
-    public record PlayedHistory(LevelSeparation separation, List<CommandOutput> outputs) {
+    public record PlayedHistory(List<CommandOutput> outputs) {
         public PlayedHistory {
             outputs = List.copyOf(outputs);
         }

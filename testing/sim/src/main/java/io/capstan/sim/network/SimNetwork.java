@@ -34,8 +34,6 @@ public final class SimNetwork {
     private final long[] incarnations;
 
     private boolean healed;
-    private long sent;
-    private long lost;
 
     /// `maxPlaces`: places are numbered from 1 to this.
     public SimNetwork(
@@ -75,11 +73,7 @@ public final class SimNetwork {
 
     public void send(int fromPlace, NodeId from, NodeId to, Bytes frame) {
         Integer toPlace = places.get(to);
-        sent++;
-        if (toPlace == null) {
-            lost++;
-            return;
-        }
+        if (toPlace == null) return;
         SimLink link = link(fromPlace, toPlace);
         long now = time.nanos();
         if (fromPlace != toPlace && drops(link)) return;
@@ -94,19 +88,14 @@ public final class SimNetwork {
     private boolean drops(SimLink link) {
         if (link.isCut()) {
             if (link.latestCutKind() != null) faultCounts.count(link.latestCutKind());
-            lost++;
             return true;
         }
         double chance = (healed ? 0 : profile.drop()) + link.extraDrop;
         if (chance > 0 && link.random.chance(chance)) {
             faultCounts.count(FaultKind.DROP);
-            lost++;
             return true;
         }
-        if (link.inFlight >= SimLink.MAX_IN_FLIGHT) {
-            lost++;
-            return true;
-        }
+        if (link.inFlight >= SimLink.MAX_IN_FLIGHT) return true;
         return false;
     }
 
@@ -225,18 +214,5 @@ public final class SimNetwork {
             }
         }
         java.util.Arrays.fill(corruptionChance, 0);
-    }
-
-    /// Restores the losses of the profile that [#heal] switched off.
-    public void restoreProfile() {
-        healed = false;
-    }
-
-    public long framesSent() {
-        return sent;
-    }
-
-    public long framesLost() {
-        return lost;
     }
 }

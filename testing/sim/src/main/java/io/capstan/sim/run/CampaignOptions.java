@@ -16,26 +16,6 @@ public record CampaignOptions(
         boolean invariants,
         int threads,
         CampaignOverrides overrides) {
-    /// Options that override nothing.
-    public CampaignOptions(
-            String protocol,
-            long fromSeed,
-            long toSeed,
-            int operations,
-            List<FaultKind> faults,
-            boolean invariants,
-            int threads) {
-        this(
-                protocol,
-                fromSeed,
-                toSeed,
-                operations,
-                faults,
-                invariants,
-                threads,
-                CampaignOverrides.NONE);
-    }
-
     public CampaignOptions {
         Invariant.check(fromSeed <= toSeed, "seeds %s..%s", fromSeed, toSeed);
         Invariant.check(operations > 0 && threads > 0, "%s, %s", operations, threads);

@@ -45,7 +45,6 @@ final class ClusterAdmin {
     private CatalogCopy catalog = CatalogCopy.EMPTY;
     private long lastReplica = FIRST_REPLICA;
     private long changesDone;
-    private long changesRefused;
     private int pendingTasks;
 
     ClusterAdmin(World world, SimClient client) {
@@ -64,10 +63,6 @@ final class ClusterAdmin {
 
     long changesDone() {
         return changesDone;
-    }
-
-    long changesRefused() {
-        return changesRefused;
     }
 
     void submit(
@@ -208,7 +203,6 @@ final class ClusterAdmin {
 
     void countChange(boolean done) {
         if (done) changesDone++;
-        else changesRefused++;
     }
 
     ReplicaId newReplicaId() {

@@ -87,11 +87,6 @@ final class FaultActions {
         begin(FaultKind.REPEAT, List.of(place), nanos, laterNanos / MILLI);
     }
 
-    /// No node receives frames from this place, but it receives theirs.
-    void blockOutbound(int place, long nanos) {
-        begin(FaultKind.ONE_WAY, List.of(place), nanos, 0);
-    }
-
     /// This place receives no frames from other nodes, but they receive its own.
     void blockInbound(int place, long nanos) {
         begin(FaultKind.ONE_WAY, allBut(place), nanos, 0);

@@ -121,11 +121,6 @@ public final class Workload implements ClientLoad {
         return (stopped || started >= options.operations()) && started == finished;
     }
 
-    /// The number of pending operations.
-    public long pendingOperations() {
-        return started - finished;
-    }
-
     /// A regular burst. It is left out if other bursts have already used up the operations planned
     /// for this time.
     private void scheduledBurst() {

@@ -316,9 +316,4 @@ public final class World {
     public WorldOptions options() {
         return options;
     }
-
-    /// Whether this is a fault of the network.
-    public static boolean isNetworkFault(FaultKind kind) {
-        return kind.group() == FaultKind.Group.NETWORK;
-    }
 }
