@@ -1,5 +1,6 @@
 package io.capstan.checker.convergence;
 
+import io.capstan.checker.convergence.FinalStateCheck.Violation;
 import io.capstan.checker.history.History;
 import io.capstan.checker.history.OperationFormatter;
 import io.capstan.checker.history.OperationOutcome;
@@ -9,12 +10,9 @@ import io.capstan.checker.history.VersionOrder;
 import io.capstan.checker.linearizability.CheckLimits;
 import io.capstan.checker.linearizability.Verdict;
 import io.capstan.checker.report.CheckReport;
-import io.capstan.checker.report.CounterexampleBuilder;
-import io.capstan.checker.report.ReportFigure;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import org.jspecify.annotations.Nullable;
 
 /// Checks that all replicas converged: the final reads of each key agree, and no acknowledged write
 /// is lost.
@@ -23,25 +21,17 @@ public final class ConvergenceChecker {
 
     private final History history;
     private final OptionalLong clockErrorNanos;
-    private final CheckLimits limits;
     private final ReadsFrom origins;
     private final VersionOrder versions;
-    private final FinalReads finals;
+    private final FinalStateCheck finalState;
     private final OperationFormatter formatter;
-    private int judged;
-    private int unread;
-    private @Nullable String unknown;
-
-    /// A key that did not converge.
-    private record ConvergenceViolation(String summary, String explanation, List<Integer> rows) {}
 
     private ConvergenceChecker(History history, OptionalLong clockErrorNanos, CheckLimits limits) {
         this.history = history;
         this.clockErrorNanos = clockErrorNanos;
-        this.limits = limits;
         this.origins = ReadsFrom.of(history);
         this.versions = new VersionOrder(history, origins);
-        this.finals = FinalReads.of(history);
+        this.finalState = new FinalStateCheck(history, limits);
         this.formatter = new OperationFormatter(history);
     }
 
@@ -55,26 +45,7 @@ public final class ConvergenceChecker {
     }
 
     private CheckReport check() {
-        for (int[] rows : history.rowsByKey()) {
-            if (limits.cancellation().isRequested()) {
-                unknown = "the time limit was reached; raise it";
-                break;
-            }
-            Optional<ConvergenceViolation> fault = check(rows);
-            if (fault.isPresent()) {
-                Verdict verdict =
-                        new Verdict.Violated(
-                                CounterexampleBuilder.of(
-                                        history,
-                                        List.of(fault.get().explanation()),
-                                        fault.get().rows()));
-                return report(verdict, fault.get().summary());
-            }
-        }
-        if (judged == 0 && history.size() > 0 && unknown == null) {
-            unknown = "no key has a read marked :final? true, or one that began after all writes";
-        }
-        return report(unknown == null ? new Verdict.Valid() : new Verdict.Unknown(unknown), "");
+        return finalState.run(this::checkKey, this::report);
     }
 
     private CheckReport report(Verdict verdict, String action) {
@@ -82,22 +53,14 @@ public final class ConvergenceChecker {
                 verdict,
                 "converged",
                 action,
-                List.of(
-                        ReportFigure.of("keys-with-final-reads", judged),
-                        ReportFigure.of("keys-without-final-reads", unread)));
+                List.of(finalState.keysWithFinalReads(), finalState.keysWithoutFinalReads()));
     }
 
-    private Optional<ConvergenceViolation> check(int[] rows) {
-        List<Integer> reads = finals.of(rows);
-        if (reads.isEmpty()) {
-            unread++;
-            return Optional.empty();
-        }
-        judged++;
+    private Optional<Violation> checkKey(int[] rows, List<Integer> reads) {
         boolean versioned = VersionOrder.areKnown(history, rows);
         int newest = newest(rows, versioned);
         for (int read : reads) {
-            Optional<ConvergenceViolation> fault =
+            Optional<Violation> fault =
                     checkRead(read, newest, versioned)
                             .or(() -> findDisagreement(reads.getFirst(), read, rows));
             if (fault.isPresent()) {
@@ -121,7 +84,7 @@ public final class ConvergenceChecker {
     }
 
     /// The violation that a single final read shows, if any.
-    private Optional<ConvergenceViolation> checkRead(int read, int newest, boolean versioned) {
+    private Optional<Violation> checkRead(int read, int newest, boolean versioned) {
         if (origins.of(read) == ReadsFrom.UNWRITTEN) {
             String story =
                     formatter.describeWithEvents(read)
@@ -129,7 +92,7 @@ public final class ConvergenceChecker {
                             + formatter.explainUnwritten(read)
                             + ".";
             return Optional.of(
-                    new ConvergenceViolation(
+                    new Violation(
                             "returned a value that had not been written", story, List.of(read)));
         }
         return newest != NO_WRITE && isLost(newest, read, versioned)
@@ -160,34 +123,28 @@ public final class ConvergenceChecker {
                 && history.time(began) - history.time(ended) > clockErrorNanos.getAsLong();
     }
 
-    private ConvergenceViolation lost(int write, int read) {
+    private Violation lost(int write, int read) {
         String story =
                 formatter.describeWithEvents(read)
                         + " at the end, although "
                         + formatter.describeWithEvents(write)
                         + ", which is newer and was acknowledged: that write was lost.";
-        return new ConvergenceViolation("lost an acknowledged write", story, List.of(write, read));
+        return new Violation("lost an acknowledged write", story, List.of(write, read));
     }
 
-    private Optional<ConvergenceViolation> findDisagreement(int read, int other, int[] rows) {
+    private Optional<Violation> findDisagreement(int read, int other, int[] rows) {
         if (history.first(read) == history.first(other)) {
             return Optional.empty();
         }
-        if (!finals.areMarked()
+        if (!finalState.areReadsMarked()
                 && (isFromUnknownWrite(read, rows) || isFromUnknownWrite(other, rows))) {
-            unknown =
+            finalState.markUnknown(
                     formatter.subject(read)
                             + ": a write of unknown outcome may have taken effect between the last"
-                            + " reads; mark the final reads with :final? true";
+                            + " reads; mark the final reads with :final? true");
             return Optional.empty();
         }
-        String story =
-                formatter.describeWithEvents(other)
-                        + " at the end, but "
-                        + formatter.describeWithEvents(read)
-                        + ": the replicas do not agree.";
-        return Optional.of(
-                new ConvergenceViolation("did not converge", story, List.of(read, other)));
+        return Optional.of(finalState.disagreement(read, other));
     }
 
     /// Whether a write of unknown outcome may have written the value that the read found.

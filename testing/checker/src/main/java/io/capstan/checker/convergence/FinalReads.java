@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /// The reads that show the final state of a history.
-public final class FinalReads {
+final class FinalReads {
     private final History history;
     private final boolean marked;
 
@@ -18,7 +18,7 @@ public final class FinalReads {
         this.marked = marked;
     }
 
-    public static FinalReads of(History history) {
+    static FinalReads of(History history) {
         boolean marked = false;
         for (int row = 0; row < history.size(); row++) {
             marked |= history.isFinalRead(row) && isRead(history, row);
@@ -32,12 +32,12 @@ public final class FinalReads {
     }
 
     /// Whether the history marks its final reads.
-    public boolean areMarked() {
+    boolean areMarked() {
         return marked;
     }
 
     /// The final reads of one key, given its rows.
-    public List<Integer> of(int[] rows) {
+    List<Integer> of(int[] rows) {
         return marked ? marked(rows) : latest(rows);
     }
 
