@@ -59,10 +59,6 @@ enum LogEventKind {
         return "capstan." + word;
     }
 
-    String word() {
-        return word;
-    }
-
     Level level() {
         return level;
     }

@@ -241,11 +241,6 @@ final class LinearizationFrontier {
         return cut;
     }
 
-    /// The current number of configurations.
-    int size() {
-        return configurations.size();
-    }
-
     /// The values that the register may hold at present.
     int[] states() {
         return configurations.stream().mapToInt(c -> c.state).distinct().sorted().toArray();

@@ -17,7 +17,7 @@ import java.util.Map;
 ///
 /// An event costs as much as one step of the frontier for each open read. Memory is bounded: it
 /// holds the events since the oldest open read, at most [#MAX_WINDOW]. A read that stays open for
-/// longer is not checked, but counted.
+/// longer is not checked.
 public final class StreamingRegisterChecker {
     /// Maximum number of events kept for open reads. A read that is open for longer is not checked.
     public static final int MAX_WINDOW = 1 << 14;
@@ -60,7 +60,6 @@ public final class StreamingRegisterChecker {
     private long windowStart;
     private LinearizationFrontier frontier;
     private RegisterState state = RegisterState.LINEARIZABLE;
-    private int unjudged;
 
     /// @param initial number of the initial value
     public StreamingRegisterChecker(int initial) {
@@ -137,7 +136,6 @@ public final class StreamingRegisterChecker {
         }
         window.add(event);
         if (window.size() >= MAX_WINDOW) {
-            unjudged += reads.size();
             reads.clear();
             windowStart += window.size();
             window.clear();
@@ -208,11 +206,6 @@ public final class StreamingRegisterChecker {
     /// The values that the register may hold now, or just before the violation; smallest first.
     public int[] possibleValues() {
         return frontier.states();
-    }
-
-    /// The number of reads that stayed open for too long to be checked.
-    public int unjudgedReads() {
-        return unjudged;
     }
 
     /// Whether no operation is open and no crashed one may still take effect.

@@ -29,7 +29,6 @@ final class StreamingKeyChecker {
     private final Deque<RecentEvent> recent = new ArrayDeque<>();
     private StreamingRegisterChecker register;
     private int nextOperation;
-    private int unjudged;
     private boolean reported;
     private boolean givenUp;
 
@@ -64,10 +63,6 @@ final class StreamingKeyChecker {
 
     boolean isGivenUp() {
         return givenUp;
-    }
-
-    int unjudgedReads() {
-        return unjudged + register.unjudgedReads();
     }
 
     int invoke(long event, long process, RegisterOperationKind kind, Value first, Value second) {
@@ -164,7 +159,6 @@ final class StreamingKeyChecker {
             Value present = values.get(possible[0]);
             values.clear();
             numbers.clear();
-            unjudged += register.unjudgedReads();
             register = new StreamingRegisterChecker(number(present));
         }
     }

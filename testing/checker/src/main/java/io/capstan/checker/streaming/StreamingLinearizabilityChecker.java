@@ -95,10 +95,4 @@ public final class StreamingLinearizabilityChecker {
                 .map(StreamingKeyChecker::key)
                 .toList();
     }
-
-    /// The number of reads that were not checked because they stayed open for too long
-    /// ([StreamingRegisterChecker#MAX_WINDOW]).
-    public int unjudgedReads() {
-        return keys.values().stream().mapToInt(StreamingKeyChecker::unjudgedReads).sum();
-    }
 }

@@ -272,10 +272,6 @@ public final class SimDisk implements Disk {
         capacity = profile.capacityBytes();
     }
 
-    public boolean isFull() {
-        return used >= capacity;
-    }
-
     /// The next `count` syncs fail, and the data that they covered never becomes durable.
     public void failSyncs(int count) {
         syncsToFail = count;
@@ -304,10 +300,6 @@ public final class SimDisk implements Disk {
 
     public DiskFaultCounts faultCounts() {
         return faultCounts;
-    }
-
-    public long usedBytes() {
-        return used;
     }
 
     /// The number of pending syncs.

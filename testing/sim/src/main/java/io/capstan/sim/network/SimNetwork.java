@@ -95,8 +95,7 @@ public final class SimNetwork {
             faultCounts.count(FaultKind.DROP);
             return true;
         }
-        if (link.inFlight >= SimLink.MAX_IN_FLIGHT) return true;
-        return false;
+        return link.inFlight >= SimLink.MAX_IN_FLIGHT;
     }
 
     private void transmit(SimLink link, long now, FrameInFlight first) {

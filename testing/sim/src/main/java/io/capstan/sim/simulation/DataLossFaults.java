@@ -38,7 +38,6 @@ final class DataLossFaults {
     private int repairs;
     private int replacementNodes;
     private int failedSyncs;
-    private long skippedFaults;
 
     DataLossFaults(World world, SimulationPlan plan, ClusterAdmin admin, BooleanSupplier stopped) {
         this.world = world;
@@ -63,12 +62,6 @@ final class DataLossFaults {
         return admin.isBusy() || replacements.isBusy();
     }
 
-    /// The number of faults that were skipped because the cluster does not claim to tolerate them
-    /// at that moment.
-    long skippedFaults() {
-        return skippedFaults;
-    }
-
     /// Whether the catalog contains a node that is or was lost; such nodes stay in it for a while.
     boolean hasLostNodes() {
         return damagedPlace != 0 || replacementNodes > 0;
@@ -85,15 +78,12 @@ final class DataLossFaults {
     }
 
     private boolean isForbidden(SimNode node) {
-        boolean forbidden =
-                !plan.withoutToleranceCheck()
-                        && (damagedPlace != 0
-                                || repairs > 0
-                                || isAdminBusy()
-                                || !node.isUp()
-                                || isLastFounder(node));
-        if (forbidden) skippedFaults++;
-        return forbidden;
+        return !plan.withoutToleranceCheck()
+                && (damagedPlace != 0
+                        || repairs > 0
+                        || isAdminBusy()
+                        || !node.isUp()
+                        || isLastFounder(node));
     }
 
     /// A new node finds the cluster through the nodes that held the system group first, so one of
@@ -115,7 +105,6 @@ final class DataLossFaults {
                             || (admin.catalog().toleratesLossOf(node.id())
                                     && !sharesShardWithLostNode(node));
             if (read && tolerated) loss.accept(node);
-            else skippedFaults++;
         });
     }
 

@@ -224,7 +224,6 @@ public final class Simulation {
                 operationCounts,
                 world.allFaultCounts(),
                 counters,
-                faults.dataLoss().skippedFaults(),
                 admin.changesDone(),
                 world.now(),
                 (world.now() - healed) / MILLI,

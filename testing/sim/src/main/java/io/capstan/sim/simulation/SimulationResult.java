@@ -19,7 +19,6 @@ public record SimulationResult(
         OperationCounts operationCounts,
         FaultCounts faultCounts,
         RunCounters counters,
-        long skippedFaults,
         long changesDone,
         long virtualNanos,
         long recoveryMillis,

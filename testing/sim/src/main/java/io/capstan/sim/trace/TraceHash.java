@@ -106,10 +106,6 @@ public final class TraceHash {
         return divergence;
     }
 
-    public long events() {
-        return count;
-    }
-
     /// The hash of all events. No event may be added afterwards.
     public String hex() {
         flush();

@@ -58,10 +58,6 @@ public final class SimClient implements Endpoint {
         world.addClient(place, endpoint, this);
     }
 
-    public NodeId endpoint() {
-        return endpoint;
-    }
-
     /// What the session has seen.
     public SessionToken sessionToken() {
         return core.session().token();
@@ -113,10 +109,6 @@ public final class SimClient implements Endpoint {
     /// The time that a new transaction's id gets.
     public long clusterMillis() {
         return core.clusterTime(clock.monotonicNanos(), clock.wallMillis()).millis();
-    }
-
-    public int unfinished() {
-        return callbacks.size();
     }
 
     @Override

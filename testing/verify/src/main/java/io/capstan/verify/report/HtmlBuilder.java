@@ -30,10 +30,6 @@ final class HtmlBuilder {
         return raw("<" + tag + ">").text(text).raw("</" + tag.split(" ", 2)[0] + ">");
     }
 
-    int length() {
-        return out.length();
-    }
-
     /// Escapes text for use in elements and quoted attributes. Control characters that HTML does
     /// not allow become a replacement character.
     static String escape(String text) {
