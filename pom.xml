@@ -225,7 +225,7 @@
 
   <profiles>
     <!-- Error Prone and NullAway, unless -Dlint.skip is given. ./check skips them in Maven and runs them once for all
-         modules; scripts/compile.sh reads the arguments and paths from here, one per line. -->
+         modules; scripts/check/compile.sh reads the arguments and paths from here, one per line. -->
     <profile>
       <id>lint</id>
       <activation><property><name>!lint.skip</name></property></activation>

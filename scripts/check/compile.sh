@@ -11,7 +11,7 @@ test_classes=$compiled/target/test-classes # the architecture rules recognize te
 # which is kept until a pom changes.
 library_path() {
     local folder=$compiled/$1 poms
-    poms=$(cat "$root"/pom.xml "$root"/*/*/pom.xml "$root/scripts/compile.sh" | cksum)
+    poms=$(cat "$root"/pom.xml "$root"/*/*/pom.xml "$root/scripts/check/compile.sh" | cksum)
     if [ "$(cat "$folder/poms" 2>/dev/null)" != "$poms" ]; then
         mkdir -p "$folder"
         {
