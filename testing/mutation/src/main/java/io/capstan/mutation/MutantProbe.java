@@ -9,7 +9,6 @@ import io.capstan.sim.simulation.SimulationPlan;
 import io.capstan.sim.swarm.CampaignOverrides;
 import io.capstan.sqlsim.SqlPlan;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 
 /// The entry point for mutant tests, in a simulator that was compiled together with the mutant.
@@ -24,10 +23,10 @@ public final class MutantProbe {
     /// ([CampaignOverrides#parseOptions]) and `level` the level of every read; if empty, the seed
     /// decides. With a `workload` of transactions, `level` is their isolation level.
     ///
-    /// Returns `{"caughtAtSeed":17,"law":"linearizability","seedsTried":17,"why":"…"}`, with `null`
-    /// for seed and law if there was no violation. Whatever the mutant's code throws counts as a
-    /// violation of `defect`, even an error of the JVM such as a stack overflow or a full heap.
-    public static String run(
+    /// Returns the seed, the law and the beginning of its explanation, or an empty list if there
+    /// was no violation. Whatever the mutant's code throws counts as a violation of `defect`, even
+    /// an error of the JVM such as a stack overflow or a full heap.
+    public static List<String> run(
             String protocol,
             String faults,
             String policy,
@@ -48,13 +47,12 @@ public final class MutantProbe {
                             .withOverrides(terms);
             Optional<InvariantViolation> breach = breach(plan);
             if (breach.isPresent())
-                return answer(
+                return List.of(
                         Long.toString(seed),
-                        "\"" + breach.get().invariant() + "\"",
-                        seed - fromSeed + 1,
-                        breach.get().explanation());
+                        breach.get().invariant(),
+                        oneLine(breach.get().explanation()));
         }
-        return answer("null", "null", toSeed - fromSeed + 1, "");
+        return List.of();
     }
 
     /// Catching errors is safe here, because the simulation that threw is discarded.
@@ -65,16 +63,6 @@ public final class MutantProbe {
             return Optional.of(
                     new InvariantViolation(ViolationCollector.DEFECT, 0, thrown.toString()));
         }
-    }
-
-    private static String answer(String seed, String law, long tried, String why) {
-        return String.format(
-                Locale.ROOT,
-                "{\"caughtAtSeed\":%s,\"law\":%s,\"seedsTried\":%d,\"why\":\"%s\"}",
-                seed,
-                law,
-                tried,
-                oneLine(why));
     }
 
     private static String oneLine(String story) {

@@ -97,11 +97,11 @@ public final class MutantRunner {
     }
 
     private SimulatorProbe compileProbe(Mutant mutant) throws InvalidMutant {
-        Map<String, byte[]> classes = MutantCompiler.compile(mutant.name(), patchSources(mutant));
-        return SimulatorProbe.load(new MutantClassLoader(classes, capstan), probe);
+        return SimulatorProbe.load(new MutantClassLoader(compile(mutant), capstan), probe);
     }
 
-    private Map<String, String> patchSources(Mutant mutant) throws InvalidMutant {
+    /// The texts of the files that the mutant changes, by path.
+    Map<String, String> patchSources(Mutant mutant) throws InvalidMutant {
         var sources = new LinkedHashMap<String, String>();
         for (UnifiedDiff.Change change : mutant.diff().changes()) {
             sources.put(

@@ -1,17 +1,11 @@
 package io.capstan.mutation;
 
 import java.lang.reflect.InvocationTargetException;
+import java.util.List;
 import java.util.OptionalLong;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /// Runs seeds in the simulator until one catches the mutant. The simulator's entry point is a
-/// static method:
-///
-/// `static String run(String protocol, String faults, String policy, String level, String workload,
-/// long fromSeed, long toSeed, int operations, boolean invariantsOff)` returns
-/// `{"caughtAtSeed":17,"law":"linearizability","seedsTried":17,"why":"…"}`, or
-/// `"caughtAtSeed":null` if all seeds passed. It uses only JDK types, because the two sides have
+/// static method like [MutantProbe#run]. It uses only JDK types, because the two sides have
 /// different class loaders.
 @FunctionalInterface
 interface SimulatorProbe {
@@ -24,25 +18,12 @@ interface SimulatorProbe {
     /// `caughtAt` is empty if every seed passed. `law` and `why`, the beginning of the law's
     /// explanation, are then empty too.
     record Verdict(OptionalLong caughtAt, String law, String why) {
-        private static final Pattern CAUGHT =
-                Pattern.compile("\"caughtAtSeed\"\\s*:\\s*(null|\\d+)");
-        private static final Pattern LAW = Pattern.compile("\"law\"\\s*:\\s*\"([^\"]*)\"");
-        private static final Pattern WHY = Pattern.compile("\"why\"\\s*:\\s*\"([^\"]*)\"");
-
-        static Verdict parse(String answer) throws InvalidMutant {
-            Matcher caught = CAUGHT.matcher(answer);
-            if (!caught.find())
-                throw new InvalidMutant("the simulator returned no verdict: " + answer);
-            if (caught.group(1).equals("null")) return new Verdict(OptionalLong.empty(), "", "");
+        static Verdict of(List<?> answer) {
+            if (answer.isEmpty()) return new Verdict(OptionalLong.empty(), "", "");
             return new Verdict(
-                    OptionalLong.of(Long.parseLong(caught.group(1))),
-                    word(LAW, answer),
-                    word(WHY, answer));
-        }
-
-        private static String word(Pattern pattern, String answer) {
-            Matcher found = pattern.matcher(answer);
-            return found.find() ? found.group(1) : "";
+                    OptionalLong.of(Long.parseLong((String) answer.get(0))),
+                    (String) answer.get(1),
+                    (String) answer.get(2));
         }
     }
 
@@ -63,8 +44,8 @@ interface SimulatorProbe {
                                         long.class,
                                         int.class,
                                         boolean.class);
-                return Verdict.parse(
-                        (String)
+                return Verdict.of(
+                        (List<?>)
                                 run.invoke(
                                         null,
                                         mutant.protocol(),

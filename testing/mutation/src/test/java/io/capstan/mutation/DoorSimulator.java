@@ -1,11 +1,13 @@
 package io.capstan.mutation;
 
+import java.util.List;
+
 /// A stand-in for the simulator that tests doors. Only every tenth seed locks the door, so catching
 /// a broken lock takes ten seeds.
 public final class DoorSimulator {
     private DoorSimulator() {}
 
-    public static String run(
+    public static List<String> run(
             String protocol,
             String faults,
             String policy,
@@ -20,18 +22,9 @@ public final class DoorSimulator {
             throw new IllegalArgumentException("no door is " + policy + " at " + level);
         for (long seed = fromSeed; seed <= toSeed; seed++) {
             boolean locked = seed % 10 == 0;
-            if (new Door(locked).opens() == locked) {
-                return "{\"caughtAtSeed\":"
-                        + seed
-                        + ",\"law\":\""
-                        + protocol
-                        + "\",\"seedsTried\":"
-                        + (seed - fromSeed + 1)
-                        + "}";
-            }
+            if (new Door(locked).opens() == locked)
+                return List.of(Long.toString(seed), protocol, "");
         }
-        return "{\"caughtAtSeed\":null,\"law\":null,\"seedsTried\":"
-                + (toSeed - fromSeed + 1)
-                + "}";
+        return List.of();
     }
 }

@@ -11,9 +11,11 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// Checks the headers of the repository's mutants. `./capstan mutants` checks that each applies,
-/// compiles and is caught.
+/// Checks all of the repository's mutants, as far as that is cheap. `./capstan mutants` checks that
+/// each compiles and is caught.
 class MutantFilesTest {
+    private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
+
     @Test
     void noTwoMutantsBreakTheSameRule() throws Exception {
         var rules = new ArrayList<String>();
@@ -27,12 +29,22 @@ class MutantFilesTest {
             assertThat(ViolationCollector.ALL).as("%s", patch).containsAll(read(patch).laws());
     }
 
+    @Test
+    void everyMutantStillAppliesAndHasASeed() throws Exception {
+        MutantRunner runner = MutantRunner.of(ROOT);
+        for (Path patch : patches()) {
+            Mutant mutant = read(patch);
+            assertThat(runner.patchSources(mutant)).as(mutant.name()).isNotEmpty();
+            assertThat(mutant.seed()).as(mutant.name()).isNotEqualTo(Mutant.UNRECORDED);
+        }
+    }
+
     private static Mutant read(Path patch) throws IOException, InvalidMutant {
         return Mutant.parse(patch.getFileName().toString(), Files.readString(patch));
     }
 
     private static List<Path> patches() throws IOException {
-        try (Stream<Path> files = Files.list(Path.of("../../testing/mutants"))) {
+        try (Stream<Path> files = Files.list(ROOT.resolve("testing/mutants"))) {
             return files.filter(file -> file.toString().endsWith(".patch")).sorted().toList();
         }
     }

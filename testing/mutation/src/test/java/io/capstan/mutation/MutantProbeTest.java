@@ -7,14 +7,15 @@ import org.junit.jupiter.api.Test;
 class MutantProbeTest {
     @Test
     void unmodifiedSourcesPass() {
-        assertThat(MutantProbe.run("raft", "all", "", "", "", 1, 2, 100, true))
-                .isEqualTo("{\"caughtAtSeed\":null,\"law\":null,\"seedsTried\":2,\"why\":\"\"}");
+        assertThat(MutantProbe.run("raft", "all", "", "", "", 1, 2, 100, true)).isEmpty();
     }
 
     @Test
     void anExceptionCountsAsADefect() {
         assertThat(MutantProbe.run("telepathy", "all", "", "", "", 7, 9, 100, false))
-                .startsWith("{\"caughtAtSeed\":7,\"law\":\"defect\",\"seedsTried\":1,")
+                .startsWith("7", "defect")
+                .last()
+                .asString()
                 .contains("IllegalArgumentException: no protocol telepathy");
     }
 }

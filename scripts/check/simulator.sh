@@ -1,0 +1,139 @@
+# Sourced by check after rotation.sh: the stages that run the simulator. Expects $work, a temporary folder.
+
+# The budget of ./check. A new protocol adds lines to `campaigns` and patches to testing/mutants, and leaves these alone.
+campaigns_per_check=3
+mutants_per_check=9
+
+# The fields of a line:
+#   - the name, which is a stage of ./check deep; lines with the same name are variants of one campaign;
+#   - how many seeds ./check runs when it is the line's turn: a few seconds' worth;
+#   - the last seed; ./check deep runs all up to it;
+#   - the arguments of `capstan sim`.
+campaigns() {
+    cat <<'END'
+raft          4  300 raft --ops 1000
+quorum        3  300 quorum --ops 1000
+transactions  3  300 raft --ops 600 --workload transactions --isolation serializable
+transactions  3  300 raft --ops 600 --workload transactions --isolation snapshot
+transactions  3  300 raft --ops 600 --workload transactions --isolation read-committed
+sql           1  300 raft --ops 400 --workload sql
+nodes         4 1000 raft --ops 400 --workload nodes
+alter         3   40 raft --ops 400 --alter replicas=5,commit_wait=on
+alter         3   40 quorum --ops 400 --alter replicas=5 --policy conditional=on
+alter         3   40 quorum --ops 400 --alter replicas=5 --policy consistency=linearizable
+alter         3   40 quorum --ops 400 --alter replicas=5 --policy conflict=siblings
+END
+    ./capstan sim quorum --policy help | sed 's/^/corners 3 100 quorum --ops 1000 --policy /'
+}
+
+# Each campaign, and parts of the paths of the code that it tests above all.
+campaign_subjects() {
+    cat <<'END'
+raft          /replication/raft/ database/storage/ /node/host/ /node/router/
+quorum        /replication/quorum/ /core/version/
+transactions  /transaction/
+sql           /sql/table/ /sql/ddl/ frontends/sqlstore/ frontends/backup/ testing/sqlsim/
+nodes         /node/control/ /node/catalog/ /node/identity/ database/membership/
+alter         /node/control/ /core/policy/
+corners       /replication/quorum/ /core/quorum/
+END
+}
+
+campaign_names() {
+    campaign_subjects | cut -d' ' -f1
+}
+
+variants() { # CAMPAIGN
+    campaigns | grep "^$1 " || { echo "the campaign $1 has no line in ${BASH_SOURCE[0]}" >&2; return 1; }
+}
+
+# Runs the command for each line of standard input, with the line's words as further arguments, and counts the results.
+count_each() { # COMMAND...
+    local words good=0 wrong=0
+    while read -ra words; do
+        if "$@" "${words[@]}" </dev/null; then good=$((good + 1)); else wrong=$((wrong + 1)); fi
+    done
+    echo "$good passed, $wrong failed"
+    [ "$good" -gt 0 ] && [ "$wrong" -eq 0 ]
+}
+
+all_seeds() { # CAMPAIGN
+    variants "$1" | count_each whole_variant
+}
+
+whole_variant() { # NAME SHARE LAST ARGUMENT...
+    echo "./capstan sim ${*:4} --seeds 1..$3"
+    ./capstan sim "${@:4}" --seeds "1..$3"
+}
+
+share_of_seeds() {
+    campaign_subjects | choose "$campaigns_per_check" | count_each share_of_campaign
+}
+
+share_of_campaign() { # CAMPAIGN
+    local words
+    read -ra words <<<"$(variants "$1" | shuffled)"
+    [ "${#words[@]}" -gt 0 ] && share_of_variant "${words[@]}"
+}
+
+share_of_variant() { # NAME SHARE LAST ARGUMENT...
+    local first=$(($(commit_number) % ($3 - $2 + 1) + 1))
+    in_two_jvms "${@:4}" --seeds "$first..$((first + $2 - 1))"
+}
+
+determinism() {
+    count_each in_two_jvms <<'END'
+raft --ops 500 --seeds 1..4
+quorum --ops 500 --seeds 1..4
+raft --ops 200 --seeds 2 --workload sql
+END
+}
+
+# The seeds have no violation, and give the same traces in two JVMs that differ in all that must not matter.
+in_two_jvms() { # ARGUMENT...
+    local one other
+    echo "./capstan sim $*"
+    one=$(CAPSTAN_JAVA_OPTS="-XX:+UnlockExperimentalVMOptions -XX:hashCode=1 -Xmx600m -XX:+UseSerialGC $quick_jit
+        -Duser.language=tr -Duser.country=TR -Duser.timezone=Asia/Kolkata -Dfile.encoding=ISO-8859-1" trace_hashes "$@") &&
+        other=$(CAPSTAN_JAVA_OPTS="-XX:+UnlockExperimentalVMOptions -XX:hashCode=2 -Xmx2g -XX:+UseParallelGC $optimizing_jit
+        -Duser.language=ar -Duser.country=EG -Duser.timezone=America/St_Johns" trace_hashes "$@") || return 1
+    printf 'one JVM:\n%s\nanother JVM:\n%s\n' "$one" "$other"
+    [ "$one" = "$other" ]
+}
+
+trace_hashes() { # ARGUMENT...
+    ./capstan sim "$@" --jobs 1 --json >"$work/seeds.json" || { cat "$work/seeds.json" >&2; return 1; }
+    grep -o '"traceHash":"[0-9a-f]*"' "$work/seeds.json"
+}
+
+# Seeds that nobody has seen before the commit existed.
+drawn_seeds() {
+    local first=$(($(commit_number) + 1000))
+    ./capstan sim raft --ops 1000 --seeds "$first..$((first + 999))"
+}
+
+# `MutantFilesTest` checks that all of them still apply.
+share_of_mutants() {
+    # shellcheck disable=SC2046
+    ./capstan mutants --recorded --jobs 1 $(mutant_subjects | choose "$mutants_per_check")
+}
+
+# Each mutant, its own file, and the folders of the files that it changes.
+mutant_subjects() {
+    awk 'FNR == 1 { name = FILENAME; gsub(/.*\/|\.patch$/, "", name); printf "%s%s %s", (NR > 1 ? "\n" : ""), name, FILENAME }
+         sub(/^--- a\//, "") { sub(/[^\/]*$/, ""); printf " %s", $0 }
+         END { print "" }' testing/mutants/*.patch
+}
+
+# Every scenario plays as its transcript says.
+scenarios() {
+    local files matching status=0
+    files=$(find testing/scenarios -type f ! -name '*.md' | sort)
+    [ -n "$files" ] || { echo "there is no scenario in testing/scenarios/"; return 1; }
+    # shellcheck disable=SC2046,SC2086
+    ./capstan sim $(printf -- '--scenario %s ' $files) >"$work/scenarios" || status=$?
+    grep -v ': matches its transcript$' "$work/scenarios"
+    matching=$(grep -c ': matches its transcript$' "$work/scenarios")
+    echo "$matching passed, $(($(wc -l <<<"$files") - matching)) failed"
+    return "$status"
+}
