@@ -284,7 +284,6 @@
           <configuration>
             <java>
               <googleJavaFormat><version>${gjf.version}</version><style>AOSP</style></googleJavaFormat>
-              <removeUnusedImports/>
               <formatAnnotations/>
             </java>
           </configuration>

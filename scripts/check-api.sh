@@ -8,7 +8,7 @@ root=$(cd -P "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 cd "$root"
 . scripts/jdk25.sh
 . scripts/build.sh
-. scripts/compile.sh
+. scripts/check/compile.sh
 . scripts/temporary.sh
 
 release=ec40080

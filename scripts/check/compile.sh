@@ -166,5 +166,5 @@ lint() {
     plugins=$(lint_libraries) || return 1
     while read -r argument; do arguments+=("$argument"); done < <(lint_arguments)
     [[ ${arguments[*]} == *-Xplugin:ErrorProne* ]] || { echo "pom.xml has no <arg> line for Error Prone"; return 1; }
-    javac25 "${arguments[@]}" -processorpath "$plugins" -d "$work/linted" @"$compiled/to-lint"
+    javac25 "${arguments[@]}" -processorpath "$plugins" -XDshould-stop.ifNoError=FLOW -d "$work/linted" @"$compiled/to-lint"
 }

@@ -1,17 +1,20 @@
-# Sourced by check: runs stages, alone or at the same time, and counts their results. Expects $logs, an empty folder.
+# Sourced by check: runs stages, alone or at the same time, and counts their results. Expects $logs, an empty folder,
+# and $only: the name of the one stage to run, or nothing.
 #
 # A stage counts as the line `N passed, N failed[, N skipped]` that it ends with says, or else as one.
 
 # stage NAME COMMAND...: runs the command, keeps its output in a log, and shows the end of the log if it fails.
 stage() {
-    local name=$1 files=$logs/${1// /-} verdict=ok TIMEFORMAT='%0R %0U %0S' wall user system
+    [ -z "$only" ] || [ "$only" = "$1" ] || return 0
+    local name=$1 files=$logs/$1 verdict=ok TIMEFORMAT='%0R %0U %0S' wall user system
     shift
     echo '0 1 0' >"$files.counts" # stays if this shell is killed
     { time "$@" >"$files.log" 2>&1; } 2>"$files.time" || verdict=FAILED
     stage_counts "$files.log" "$verdict" >"$files.counts"
     read -r wall user system < <(tail -n 1 "$files.time")
-    printf '%-16s %-7s %4d s, %4d s of processor time\n' "$name" "$verdict" "$wall" "$((user + system))"
-    [ "$verdict" = ok ] || show_failure "$files.log"
+    [ "$verdict" != ok ] || [ "$(<"$files.counts")" != '0 0 1' ] || verdict=skipped
+    printf '%-18s %-7s %4d s, %4d s of processor time\n' "$name" "$verdict" "$wall" "$((user + system))"
+    [ "$verdict" = ok ] || show_end "$files.log"
 }
 
 # Prints how many passed, failed and were skipped. A stage that failed counts at least one failure, whatever it says.
@@ -22,7 +25,7 @@ stage_counts() { # LOG VERDICT
         END { if (verdict != "ok" && failed == 0) failed = 1; print passed, failed + 0, skipped + 0 }' "$1"
 }
 
-show_failure() {
+show_end() {
     echo "  --- the end of $1:"
     { grep -vE '^\s+at |^\s+(org|java)\.\S+\(.*\)$|^\[INFO\]|^WARNING: |^\s*$' "$1" || true; } |
         tail -n 40 | sed 's/^/  | /'
@@ -48,7 +51,7 @@ total() {
 }
 
 finish() {
-    printf '%-24s %4d s\n' all "$SECONDS"
+    printf '%-26s %4d s\n' all "$SECONDS"
     total
     exit
 }

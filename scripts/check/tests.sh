@@ -1,31 +1,62 @@
 # Sourced by check after compile.sh: runs tests of several modules in one JVM.
-# Expects $logs and $work, a temporary folder.
+# Expects $logs and $work, a temporary folder; all but quick_tests also $build and its $jars.
 #
 # Maven starts one or two JVMs per module, and each of them loads and warms up the same classes again.
 
-# Tests of these modules use sockets, processes and real clocks. Those that start clusters must run one after another,
-# or one could take a port that another has found free. All other modules' tests only compute.
-real_time_modules='client backup server verify bench cli acceptance'
+# Tests in these packages use sockets and real clocks; all other modules' tests only compute. The two lists take about
+# equally long, and run at the same time.
+process_packages='client verify bench cli acceptance.node acceptance.start acceptance.verify'
+cluster_packages='backup server acceptance'
+
+# Each list has its own ports, or a test could take one that a test of the other has found free. Chromium refuses some
+# ports below 10100, and the verifier takes those from 12000.
+process_ports=8400..9999
+cluster_ports=10500..11950
 
 modules_except() { # MODULES
     sed -n 's|.*<module>.*/\(.*\)</module>.*|\1|p' "$root/pom.xml" | grep -vxE "${1// /|}"
 }
 
-# The JVM runs in FOLDER. Tests of core and of cli need their own, because they read src/test/resources by path.
-run_tests() ( # FOLDER MODULES PRODUCT-CLASSPATH JUNIT-OPTION...
+pure_tests() {
+    run_tests pure "$(modules_except "$process_packages $cluster_packages")" "$jars"
+}
+
+# These tests start dozens of nodes. Through the environment, each gets the start-up cache that `capstan start` uses.
+process_tests() {
+    local jvm=()
+    CAPSTAN_STARTUP_CACHE=now use_startup_cache long "$build" "$jars"
+    JDK_JAVA_OPTIONS="${JDK_JAVA_OPTIONS:-} $(for option in ${jvm[@]+"${jvm[@]}"}; do printf '"%s" ' "$option"; done)" \
+        jit="$jit -Dcapstan.ports=$process_ports" run_tests process "$process_packages" "$jars"
+}
+
+cluster_tests() {
+    # shellcheck disable=SC2046,SC2086
+    jit="$jit -Dcapstan.ports=$cluster_ports" run_tests cluster "$cluster_packages" "$jars" \
+        $(printf -- '--exclude-package=io.capstan.%s ' $process_packages)
+}
+
+# The JVM runs in a module's folder, as under Maven: tests find other files of the repository below `../..`.
+run_tests() ( # NAME PACKAGES PRODUCT-CLASSPATH JUNIT-OPTION...
     local reports=$logs/reports-$1 status=0
-    cd "$root"/*/"$1" || return 1
+    cd "$root/testing/acceptance" || return 1
     # shellcheck disable=SC2046,SC2086
     "$JDK25/bin/java" "${jvm_common[@]}" $jit $serial_heap -ea -Xmx1g -Djava.io.tmpdir="$work" \
         -cp "$3:$test_classes:$(test_libraries)" org.junit.platform.console.ConsoleLauncher execute \
         --disable-banner --disable-ansi-colors --details=none --fail-if-no-tests --reports-dir="$reports" \
         --include-classname='.*' $(printf -- '--select-package=io.capstan.%s ' $2) "${@:4}" || status=$?
+    write_class_times "$reports"
     count_tests "$reports"
     return "$status"
 )
 
-quick_tests() { # FOLDER MODULES
+quick_tests() { # NAME MODULES
     run_tests "$1" "$2" "$classes" --exclude-tag=slow --exclude-classname='.*IT'
+}
+
+write_class_times() { # REPORTS
+    sed -n 's/.*<testcase .* classname="\([^"$]*\)[^"]*" time="\([0-9.]*\)".*/\1 \2/p' "$1"/TEST-*.xml |
+        awk '{ seconds[$1] += $2 } END { for (name in seconds) printf "%6.1f s  %s\n", seconds[name], name }' |
+        sort -rn >"$1/times"
 }
 
 count_tests() { # REPORTS

@@ -11,7 +11,7 @@
 #   said TEXT...                 one line of the log, with the seconds since it began
 #   fail TEXT...                 the last line of a failed test
 #   sql_url N...                 the postgresql:// URL of these nodes
-#   skip TEXT...                 ends a test that cannot run here
+#   skip TEXT...                 ends a test that cannot run here; in CI, as a failure
 #   on N COMMAND...              a command put to node N
 
 root=$(cd -P "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
@@ -56,6 +56,7 @@ on() {
 }
 
 skip() {
+    [ -z "${CI:-}" ] || fail "$*"
     trap 'rm -rf "$work"' EXIT
     printf '%s\n0 passed, 0 failed, 1 skipped\n' "$*"
     exit 0

@@ -3,14 +3,13 @@
 # must then be refused with a clear error while reads go on; what was acknowledged stays; and writes go on
 # once there is room again, also after all nodes were killed.
 #   scripts/live/full-disk.sh
-# Needs user namespaces (unshare -rm), to mount file systems of its own; says so and passes without.
+# Needs user namespaces (unshare -rm), to mount file systems of its own; is skipped without.
 # The last line is `N passed, N failed[, N skipped]`.
 set -eu
 if [ -z "${CAPSTAN_MOUNTS:-}" ]; then
     if ! unshare -rm true 2>/dev/null; then
-        echo "no user namespaces here: nothing was tried"
-        echo "0 passed, 0 failed, 1 skipped"
-        exit 0
+        . "$(dirname "${BASH_SOURCE[0]}")/cluster.sh"
+        skip "no user namespaces here: nothing was tried"
     fi
     CAPSTAN_MOUNTS=yes exec unshare -rm "$0" "$@"
 fi

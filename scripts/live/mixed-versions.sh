@@ -13,12 +13,7 @@ rate=${1:-500} chunk=1000
 new=$capstan
 
 said "the first release ($first_release) is built where it is missing"
-if ! old=$(released_capstan $first_release); then
-    echo "the history does not reach back to $first_release: nothing was tried"
-    trap end_nodes EXIT
-    echo "0 passed, 0 failed, 1 skipped"
-    exit 0
-fi
+old=$(released_capstan $first_release) || skip "the history does not reach back to $first_release: nothing was tried"
 "$new" --version >/dev/null
 
 # Chunk after chunk until the file `enough` is there. A chunk that fails must succeed when it is sent again.

@@ -6,6 +6,8 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /// Ports of a local cluster. Node i listens on base port + i. A node's admin port is below its
 /// native port by the same distance as 7080 is below 7400, and its SQL port above like 7432.
@@ -21,6 +23,10 @@ public final class LocalPorts {
 
     private static final int MAX_PORT = 65_535;
     private static final int TRIES = 100;
+
+    /// `FIRST..LAST`, so that JVMs that start clusters at the same time never choose the same port.
+    /// Without it, the system chooses.
+    private static final @Nullable String RANGE = System.getProperty("capstan.ports");
 
     private LocalPorts() {}
 
@@ -46,7 +52,7 @@ public final class LocalPorts {
         List<Integer> found = new ArrayList<>();
         List<Integer> used = new ArrayList<>();
         for (int i = 0; i < TRIES && found.size() < nodes; i++) {
-            int port = freePort();
+            int port = RANGE == null ? freePort() : portIn(RANGE);
             List<Integer> ports = List.of(port, adminOf(port), sqlOf(port));
             if (ports.stream().anyMatch(one -> used.contains(one) || !isFree(one))) continue;
             found.add(port);
@@ -54,6 +60,12 @@ public final class LocalPorts {
         }
         if (found.size() < nodes) throw new PortFailure("the system has no free ports");
         return found;
+    }
+
+    private static int portIn(String range) {
+        String[] ends = range.split("\\.\\.", 2);
+        return RandomGenerator.getDefault()
+                .nextInt(Integer.parseInt(ends[0]), Integer.parseInt(ends[1]) + 1);
     }
 
     private static int freePort() {

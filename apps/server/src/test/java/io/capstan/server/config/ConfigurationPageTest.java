@@ -15,11 +15,7 @@ class ConfigurationPageTest {
     private final String page;
 
     ConfigurationPageTest() throws IOException {
-        page =
-                Files.readString(
-                        Path.of(
-                                System.getProperty("basedir", "."),
-                                "../../docs/reference/configuration.md"));
+        page = Files.readString(Path.of("../../docs/reference/configuration.md"));
     }
 
     @Test

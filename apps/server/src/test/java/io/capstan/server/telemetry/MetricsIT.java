@@ -84,11 +84,8 @@ class MetricsIT {
     }
 
     private static SortedSet<String> documented() throws IOException {
-        String operations =
-                Files.readString(
-                        Path.of(
-                                System.getProperty("basedir", "."),
-                                "../../docs/operate/operations.md"));
+        String operations = Files.readString(Path.of("../../docs/operate/operations.md"));
+
         SortedSet<String> names =
                 NAMED.matcher(operations)
                         .results()

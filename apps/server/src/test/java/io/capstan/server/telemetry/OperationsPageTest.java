@@ -16,11 +16,7 @@ class OperationsPageTest {
     private final String page;
 
     OperationsPageTest() throws IOException {
-        page =
-                Files.readString(
-                        Path.of(
-                                System.getProperty("basedir", "."),
-                                "../../docs/operate/operations.md"));
+        page = Files.readString(Path.of("../../docs/operate/operations.md"));
     }
 
     private String rows(String beginning) {

@@ -25,9 +25,7 @@ class GuaranteesPageTest {
     private final String page;
 
     GuaranteesPageTest() throws IOException {
-        page =
-                Files.readString(
-                        Path.of(System.getProperty("basedir", "."), "../../docs/use/guarantees.md"));
+        page = Files.readString(Path.of("../../docs/use/guarantees.md"));
     }
 
     @Test

@@ -18,8 +18,7 @@ import org.junit.jupiter.api.Test;
 /// The golden files of the first release say what it wrote, so their bytes never change. The names
 /// beside the bytes may: they follow the types of today's code.
 class FirstReleaseBytesTest {
-    private static final Path FILES =
-            Path.of(System.getProperty("basedir", "."), "src/test/resources/golden/0.1");
+    private static final Path FILES = Path.of("../../database/core/src/test/resources/golden/0.1");
     private static final String SHA_256 =
             "ce4fb4d80398e389d6f5f2c4ff48df1c481871ccd94ab53582032356dab380b5";
 

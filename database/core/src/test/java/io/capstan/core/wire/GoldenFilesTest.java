@@ -117,6 +117,6 @@ class GoldenFilesTest {
     }
 
     private static Path folder() {
-        return Path.of(System.getProperty("basedir", "."), "src/test/resources/golden");
+        return Path.of("../../database/core/src/test/resources/golden");
     }
 }

@@ -2,9 +2,9 @@ package io.capstan.sql.differential;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.capstan.core.Bytes;
+import io.capstan.sql.OtherPrograms;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.session.TestDatabase;
 import io.capstan.sql.type.BinaryFormat;
@@ -49,10 +49,8 @@ final class DifferentialTest {
 
     @BeforeAll
     static void startPostgres() throws Exception {
-        String notice =
-                "Skipping the differential test: no PostgreSQL in " + PostgresServer.PROGRAMS;
-        if (!PostgresServer.isInstalled()) System.out.println(notice);
-        assumeTrue(PostgresServer.isInstalled(), notice);
+        OtherPrograms.require(
+                "PostgreSQL in " + PostgresServer.PROGRAMS, PostgresServer.isInstalled());
         server = new PostgresServer();
     }
 

@@ -1,8 +1,8 @@
 package io.capstan.sql.parser;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.capstan.sql.OtherPrograms;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.parser.PostgresParser.Accepted;
 import io.capstan.sql.parser.PostgresParser.Rejected;
@@ -19,7 +19,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -64,15 +63,7 @@ class ParserDifferentialTest {
 
     @BeforeEach
     void requireTheLibrary() {
-        assumeTrue(POSTGRES.isPresent(), "libpg-query-dev for PostgreSQL 15 is not installed");
-    }
-
-    @BeforeAll
-    static void announceASkip() {
-        if (POSTGRES.isEmpty()) {
-            System.err.println(
-                    "Skipped the comparison with PostgreSQL's parser: install libpg-query-dev 15.");
-        }
+        OtherPrograms.require("libpg-query-dev for PostgreSQL 15", POSTGRES.isPresent());
     }
 
     @Test

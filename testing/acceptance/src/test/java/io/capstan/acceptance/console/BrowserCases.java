@@ -1,8 +1,8 @@
 package io.capstan.acceptance.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.capstan.acceptance.OtherPrograms;
 import io.capstan.client.ReadOptions;
 import io.capstan.client.net.Table;
 import io.capstan.core.Bytes;
@@ -35,7 +35,7 @@ abstract class BrowserCases {
 
     @BeforeAll
     static void startBrowser(@TempDir Path profile) throws IOException {
-        assumeTrue(Chromium.program().isPresent(), "chromium is not on the PATH");
+        OtherPrograms.require("chromium", Chromium.program().isPresent());
         downloads = profile;
         browser = new Browser(profile);
     }

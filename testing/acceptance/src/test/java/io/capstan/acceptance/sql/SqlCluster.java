@@ -1,8 +1,8 @@
 package io.capstan.acceptance.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.capstan.acceptance.OtherPrograms;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.server.local.LocalCluster;
 import java.io.IOException;
@@ -64,7 +64,7 @@ final class SqlCluster implements AutoCloseable {
     String runProgram(String commandLine, String input) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(commandLine.split(" ", -1)));
         command.add(url());
-        assumeTrue(isInstalled(command.getFirst()), command.getFirst() + " is not installed");
+        OtherPrograms.require(command.getFirst(), isInstalled(command.getFirst()));
         Path output = folder.resolve("output");
         var builder =
                 new ProcessBuilder(command)

@@ -46,7 +46,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("slow")
 class StoredFolderIT {
     private static final Path STORED =
-            Path.of(System.getProperty("basedir", "."), "src/test/resources/stored");
+            Path.of("../../testing/acceptance/src/test/resources/stored");
 
     @TempDir Path folder;
 
