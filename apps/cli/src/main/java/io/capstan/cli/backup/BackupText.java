@@ -4,11 +4,10 @@ import io.capstan.backup.cluster.TableSelection;
 import io.capstan.backup.format.Backups;
 import io.capstan.backup.format.Manifest;
 import io.capstan.backup.format.SavedTable;
-import io.capstan.cli.common.JsonText;
+import io.capstan.cli.common.JsonObject;
 import io.capstan.cli.common.TextTable;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Describes backups for people and as JSON.
@@ -56,27 +55,17 @@ final class BackupText {
     }
 
     static String json(Backups.Folder folder) {
-        return "{\"id\":"
-                + JsonText.quoted(folder.id())
-                + ",\"state\":"
-                + JsonText.quoted(state(folder))
-                + folder.manifest().map(BackupText::fields).orElse("")
-                + "}";
+        JsonObject object = new JsonObject().put("id", folder.id()).put("state", state(folder));
+        folder.manifest().ifPresent(backup -> addFields(object, backup));
+        return object.toString();
     }
 
-    private static String fields(Manifest backup) {
-        return String.format(
-                Locale.ROOT,
-                ",\"time\":\"%s\",\"rows\":%d,\"bytes\":%d,\"tables\":%s,\"needs\":%s",
-                backup.instant(),
-                backup.rows(),
-                backup.ownBytes(),
-                array(names(backup)),
-                array(backup.needs()));
-    }
-
-    private static String array(List<String> texts) {
-        return texts.stream().map(JsonText::quoted).collect(Collectors.joining(",", "[", "]"));
+    private static void addFields(JsonObject object, Manifest backup) {
+        object.put("time", backup.instant())
+                .put("rows", backup.rows())
+                .put("bytes", backup.ownBytes())
+                .put("tables", names(backup))
+                .put("needs", backup.needs());
     }
 
     private static String state(Backups.Folder folder) {

@@ -288,7 +288,7 @@ final class BenchKvCommand implements Callable<Integer> {
     /// Prints one line; false if no call succeeded.
     private boolean measureCell(KvBench bench, int calls) throws InterruptedException {
         BenchResult cell = bench.measure(calls, this::announceMeasurement);
-        terminal.out().println(common.json() ? cell.json() : cell.text());
+        terminal.out().println(common.json() ? BenchJson.of(cell) : cell.text());
         if (!common.json()) cell.linesBySecond().forEach(terminal.out()::println);
         terminal.out().flush();
         return cell.operations() > 0;

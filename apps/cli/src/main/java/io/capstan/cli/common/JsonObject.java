@@ -1,6 +1,6 @@
 package io.capstan.cli.common;
 
-import java.io.StringWriter;
+import io.capstan.transfer.row.JsonOutput;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -10,22 +10,11 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
-import tools.jackson.core.ObjectWriteContext;
-import tools.jackson.core.SerializableString;
-import tools.jackson.core.io.CharacterEscapes;
-import tools.jackson.core.json.JsonFactory;
-import tools.jackson.core.json.JsonWriteFeature;
 
 /// One line of a command's JSON output: fields in the order in which they were put, without blanks.
 ///
 /// It uses Jackson's generator and not its mapper, whose start would delay every short command.
 public final class JsonObject {
-    private static final JsonFactory FACTORY =
-            JsonFactory.builder()
-                    .characterEscapes(new Escapes())
-                    .disable(JsonWriteFeature.WRITE_HEX_UPPER_CASE)
-                    .build();
-
     /// A value that is JSON already, and is printed as it is.
     public record Raw(String json) {}
 
@@ -60,11 +49,7 @@ public final class JsonObject {
 
     /// The JSON of any value that [#put] takes.
     public static String print(@Nullable Object value) {
-        StringWriter text = new StringWriter();
-        try (JsonGenerator out = FACTORY.createGenerator(ObjectWriteContext.empty(), text)) {
-            write(value, out);
-        }
-        return text.toString();
+        return JsonOutput.text(out -> write(value, out));
     }
 
     private static void write(@Nullable Object value, JsonGenerator out) {
@@ -86,29 +71,6 @@ public final class JsonObject {
                 out.writeEndObject();
             }
             default -> out.writeString(value.toString());
-        }
-    }
-
-    /// Only the line feed and the tab have short escapes.
-    private static final class Escapes extends CharacterEscapes {
-        private static final long serialVersionUID = 1L;
-
-        private final int[] codes = standardAsciiEscapesForJSON();
-
-        Escapes() {
-            codes['\b'] = ESCAPE_STANDARD;
-            codes['\f'] = ESCAPE_STANDARD;
-            codes['\r'] = ESCAPE_STANDARD;
-        }
-
-        @Override
-        public int[] getEscapeCodesForAscii() {
-            return codes;
-        }
-
-        @Override
-        public @Nullable SerializableString getEscapeSequence(int character) {
-            return null;
         }
     }
 }

@@ -1,6 +1,6 @@
 package io.capstan.cli.config;
 
-import io.capstan.cli.common.JsonText;
+import io.capstan.cli.common.JsonObject;
 import io.capstan.server.config.ConfigError;
 import io.capstan.server.config.ConfigFile;
 import io.capstan.server.config.ConfigSource;
@@ -10,7 +10,6 @@ import io.capstan.server.config.Setting;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.StringJoiner;
 
 /// Formats a configuration, for people or as JSON with one object per line.
 public final class ConfigFormatter {
@@ -54,17 +53,17 @@ public final class ConfigFormatter {
     }
 
     private static String json(Configuration configuration, Setting<?> setting) {
-        StringJoiner fields = new StringJoiner(",", "{", "}");
-        fields.add(field("key", Optional.of(setting.key())));
-        fields.add(field("value", configuration.text(setting)));
-        fields.add(field("source", Optional.of(configuration.source(setting).toString())));
-        fields.add(field("default", nonEmpty(setting.defaultText())));
-        fields.add(field("takes", Optional.of(setting.allowedValues())));
-        fields.add(field("variable", Optional.of(setting.environmentVariable())));
-        fields.add(field("flag", nonEmpty(setting.flag())));
-        fields.add("\"same_on_every_node\":" + setting.clusterWide());
-        fields.add(field("doc", Optional.of(setting.doc())));
-        return fields.toString();
+        return new JsonObject()
+                .put("key", setting.key())
+                .put("value", configuration.text(setting))
+                .put("source", configuration.source(setting))
+                .put("default", nonEmpty(setting.defaultText()))
+                .put("takes", setting.allowedValues())
+                .put("variable", setting.environmentVariable())
+                .put("flag", nonEmpty(setting.flag()))
+                .put("same_on_every_node", setting.clusterWide())
+                .put("doc", setting.doc())
+                .toString();
     }
 
     /// The effective differences as `key: left -> right`, in the order of the schema.
@@ -77,13 +76,11 @@ public final class ConfigFormatter {
             String people = ": " + before.orElse("none") + " -> " + after.orElse("none");
             lines.add(
                     json
-                            ? "{"
-                                    + field("key", Optional.of(setting.key()))
-                                    + ","
-                                    + field("left", before)
-                                    + ","
-                                    + field("right", after)
-                                    + "}"
+                            ? new JsonObject()
+                                    .put("key", setting.key())
+                                    .put("left", before)
+                                    .put("right", after)
+                                    .toString()
                             : setting.key() + people);
         }
         return lines;
@@ -91,28 +88,17 @@ public final class ConfigFormatter {
 
     /// An error, with its file and line if it has them.
     public static String json(ConfigError mistake) {
-        StringJoiner fields = new StringJoiner(",", "{", "}");
-        switch (mistake.where()) {
-            case ConfigSource.Line(String file, int number) -> {
-                fields.add(field("file", Optional.of(file)));
-                if (number > 0) fields.add("\"line\":" + number);
-            }
-            case ConfigSource.Default other -> fields.add(source(other));
-            case ConfigSource.Variable other -> fields.add(source(other));
-            case ConfigSource.Flag other -> fields.add(source(other));
+        JsonObject object = new JsonObject();
+        if (mistake.where() instanceof ConfigSource.Line(String file, int number)) {
+            object.put("file", file);
+            if (number > 0) object.put("line", number);
+        } else {
+            object.put("source", mistake.where());
         }
-        return fields.add(field("message", Optional.of(mistake.what()))).toString();
-    }
-
-    private static String source(ConfigSource source) {
-        return field("source", Optional.of(source.toString()));
+        return object.put("message", mistake.what()).toString();
     }
 
     private static Optional<String> nonEmpty(String text) {
         return text.isEmpty() ? Optional.empty() : Optional.of(text);
-    }
-
-    private static String field(String name, Optional<String> value) {
-        return JsonText.quoted(name) + ":" + value.map(JsonText::quoted).orElse("null");
     }
 }

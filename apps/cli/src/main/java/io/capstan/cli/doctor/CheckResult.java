@@ -1,6 +1,6 @@
 package io.capstan.cli.doctor;
 
-import io.capstan.cli.common.JsonText;
+import io.capstan.cli.common.JsonObject;
 import java.util.Locale;
 
 /// The result of one check: a verdict, what was observed, and advice if something is wrong
@@ -36,14 +36,11 @@ public record CheckResult(Verdict verdict, String subject, String observation, S
 
     /// For programs.
     public String json() {
-        return "{\"verdict\":"
-                + JsonText.quoted(verdict.name())
-                + ",\"subject\":"
-                + JsonText.quoted(subject)
-                + ",\"what\":"
-                + JsonText.quoted(observation)
-                + ",\"do\":"
-                + JsonText.quoted(advice)
-                + "}";
+        return new JsonObject()
+                .put("verdict", verdict.name())
+                .put("subject", subject)
+                .put("what", observation)
+                .put("do", advice)
+                .toString();
     }
 }

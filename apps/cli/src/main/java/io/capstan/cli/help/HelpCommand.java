@@ -1,7 +1,7 @@
 package io.capstan.cli.help;
 
 import io.capstan.cli.common.ExitCode;
-import io.capstan.cli.common.JsonText;
+import io.capstan.cli.common.JsonObject;
 import io.capstan.cli.common.Terminal;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.ParseResult;
@@ -154,22 +154,15 @@ public final class HelpCommand implements Callable<Integer> {
     }
 
     private static String json(Consistency level) {
-        return "{\"level\":"
-                + JsonText.quoted(level.toString())
-                + ",\"answer\":"
-                + JsonText.quoted(level.promise())
-                + "}";
+        return new JsonObject().put("level", level).put("answer", level.promise()).toString();
     }
 
     private static String json(ErrorCode code) {
-        return "{\"code\":"
-                + JsonText.quoted(code.toString())
-                + ",\"meaning\":"
-                + JsonText.quoted(code.meaning())
-                + ",\"do\":"
-                + JsonText.quoted(code.advice())
-                + ",\"retry\":"
-                + JsonText.quoted(code.retry().name().toLowerCase(Locale.ROOT))
-                + "}";
+        return new JsonObject()
+                .put("code", code)
+                .put("meaning", code.meaning())
+                .put("do", code.advice())
+                .put("retry", code.retry().name().toLowerCase(Locale.ROOT))
+                .toString();
     }
 }

@@ -1,6 +1,7 @@
 package io.capstan.cli.kv;
 
 import io.capstan.cli.common.ExitCode;
+import io.capstan.cli.common.JsonObject;
 import io.capstan.cli.common.TableOptions;
 import io.capstan.cli.common.Terminal;
 import io.capstan.client.net.Receipt;
@@ -10,6 +11,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.request.Row;
 import io.capstan.transfer.row.RowJson;
 import java.util.List;
+import tools.jackson.core.JsonGenerator;
 
 /// Prints the result of `kv get`: values on standard output, one per line, and everything else on
 /// standard error; or all of it in one JSON object.
@@ -41,8 +43,7 @@ final class GetPrinter {
                 row.expiresAt().ifPresent(time -> terminal.err().println("expires " + time));
             answers.printReceipt(terminal, receipt);
         } else if (!none || answers.receipt()) {
-            terminal.out()
-                    .println(answers.json(terminal, withExpiry(object(found), found), receipt));
+            terminal.out().println(answers.json(terminal, object(found), receipt));
         } else {
             answers.printReceipt(terminal, receipt);
         }
@@ -63,25 +64,20 @@ final class GetPrinter {
         terminal.err().println("context " + ContextOption.text(found.context()));
     }
 
-    private String object(Siblings found) {
+    private void writeRow(JsonGenerator out, Siblings found) {
         Bytes name = Bytes.utf8(key);
         List<Bytes> values = found.values();
-        if (values.isEmpty()) return RowJson.writeKey(name);
-        return found.context().isEmpty()
-                ? RowJson.write(name, values.getFirst())
-                : RowJson.write(name, values, ContextOption.text(found.context()));
+        if (values.isEmpty()) RowJson.writeFields(out, name);
+        else if (found.context().isEmpty()) RowJson.writeFields(out, name, values.getFirst());
+        else RowJson.writeFields(out, name, values, ContextOption.text(found.context()));
     }
 
-    /// Adds `expires`: a time, or for concurrent values a list with a time or null for each.
-    private static String withExpiry(String object, Siblings found) {
+    /// `expires` is a time, or for concurrent values a list with a time or null for each.
+    private JsonObject object(Siblings found) {
+        JsonObject object = new JsonObject().putFields(out -> writeRow(out, found));
         if (found.rows().stream().noneMatch(Row::expires)) return object;
-        List<String> times =
-                found.rows().stream()
-                        .map(row -> row.expiresAt().map(time -> "\"" + time + "\"").orElse("null"))
-                        .toList();
-        String field =
-                found.context().isEmpty() ? times.getFirst() : "[" + String.join(",", times) + "]";
-        return object.substring(0, object.length() - 1) + ",\"expires\":" + field + "}";
+        List<?> times = found.rows().stream().map(Row::expiresAt).toList();
+        return object.put("expires", found.context().isEmpty() ? times.getFirst() : times);
     }
 
     private void tell(String what) {

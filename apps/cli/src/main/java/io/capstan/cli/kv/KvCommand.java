@@ -2,6 +2,7 @@ package io.capstan.cli.kv;
 
 import io.capstan.cli.common.ConsistencyOptions;
 import io.capstan.cli.common.ExitCode;
+import io.capstan.cli.common.JsonObject;
 import io.capstan.cli.common.ServerOptions;
 import io.capstan.cli.common.TableOptions;
 import io.capstan.cli.common.Terminal;
@@ -179,7 +180,7 @@ public final class KvCommand implements Runnable {
                                                             Bytes.utf8(key),
                                                             expected.value(),
                                                             Bytes.utf8(value)));
-                    tell(common, answers, "{\"set\":" + set.value() + "}", set);
+                    tell(common, answers, new JsonObject().put("set", set.value()), set);
                     if (set.value()) return ExitCode.OK;
                     terminal.err()
                             .println(
@@ -211,11 +212,11 @@ public final class KvCommand implements Runnable {
     }
 
     private void acknowledge(TableOptions common, ResponseOptions answers, Response<?> done) {
-        tell(common, answers, "{\"acknowledged\":1}", done);
+        tell(common, answers, new JsonObject().put("acknowledged", 1), done);
     }
 
     private void tell(
-            TableOptions common, ResponseOptions answers, String object, Response<?> answer) {
+            TableOptions common, ResponseOptions answers, JsonObject object, Response<?> answer) {
         if (common.json()) terminal.out().println(answers.json(terminal, object, answer.receipt()));
         else answers.printReceipt(terminal, answer.receipt());
     }

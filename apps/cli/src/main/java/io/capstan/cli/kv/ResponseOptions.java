@@ -1,6 +1,7 @@
 package io.capstan.cli.kv;
 
 import io.capstan.cli.common.ExitCode;
+import io.capstan.cli.common.JsonObject;
 import io.capstan.cli.common.ServerOptions;
 import io.capstan.cli.common.Terminal;
 import io.capstan.client.net.CapstanClient;
@@ -118,8 +119,8 @@ final class ResponseOptions {
 
     /// The object to print, with the receipt if requested. Otherwise a fallback is reported on
     /// standard error.
-    String json(Terminal terminal, String object, Receipt its) {
-        if (receipt) return ReceiptJson.in(object, its);
+    JsonObject json(Terminal terminal, JsonObject object, Receipt its) {
+        if (receipt) return object.put("receipt", ReceiptJson.write(its));
         printReceipt(terminal, its);
         return object;
     }

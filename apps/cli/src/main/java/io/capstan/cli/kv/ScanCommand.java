@@ -2,6 +2,7 @@ package io.capstan.cli.kv;
 
 import io.capstan.cli.common.ConsistencyOptions;
 import io.capstan.cli.common.ExitCode;
+import io.capstan.cli.common.JsonObject;
 import io.capstan.cli.common.ServerOptions;
 import io.capstan.cli.common.TableOptions;
 import io.capstan.cli.common.Terminal;
@@ -110,13 +111,15 @@ final class ScanCommand implements Callable<Integer> {
     /// Prints the receipt of one page; pages may hold different levels.
     private void tell(Receipt receipt) {
         if (common.json() && answers.receipt())
-            terminal.out().println(answers.json(terminal, "{}", receipt));
+            terminal.out().println(answers.json(terminal, new JsonObject(), receipt));
         else answers.printReceipt(terminal, receipt);
     }
 
     private String line(Row row) {
         return common.json()
-                ? RowJson.write(row.key(), row.value())
+                ? new JsonObject()
+                        .putFields(out -> RowJson.writeFields(out, row.key(), row.value()))
+                        .toString()
                 : row.key().utf8() + "\t" + row.value().utf8();
     }
 

@@ -1,7 +1,7 @@
 package io.capstan.cli.security;
 
 import io.capstan.cli.common.ExitCode;
-import io.capstan.cli.common.JsonText;
+import io.capstan.cli.common.JsonObject;
 import io.capstan.cli.common.ServerOptions;
 import io.capstan.cli.common.Terminal;
 import io.capstan.cli.common.TextTable;
@@ -82,17 +82,11 @@ abstract class RoleSubcommands {
     }
 
     private static String json(Role role) {
-        return "{\"name\":%s,\"login\":\"%s\",\"member_of\":%s,\"grants\":%s}"
-                .formatted(
-                        JsonText.quoted(role.name()),
-                        login(role),
-                        array(role.memberOf()),
-                        array(role.grants()));
-    }
-
-    private static String array(List<?> values) {
-        return values.stream()
-                .map(value -> JsonText.quoted(value.toString()))
-                .collect(Collectors.joining(",", "[", "]"));
+        return new JsonObject()
+                .put("name", role.name())
+                .put("login", login(role))
+                .put("member_of", role.memberOf())
+                .put("grants", role.grants())
+                .toString();
     }
 }

@@ -1,10 +1,9 @@
 package io.capstan.cli.sql;
 
-import io.capstan.cli.common.JsonText;
+import io.capstan.cli.common.JsonObject;
 import io.capstan.cli.sql.ResultTable.Column;
 import java.io.PrintWriter;
 import java.util.List;
-import java.util.StringJoiner;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -73,22 +72,20 @@ enum OutputFormat {
         return NEEDS_QUOTES.matcher(value).find() ? '"' + value.replace("\"", "\"\"") + '"' : value;
     }
 
-    private static String jsonObject(List<Column> columns, List<@Nullable String> row) {
-        StringJoiner object = new StringJoiner(",", "{", "}");
+    private static JsonObject jsonObject(List<Column> columns, List<@Nullable String> row) {
+        JsonObject object = new JsonObject();
         for (int i = 0; i < columns.size(); i++)
-            object.add(
-                    JsonText.quoted(columns.get(i).name())
-                            + ":"
-                            + jsonValue(columns.get(i), row.get(i)));
-        return object.toString();
+            object.put(columns.get(i).name(), jsonValue(columns.get(i), row.get(i)));
+        return object;
     }
 
-    private static String jsonValue(Column column, @Nullable String value) {
-        if (value == null) return "null";
-        if (column.type().equals("bool")) return String.valueOf(value.equals("t"));
-        if (column.type().startsWith("json")) return value.replace('\n', ' ').replace('\r', ' ');
+    private static @Nullable Object jsonValue(Column column, @Nullable String value) {
+        if (value == null) return null;
+        if (column.type().equals("bool")) return value.equals("t");
+        if (column.type().startsWith("json"))
+            return new JsonObject.Raw(value.replace('\n', ' ').replace('\r', ' '));
         boolean isFiniteNumber =
                 column.isNumber() && !value.equals("NaN") && !value.endsWith("Infinity");
-        return isFiniteNumber ? value : JsonText.quoted(value);
+        return isFiniteNumber ? new JsonObject.Raw(value) : value;
     }
 }

@@ -1,6 +1,7 @@
 package io.capstan.cli.table;
 
 import io.capstan.cli.common.ExitCode;
+import io.capstan.cli.common.JsonObject;
 import io.capstan.cli.common.ServerOptions;
 import io.capstan.cli.common.Terminal;
 import io.capstan.client.ReadOptions;
@@ -127,13 +128,11 @@ final class TableAlterCommand implements Callable<Integer> {
     }
 
     private String asJson(TableEntry old, TableEntry altered) {
-        return "{\"old\":"
-                + TableCommand.json(old)
-                + ",\"new\":"
-                + TableCommand.json(altered)
-                + ",\"dry_run\":"
-                + dryRun
-                + "}";
+        return new JsonObject()
+                .put("old", TableCommand.json(old))
+                .put("new", TableCommand.json(altered))
+                .put("dry_run", dryRun)
+                .toString();
     }
 
     /// The options that differ, such as `replicas 3 -> 5`.

@@ -3,7 +3,7 @@ package io.capstan.cli.table;
 import static java.util.Objects.requireNonNull;
 
 import io.capstan.cli.common.ExitCode;
-import io.capstan.cli.common.JsonText;
+import io.capstan.cli.common.JsonObject;
 import io.capstan.cli.common.ServerOptions;
 import io.capstan.cli.common.Terminal;
 import io.capstan.client.ReadOptions;
@@ -98,7 +98,7 @@ public final class TableCommand implements Runnable {
                                         "note: no node is free to accept writes for others; nodes"
                                                 + " that join later will");
                     int voters = SystemGroupGrowth.await(client, table.policy().replicas());
-                    return json ? json(table) : card(table, voters);
+                    return json ? json(table).toString() : card(table, voters);
                 });
     }
 
@@ -174,7 +174,9 @@ public final class TableCommand implements Runnable {
                 name,
                 client -> {
                     client.dropTable(name);
-                    return json ? "{\"dropped\":" + JsonText.quoted(name) + "}" : "dropped " + name;
+                    return json
+                            ? new JsonObject().put("dropped", name).toString()
+                            : "dropped " + name;
                 });
     }
 
@@ -222,15 +224,11 @@ public final class TableCommand implements Runnable {
         return PolicyOptions.toOptions(policy);
     }
 
-    static String json(TableEntry table) {
+    static JsonObject json(TableEntry table) {
         return json(table, options(table.policy()));
     }
 
-    private static String json(TableEntry table, Map<String, String> fields) {
-        return fields.entrySet().stream()
-                .map(o -> JsonText.quoted(o.getKey()) + ":" + JsonText.quoted(o.getValue()))
-                .collect(
-                        Collectors.joining(
-                                ",", "{\"table\":" + JsonText.quoted(table.name()) + ",", "}"));
+    private static JsonObject json(TableEntry table, Map<String, String> fields) {
+        return new JsonObject().put("table", table.name()).putAll(fields);
     }
 }

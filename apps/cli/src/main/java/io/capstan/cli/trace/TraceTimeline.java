@@ -1,6 +1,6 @@
 package io.capstan.cli.trace;
 
-import io.capstan.cli.common.JsonText;
+import io.capstan.cli.common.JsonObject;
 import io.capstan.cli.common.TextTable;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -35,23 +35,16 @@ public record TraceTimeline(String trace, List<NodeSpan> spans, List<String> sil
     }
 
     private String json(NodeSpan span) {
-        return "{\"trace\":"
-                + JsonText.quoted(trace)
-                + ",\"node\":"
-                + JsonText.quoted(span.node())
-                + ",\"name\":"
-                + JsonText.quoted(span.name())
-                + ",\"place\":"
-                + JsonText.quoted(span.place())
-                + ",\"start_us\":"
-                + span.startMicros()
-                + ",\"took_us\":"
-                + span.tookMicros()
-                + ",\"ended\":"
-                + span.ended()
-                + ",\"detail\":"
-                + JsonText.quoted(span.detail())
-                + "}";
+        return new JsonObject()
+                .put("trace", trace)
+                .put("node", span.node())
+                .put("name", span.name())
+                .put("place", span.place())
+                .put("start_us", span.startMicros())
+                .put("took_us", span.tookMicros())
+                .put("ended", span.ended())
+                .put("detail", span.detail())
+                .toString();
     }
 
     /// For people: one line per span with a time bar, then the critical path of the answer.

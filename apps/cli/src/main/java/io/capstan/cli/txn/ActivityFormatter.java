@@ -1,6 +1,6 @@
 package io.capstan.cli.txn;
 
-import io.capstan.cli.common.JsonText;
+import io.capstan.cli.common.JsonObject;
 import io.capstan.cli.common.TextTable;
 import io.capstan.client.net.Transactions.ShardActivity;
 import io.capstan.core.consistency.Durations;
@@ -13,7 +13,6 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -54,21 +53,17 @@ final class ActivityFormatter {
         return lines;
     }
 
-    static String json(ShardActivity each) {
+    static JsonObject json(ShardActivity each) {
         TransactionActivity activity = each.activity();
-        return String.format(
-                Locale.ROOT,
-                "{\"transaction\":\"%s\",\"started\":\"%s\",\"state\":\"%s\",\"table\":%s,\"shard\":\"%s\",\"rows\":%d,\"blocked_by\":[%s],%s",
-                activity.transaction(),
-                started(activity),
-                label(activity.state()),
-                JsonText.quoted(each.table().name()),
-                each.shard(),
-                activity.rows(),
-                activity.blockers().stream()
-                        .map(id -> "\"" + id + "\"")
-                        .collect(Collectors.joining(",")),
-                RowJson.writeKey(activity.key()).substring(1));
+        return new JsonObject()
+                .put("transaction", activity.transaction())
+                .put("started", started(activity))
+                .put("state", label(activity.state()))
+                .put("table", each.table().name())
+                .put("shard", each.shard())
+                .put("rows", activity.rows())
+                .put("blocked_by", activity.blockers())
+                .putFields(out -> RowJson.writeFields(out, activity.key()));
     }
 
     private static String started(TransactionActivity activity) {

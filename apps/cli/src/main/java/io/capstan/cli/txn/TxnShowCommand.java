@@ -1,7 +1,7 @@
 package io.capstan.cli.txn;
 
 import io.capstan.cli.common.ExitCode;
-import io.capstan.cli.common.JsonText;
+import io.capstan.cli.common.JsonObject;
 import io.capstan.cli.common.ServerOptions;
 import io.capstan.cli.common.Terminal;
 import io.capstan.client.net.Transactions;
@@ -11,11 +11,9 @@ import io.capstan.core.transaction.TransactionId;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -118,16 +116,15 @@ final class TxnShowCommand implements Callable<Integer> {
     private void print(
             TransactionId id, String outcome, String detail, List<ShardActivity> related) {
         if (json) {
-            terminal.out()
-                    .printf(
-                            Locale.ROOT,
-                            "{\"outcome\":\"%s\",\"transaction\":\"%s\",\"detail\":%s,\"activities\":[%s]}%n",
-                            outcome,
-                            id,
-                            JsonText.quoted(detail),
-                            related.stream()
-                                    .map(ActivityFormatter::json)
-                                    .collect(Collectors.joining(",")));
+            JsonObject object =
+                    new JsonObject()
+                            .put("outcome", outcome)
+                            .put("transaction", id)
+                            .put("detail", detail)
+                            .put(
+                                    "activities",
+                                    related.stream().map(ActivityFormatter::json).toList());
+            terminal.out().println(object);
             return;
         }
         terminal.out().println(outcome + ": " + detail);

@@ -44,7 +44,7 @@ class BenchJsonTest {
                         OptionalDouble.of(0.25),
                         OptionalDouble.empty(),
                         seconds);
-        return result.json();
+        return BenchJson.of(result);
     }
 
     @Test

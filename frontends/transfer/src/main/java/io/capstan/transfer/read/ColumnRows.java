@@ -1,8 +1,8 @@
 package io.capstan.transfer.read;
 
 import io.capstan.core.Bytes;
+import io.capstan.transfer.row.JsonOutput;
 import io.capstan.transfer.row.KeyValue;
-import io.capstan.transfer.row.RowJson;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -164,14 +164,11 @@ final class ColumnRows implements RowReader.Rows {
     }
 
     private String object(List<@Nullable String> row) {
-        StringBuilder object = new StringBuilder("{");
-        for (int i = 0; i < names.size(); i++) {
-            if (i == key) continue;
-            if (object.length() > 1) object.append(',');
-            object.append(RowJson.quoted(names.get(i))).append(':');
-            String field = row.get(i);
-            object.append(field == null ? "null" : RowJson.quoted(field));
-        }
-        return object.append('}').toString();
+        return JsonOutput.text(out -> {
+            out.writeStartObject();
+            for (int i = 0; i < names.size(); i++)
+                if (i != key) out.writeStringProperty(names.get(i), row.get(i));
+            out.writeEndObject();
+        });
     }
 }

@@ -2,15 +2,17 @@ package io.capstan.transfer.write;
 
 import io.capstan.core.Bytes;
 import io.capstan.transfer.read.RowReader;
+import io.capstan.transfer.row.JsonOutput;
 import io.capstan.transfer.row.QuoteCheck;
 import io.capstan.transfer.row.RowFormat;
 import io.capstan.transfer.row.RowJson;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.exc.JacksonIOException;
 
 /// Writes rows one after another, in a form that [RowReader] reads back to the same bytes.
 ///
@@ -24,6 +26,7 @@ public final class RowWriter {
     private final OutputStream out;
     private final RowFormat form;
     private final char separator;
+    private final JsonGenerator json;
     private final QuoteCheck quoteCheck = new QuoteCheck();
     private final Optional<ColumnWriter> columns;
     private boolean binary;
@@ -39,6 +42,7 @@ public final class RowWriter {
         this.out = out;
         this.form = form;
         this.separator = separator;
+        this.json = JsonOutput.to(out);
         this.columns = keyColumn.map(key -> new ColumnWriter(this::fields, key));
     }
 
@@ -60,10 +64,7 @@ public final class RowWriter {
                 if (columns.isPresent()) columns.get().write(key, value);
                 else fields(List.of(key, value));
             }
-            case JSON -> {
-                out.write(RowJson.write(key, value).getBytes(StandardCharsets.UTF_8));
-                out.write('\n');
-            }
+            case JSON -> object(key, value);
         }
         if (form != RowFormat.JSON) binary |= !RowJson.isText(key) || !RowJson.isText(value);
     }
@@ -75,6 +76,15 @@ public final class RowWriter {
         if (binary) options.add("--encoding binary");
         if (quotes) options.add("--quotes off");
         return String.join(" ", options);
+    }
+
+    private void object(Bytes key, Bytes value) throws IOException {
+        try {
+            RowJson.writeFields(json.writeStartObject(), key, value);
+            json.writeEndObject().writeRaw('\n').flush();
+        } catch (JacksonIOException e) {
+            throw e.getCause();
+        }
     }
 
     private void tab(Bytes key, Bytes value) throws IOException {

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.capstan.core.Bytes;
 import io.capstan.core.request.RequestLimits;
 import io.capstan.transfer.TestOptions;
+import io.capstan.transfer.row.JsonOutput;
 import io.capstan.transfer.row.KeyValue;
 import io.capstan.transfer.row.RowJson;
 import java.io.ByteArrayInputStream;
@@ -44,6 +45,13 @@ class RowReaderTest {
         for (Optional<KeyValue> row = reader.next(); row.isPresent(); row = reader.next())
             rows.add(row.get());
         return rows;
+    }
+
+    private static String object(Bytes key, Bytes value) {
+        return JsonOutput.text(out -> {
+            RowJson.writeFields(out.writeStartObject(), key, value);
+            out.writeEndObject();
+        });
     }
 
     private static void refused(String text, String... words) {
@@ -282,7 +290,7 @@ class RowReaderTest {
     void printedRowsAreReadBack() throws IOException {
         Bytes key = Bytes.utf8("a\"\\\u0001\té");
         Bytes binary = Bytes.wrap(new byte[] {(byte) 0xc3, 0x28});
-        assertThat(read(RowJson.write(key, key) + "\n" + RowJson.write(key, binary)))
+        assertThat(read(object(key, key) + "\n" + object(key, binary)))
                 .containsExactly(new KeyValue(key, key), new KeyValue(key, binary));
     }
 }

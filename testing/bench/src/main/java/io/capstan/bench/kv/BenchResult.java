@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.OptionalDouble;
 import java.util.SortedMap;
-import java.util.stream.Collectors;
 
 /// The result of one measurement: one kind of operation with a fixed number of requests in flight.
 ///
@@ -75,56 +74,5 @@ public record BenchResult(
                             part.p99,
                             part.errors.isEmpty() ? "0" : part.errors.toString()));
         return lines;
-    }
-
-    /// One JSON object on one line; figures that are unavailable are left out. With results by
-    /// second, `seconds` is their list, and the duration is `measured_seconds`.
-    public String json() {
-        return String.format(
-                        Locale.ROOT,
-                        "{\"op\":\"%s\",\"in_flight\":%d,\"connections\":%d,\"value_bytes\":%d,"
-                                + "\"keys\":%d,\"%s\":%.3f,\"operations\":%d,"
-                                + "\"throughput\":%.1f,\"p50_millis\":%.4f,\"p99_millis\":%.4f,"
-                                + "\"p999_millis\":%.4f,\"max_millis\":%.4f",
-                        load.operation().word(),
-                        inFlight,
-                        connections,
-                        load.valueBytes(),
-                        load.keys(),
-                        perSecond.isEmpty() ? "seconds" : "measured_seconds",
-                        seconds,
-                        operations,
-                        throughput(),
-                        p50,
-                        p99,
-                        p999,
-                        max)
-                + json("client_cpu_seconds_per_1000", clientCpu)
-                + json("server_cpu_seconds_per_1000", serverCpu)
-                + ",\"errors\":{"
-                + errors.entrySet().stream()
-                        .map(error -> "\"" + error.getKey() + "\":" + error.getValue())
-                        .collect(Collectors.joining(","))
-                + "}"
-                + (perSecond.isEmpty() ? "" : ",\"seconds\":" + secondsJson())
-                + "}";
-    }
-
-    private String secondsJson() {
-        return perSecond.stream()
-                .map(part ->
-                        String.format(
-                                Locale.ROOT,
-                                "{\"operations\":%d,\"p99_millis\":%.4f,\"errors\":%d}",
-                                part.operations,
-                                part.p99,
-                                part.errors.values().stream().mapToLong(n -> n).sum()))
-                .collect(Collectors.joining(",", "[", "]"));
-    }
-
-    private static String json(String name, OptionalDouble cpu) {
-        return cpu.isPresent()
-                ? String.format(Locale.ROOT, ",\"%s\":%.6f", name, cpu.getAsDouble())
-                : "";
     }
 }
