@@ -27,7 +27,7 @@ public final class JsonReport {
         JsonReport json =
                 new JsonReport()
                         .field("seed", run.seed())
-                        .field("verdict", verdict(result))
+                        .field("verdict", run.verdict())
                         .field("law", result.violation().map(b -> b.invariant()).orElse(""))
                         .field("story", result.violation().map(b -> b.explanation()).orElse(""))
                         .raw("operations", operations(result.operationCounts()))
@@ -85,10 +85,6 @@ public final class JsonReport {
     private static JsonReport reads(JsonReport json, Map<String, Long> marks) {
         return json.field("readsByLease", marks.getOrDefault("READ_BY_LEASE", 0L))
                 .field("readsByReadIndex", marks.getOrDefault("READ_BY_INDEX", 0L));
-    }
-
-    static String verdict(SimulationResult result) {
-        return result.isViolated() ? "violated" : result.unknown().isPresent() ? "unknown" : "ok";
     }
 
     private static String operations(OperationCounts tally) {

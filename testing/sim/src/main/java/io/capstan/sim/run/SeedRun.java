@@ -8,4 +8,9 @@ public record SeedRun(SimulationResult result, long wallNanos, long cpuNanos) {
     public long seed() {
         return result.plan().seed();
     }
+
+    /// The verdict as reports name it.
+    public String verdict() {
+        return result.isViolated() ? "violated" : result.unknown().isPresent() ? "unknown" : "ok";
+    }
 }

@@ -28,7 +28,7 @@ public final class TextReport {
                 "seed %-6d %-8s %5d ops %3.0f%% ok  %4d elections %3d snapshots %3d changes"
                         + "  %8d events %6.1f s virtual %5.2f s cpu  %s",
                 run.seed(),
-                JsonReport.verdict(result),
+                run.verdict(),
                 tally.allReads() + tally.allWrites(),
                 success(tally),
                 result.counters().elections(),
