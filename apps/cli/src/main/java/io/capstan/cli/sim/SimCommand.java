@@ -12,7 +12,6 @@ import io.capstan.sim.run.CampaignOptions;
 import io.capstan.sim.run.CampaignReport;
 import io.capstan.sim.run.CoverageCheck;
 import io.capstan.sim.run.DeterminismCheck;
-import io.capstan.sim.run.JsonReport;
 import io.capstan.sim.run.ScenarioFile;
 import io.capstan.sim.run.SeedRun;
 import io.capstan.sim.run.Shrinker;

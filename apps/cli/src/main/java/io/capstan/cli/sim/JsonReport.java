@@ -1,8 +1,10 @@
-package io.capstan.sim.run;
+package io.capstan.cli.sim;
 
 import io.capstan.recording.operation.ClientOperation;
 import io.capstan.sim.fault.FaultCounts;
 import io.capstan.sim.fault.FaultKind;
+import io.capstan.sim.run.CampaignReport;
+import io.capstan.sim.run.SeedRun;
 import io.capstan.sim.simulation.RunCounters;
 import io.capstan.sim.simulation.SimulationResult;
 import io.capstan.sim.workload.OperationCounts;
@@ -12,7 +14,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /// Reports as JSON, one object per line.
-public final class JsonReport {
+final class JsonReport {
     private final StringBuilder out = new StringBuilder();
     private String separator = "";
 
@@ -21,7 +23,7 @@ public final class JsonReport {
     }
 
     /// The result of one seed.
-    public static String of(SeedRun run) {
+    static String of(SeedRun run) {
         SimulationResult result = run.result();
         RunCounters counters = result.counters();
         JsonReport json =
@@ -53,7 +55,7 @@ public final class JsonReport {
     }
 
     /// The result of the whole campaign.
-    public static String of(CampaignReport report, String commit, List<String> missing) {
+    static String of(CampaignReport report, String commit, List<String> missing) {
         JsonReport json =
                 new JsonReport()
                         .field("protocol", report.options().protocol())
