@@ -10,6 +10,7 @@ import io.capstan.core.id.RequestId;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Request;
+import io.capstan.core.time.CurrentTime;
 import io.capstan.core.wire.Envelope;
 import io.capstan.core.wire.Frame;
 import io.capstan.core.wire.MalformedDataException;
@@ -113,8 +114,9 @@ public final class MessageDispatcher implements IncomingFrames.Receiver {
                                 + "; connect to a node of that cluster"));
     }
 
-    /// Delivers all collected messages.
-    public void deliver() {
+    /// Delivers all collected messages, at the time of the turn.
+    public void deliver(CurrentTime now) {
+        requests.startTurn(now);
         for (ReceivedMessage each : received) {
             try {
                 deliver(each);

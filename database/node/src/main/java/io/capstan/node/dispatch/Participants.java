@@ -16,6 +16,7 @@ import io.capstan.core.request.TransactionCommand;
 import io.capstan.core.time.CurrentTime;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.trace.TraceContext;
+import io.capstan.node.actor.HostPart;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.replica.DelayedAnswers;
 import io.capstan.node.replica.ReplicaSlot;
@@ -33,7 +34,7 @@ import java.util.Set;
 
 /// Connects the transaction [Participant] of each replica to the node, and gives ticks to those
 /// that have locks, waiters, unfinished commits or [DelayedAnswers].
-public final class Participants {
+public final class Participants implements HostPart {
     private static final long TICK_NANOS = 10_000_000;
     private static final long EMPTY_ENTRY_TIMEOUT_MILLIS = 1_000;
 
@@ -86,11 +87,14 @@ public final class Participants {
         return HybridTime.max(byAge, byEarlierAge);
     }
 
-    public long nextTickNanos() {
+    @Override
+    public long nextTimerNanos() {
         return nextTickNanos;
     }
 
-    public void elapsed(long nowNanos) {
+    @Override
+    public void run(CurrentTime now) {
+        long nowNanos = now.monotonicNanos();
         if (nowNanos < nextTickNanos) return;
         for (ReplicaSlot<?> slot : List.copyOf(ticking))
             if (replicas.running(slot.shard()) != slot || !tick(slot)) ticking.remove(slot);

@@ -99,8 +99,9 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
         return participants;
     }
 
-    public AccessControl access() {
-        return access;
+    /// Makes changed roles and grants take effect.
+    public void updateAccess() {
+        access.catalogUpdated(catalog);
     }
 
     public void restrictClients(AccessControl control) {
@@ -116,7 +117,7 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
     }
 
     /// Starts a turn at this time.
-    public void startTurn(CurrentTime turn) {
+    void startTurn(CurrentTime turn) {
         now = turn;
         tracer.startTurn(turn.monotonicNanos());
     }

@@ -7,12 +7,15 @@ import io.capstan.core.policy.PolicyChange;
 import io.capstan.core.port.Disk;
 import io.capstan.core.shard.Member;
 import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.core.time.CurrentTime;
 import io.capstan.membership.liveness.LivenessActor;
 import io.capstan.node.actor.HostObserver;
+import io.capstan.node.actor.HostPart;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.catalog.CatalogFetcher;
 import io.capstan.node.catalog.CatalogFile;
 import io.capstan.node.catalog.ReplicaReplacer;
+import io.capstan.node.catalog.SystemGroupLookup;
 import io.capstan.node.dispatch.NodeActors;
 import io.capstan.node.dispatch.ReplicaEvents;
 import io.capstan.node.dispatch.RequestDispatcher;
@@ -27,7 +30,7 @@ import java.util.TreeSet;
 
 /// Applies catalog changes to the rest of the node, once per turn: to the replicas, the peers, the
 /// rows to publish, and the copy on disk.
-final class CatalogSync {
+final class CatalogSync implements HostPart {
     /// The ticket of the catalog file's sync; the log's tickets are positive.
     static final long TICKET = -2;
 
@@ -47,6 +50,7 @@ final class CatalogSync {
     private final ReplicaEvents events;
     private final ResourceMonitor resources;
     private final PeerProcesses peers;
+    private final SystemGroupLookup lookup;
     private final HostObserver observer;
     private long changesSeen = -1;
     private long nodeChangesSeen = -1;
@@ -71,6 +75,7 @@ final class CatalogSync {
             ReplicaEvents events,
             ResourceMonitor resources,
             PeerProcesses peers,
+            SystemGroupLookup lookup,
             HostObserver observer) {
         this.peers = peers;
         this.catalog = catalog;
@@ -82,11 +87,12 @@ final class CatalogSync {
         this.requests = requests;
         this.events = events;
         this.resources = resources;
+        this.lookup = lookup;
         this.observer = observer;
         savedChanges = catalog.changes();
     }
 
-    /// Tells the observer of new nodes and addresses. Call it before frames are sent.
+    /// Tells the observer of new nodes and addresses.
     void reportNodes() {
         long changes = catalog.changes() + peers.changes();
         if (changes == nodeChangesSeen) return;
@@ -95,8 +101,9 @@ final class CatalogSync {
         nodeChangesSeen = changes;
     }
 
-    /// Call it before the actors are stepped.
-    void apply(long nowNanos) {
+    @Override
+    public void run(CurrentTime now) {
+        long nowNanos = now.monotonicNanos();
         for (ReplicaSlot<?> closed : replicas.syncWithCatalog()) events.closed(closed);
         for (ReplicaSlot<?> opened : replicas.openPending()) {
             events.opened(opened);
@@ -153,10 +160,13 @@ final class CatalogSync {
         return partners;
     }
 
-    /// Call it after the actors were stepped: a peer may have reported a newer catalog.
-    void checkPeerVersions() {
-        if (actors.catalogFetcher.peerVersionSeen(actors.liveness.newestCatalogVersion()))
+    /// Fetches the catalog if a peer has reported a newer one, and looks for the system group if
+    /// fetching makes no progress.
+    void catchUp(CurrentTime now) {
+        long newest = actors.liveness.newestCatalogVersion();
+        if (actors.catalogFetcher.peerVersionSeen(newest))
             requests.fireNow(actors.catalogFetcherSlot, CatalogFetcher.FETCH);
+        lookup.askIfDue(newest, now.monotonicNanos());
     }
 
     /// Saves the catalog without waiting for more changes.
@@ -193,7 +203,8 @@ final class CatalogSync {
         saving = false;
     }
 
-    long nextSaveNanos() {
+    @Override
+    public long nextTimerNanos() {
         return saveAtNanos;
     }
 }

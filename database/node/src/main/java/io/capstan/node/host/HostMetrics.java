@@ -1,7 +1,6 @@
 package io.capstan.node.host;
 
 import io.capstan.core.time.TimeInterval;
-import io.capstan.node.replica.ReplicaSlot;
 
 /// The metrics of a host, at one moment between two turns. Counters begin at 0 with every start.
 ///
@@ -27,24 +26,4 @@ public record HostMetrics(
         long rowCacheHits,
         long rowCacheMisses,
         long rowCacheBytes,
-        TimeInterval wall) {
-    static HostMetrics of(HostComponents components, long turns) {
-        long waiting = 0;
-        for (ReplicaSlot<?> slot : components.replicas.all()) waiting += slot.waiting.size();
-        return new HostMetrics(
-                turns,
-                components.incoming.delivered(),
-                components.outgoing.sent(),
-                components.incoming.waitingFrames(),
-                components.incoming.waitingBytes(),
-                components.requests.router().pending(),
-                waiting,
-                components.log.log().segmentBytes(),
-                components.log.log().segmentCount(),
-                components.store.unflushedBytes(),
-                components.rows.hits(),
-                components.rows.misses(),
-                components.rows.bytes(),
-                components.clock.wall());
-    }
-}
+        TimeInterval wall) {}

@@ -38,7 +38,8 @@ import org.jspecify.annotations.Nullable;
 /// 4. send replies, and answer the queries whose position is applied;
 /// 5. send everything queued, one frame for each peer and priority.
 ///
-/// If nothing waits for the entries of step 3, the [Host] applies them after the messages are sent.
+/// If nothing waits for the entries of step 3, the [StateApplier] applies them after the messages
+/// are sent.
 final class OutboxExecutor {
     private final LogWriter log;
     private final StoreWriter store;

@@ -4,7 +4,9 @@ import io.capstan.core.actor.ActorInput;
 import io.capstan.core.actor.ResourcePressure;
 import io.capstan.core.actor.ResourcePressure.Level;
 import io.capstan.core.actor.ResourcePressure.Resource;
+import io.capstan.core.time.CurrentTime;
 import io.capstan.node.actor.HostObserver;
+import io.capstan.node.actor.HostPart;
 import io.capstan.node.replica.LogWriter;
 import io.capstan.node.replica.ReplicaSlot;
 import io.capstan.node.replica.Replicas;
@@ -14,7 +16,7 @@ import java.util.Map;
 
 /// Watches the node's resources (log disk, store, the node itself), and reports each change to
 /// every replica.
-final class ResourceMonitor {
+final class ResourceMonitor implements HostPart {
     /// How often a full or stalled resource is checked again.
     private static final long CHECK_NANOS = 100_000_000L;
 
@@ -36,7 +38,9 @@ final class ResourceMonitor {
         this.replicas = replicas;
     }
 
-    void check(long nowNanos) {
+    @Override
+    public void run(CurrentTime now) {
+        long nowNanos = now.monotonicNanos();
         Level disk = log.level(nowNanos, store.unflushedBytes());
         boolean well = update(Resource.DISK, disk);
         if (disk.isFull()) freeSpace(nowNanos);
@@ -87,7 +91,8 @@ final class ResourceMonitor {
         });
     }
 
-    long nextCheckNanos() {
-        return nextCheckNanos;
+    @Override
+    public long nextTimerNanos() {
+        return Math.min(nextCheckNanos, log.nextStallNanos());
     }
 }

@@ -5,37 +5,47 @@ import io.capstan.core.actor.ActorStatus;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.id.NodeId;
+import io.capstan.membership.liveness.LivenessActor;
+import io.capstan.node.catalog.Catalog;
+import io.capstan.node.dispatch.MessageDispatcher;
+import io.capstan.node.identity.Identity;
 import io.capstan.node.replica.ReplicaSlot;
+import io.capstan.node.replica.Replicas;
+import io.capstan.node.version.ClusterVersionTracker;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// Builds a node's status from its components.
-final class StatusBuilder {
-    private StatusBuilder() {}
-
-    static NodeStatus of(HostOptions options, HostComponents components, String stopped) {
+/// Collects a node's status.
+record StatusBuilder(
+        Identity identity,
+        String name,
+        Catalog catalog,
+        Lifecycle lifecycle,
+        ResourceMonitor resources,
+        Replicas replicas,
+        LivenessActor liveness,
+        MessageDispatcher messages,
+        ClusterVersionTracker versions) {
+    NodeStatus build() {
         return new NodeStatus(
-                components.identity.id(),
-                options.name(),
-                components.identity.cluster(),
-                components.identity.incarnation(),
-                components.catalog.version(),
-                stopped,
-                components.resources.diskLevel(),
-                replicas(components),
-                lost(components),
-                peers(components),
-                new VersionStatus(
-                        components.versions.active(),
-                        components.catalog.wantedVersion(),
-                        components.versions.program()));
+                identity.id(),
+                name,
+                identity.cluster(),
+                identity.incarnation(),
+                catalog.version(),
+                lifecycle.stopReason(),
+                resources.diskLevel(),
+                openReplicas(),
+                lost(),
+                peers(),
+                new VersionStatus(versions.active(), catalog.wantedVersion(), versions.program()));
     }
 
-    private static List<NodeStatus.ReplicaStatus> replicas(HostComponents components) {
+    private List<NodeStatus.ReplicaStatus> openReplicas() {
         List<NodeStatus.ReplicaStatus> all = new ArrayList<>();
-        for (ReplicaSlot<?> slot : components.replicas.all()) {
+        for (ReplicaSlot<?> slot : replicas.all()) {
             ActorAddress address = slot.actor.address;
             ActorStatus status = slot.actor.actor.status();
             Throwable broken = slot.actor.failure();
@@ -46,24 +56,22 @@ final class StatusBuilder {
                             slot.store.descriptor(),
                             status,
                             failure,
-                            components
-                                    .catalog
-                                    .table(slot.store.descriptor().table())
+                            catalog.table(slot.store.descriptor().table())
                                     .map(TableEntry::policy)));
         }
         return all;
     }
 
-    private static List<NodeStatus.LostReplica> lost(HostComponents components) {
-        return components.replicas.lost().all().entrySet().stream()
+    private List<NodeStatus.LostReplica> lost() {
+        return replicas.lost().all().entrySet().stream()
                 .map(each -> new NodeStatus.LostReplica(each.getKey(), each.getValue().reason()))
                 .toList();
     }
 
-    private static List<NodeStatus.PeerStatus> peers(HostComponents components) {
-        NodeId self = components.identity.id();
+    private List<NodeStatus.PeerStatus> peers() {
+        NodeId self = identity.id();
         List<NodeStatus.PeerStatus> peers = new ArrayList<>();
-        for (NodeEntry node : components.catalog.nodes())
+        for (NodeEntry node : catalog.nodes())
             if (!node.id().equals(self))
                 peers.add(
                         new NodeStatus.PeerStatus(
@@ -71,19 +79,15 @@ final class StatusBuilder {
                                 node.name(),
                                 node.address(),
                                 node.adminAddress(),
-                                components.actors.liveness.liveness(node.id()),
-                                suspicion(components, node.id()),
-                                components.messages.refusal(node.id())));
+                                liveness.liveness(node.id()),
+                                suspicion(node.id()),
+                                messages.refusal(node.id())));
         return peers;
     }
 
-    private static Optional<NodeStatus.Suspicion> suspicion(
-            HostComponents components, NodeId node) {
-        Function<NodeId, String> names = components.catalog::nameOf;
-        return components
-                .actors
-                .liveness
-                .suspicion(node)
+    private Optional<NodeStatus.Suspicion> suspicion(NodeId node) {
+        Function<NodeId, String> names = catalog::nameOf;
+        return liveness.suspicion(node)
                 .map(why ->
                         new NodeStatus.Suspicion(
                                 why.forMillis(),

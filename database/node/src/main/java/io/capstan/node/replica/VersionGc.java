@@ -7,8 +7,10 @@ import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.format.ClusterVersion;
 import io.capstan.core.id.TableId;
 import io.capstan.core.policy.PolicyChange;
+import io.capstan.core.time.CurrentTime;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.time.VectorClock;
+import io.capstan.node.actor.HostPart;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.storage.shard.ShardGc;
 import io.capstan.storage.shard.ShardStore;
@@ -23,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Shards that do not change are not scanned. The expiry of a row that a scan has met counts as a
 /// change, and so does a [VersionHold] that has made a scan keep versions.
-public final class VersionGc {
+public final class VersionGc implements HostPart {
     /// The versions checked in one step, and the pause between two steps.
     private static final int VERSIONS_PER_STEP = 1_024;
 
@@ -108,8 +110,12 @@ public final class VersionGc {
     }
 
     /// Runs one step for every due shard; the deletions go into the turn's batch.
-    public void advance(long nowNanos, HybridTime now) {
-        if (nowNanos < nextRunNanos) return;
+    @Override
+    public void run(CurrentTime now) {
+        if (now.monotonicNanos() >= nextRunNanos) advance(now.monotonicNanos(), now.hybrid());
+    }
+
+    private void advance(long nowNanos, HybridTime now) {
         if (store.isBlocked()) {
             nextRunNanos = nowNanos + PAUSE_NANOS;
             return;
@@ -200,7 +206,8 @@ public final class VersionGc {
                 .orElse(Duration.ZERO);
     }
 
-    public long nextRunNanos() {
+    @Override
+    public long nextTimerNanos() {
         return nextRunNanos;
     }
 }

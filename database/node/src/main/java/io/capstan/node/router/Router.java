@@ -12,6 +12,7 @@ import io.capstan.core.request.Request;
 import io.capstan.core.request.Result;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.CurrentTime;
+import io.capstan.node.actor.HostPart;
 import io.capstan.node.catalog.Catalog;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -28,7 +29,7 @@ import java.util.Optional;
 /// may have taken effect, else the last refusal.
 ///
 /// Invariant: a command is answered `Refused` only if no attempt can have taken effect.
-public final class Router {
+public final class Router implements HostPart {
     /// The most requests in progress; a further one is refused with `CAP-1103`.
     public static final int MAX_PENDING = 65_536;
 
@@ -69,8 +70,8 @@ public final class Router {
         this.selector = new ReplicaSelector(context, leaders);
     }
 
-    /// When [#elapsed] must be called next; [Long#MAX_VALUE] if no request is in progress.
-    public long nextCheckNanos() {
+    @Override
+    public long nextTimerNanos() {
         return nextCheckNanos;
     }
 
@@ -134,7 +135,8 @@ public final class Router {
     }
 
     /// Ends requests whose deadline has passed, and repeats those without an answer.
-    public void elapsed(CurrentTime now) {
+    @Override
+    public void run(CurrentTime now) {
         if (now.monotonicNanos() < nextCheckNanos) return;
         nextCheckNanos = Long.MAX_VALUE;
         due.clear();

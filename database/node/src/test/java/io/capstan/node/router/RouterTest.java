@@ -144,7 +144,7 @@ class RouterTest {
         long end = millis + more;
         while (millis < end) {
             millis += 5;
-            router.elapsed(now());
+            router.run(now());
         }
     }
 

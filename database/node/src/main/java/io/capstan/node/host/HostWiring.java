@@ -1,0 +1,447 @@
+package io.capstan.node.host;
+
+import io.capstan.core.Invariant;
+import io.capstan.core.catalog.NodeEntry;
+import io.capstan.core.format.ClusterVersion;
+import io.capstan.core.id.ClientId;
+import io.capstan.core.id.NodeId;
+import io.capstan.core.random.Randomness;
+import io.capstan.membership.liveness.LivenessActor;
+import io.capstan.node.Protocols;
+import io.capstan.node.actor.HostObserver;
+import io.capstan.node.actor.HostPart;
+import io.capstan.node.actor.RunQueue;
+import io.capstan.node.actor.TicketSequence;
+import io.capstan.node.actor.Timers;
+import io.capstan.node.catalog.BootstrapRows;
+import io.capstan.node.catalog.Catalog;
+import io.capstan.node.catalog.CatalogFetcher;
+import io.capstan.node.catalog.CatalogFile;
+import io.capstan.node.catalog.CatalogPublisher;
+import io.capstan.node.catalog.ClusterOperations;
+import io.capstan.node.catalog.MemberVersions;
+import io.capstan.node.catalog.NodeJobRunner;
+import io.capstan.node.catalog.ReplicaReplacer;
+import io.capstan.node.catalog.RequiredVersion;
+import io.capstan.node.catalog.SystemGroupLookup;
+import io.capstan.node.catalog.SystemTableRequests;
+import io.capstan.node.dispatch.CatalogShardDirectory;
+import io.capstan.node.dispatch.MessageDispatcher;
+import io.capstan.node.dispatch.NodeActors;
+import io.capstan.node.dispatch.ReplicaEvents;
+import io.capstan.node.dispatch.RequestDispatcher;
+import io.capstan.node.handshake.FolderHistory;
+import io.capstan.node.handshake.Handshakes;
+import io.capstan.node.handshake.PeerProcesses;
+import io.capstan.node.handshake.StartOptions;
+import io.capstan.node.identity.Identity;
+import io.capstan.node.identity.InitialCluster;
+import io.capstan.node.message.IncomingFrames;
+import io.capstan.node.message.MessageSender;
+import io.capstan.node.message.OutgoingFrames;
+import io.capstan.node.replica.LogWriter;
+import io.capstan.node.replica.OutdatedReplicas;
+import io.capstan.node.replica.ReplicaFactory;
+import io.capstan.node.replica.ReplicaPolicies;
+import io.capstan.node.replica.ReplicaSlot;
+import io.capstan.node.replica.Replicas;
+import io.capstan.node.replica.RequestTracer;
+import io.capstan.node.replica.SnapshotTransfers;
+import io.capstan.node.replica.StoreWriter;
+import io.capstan.node.replica.VersionGc;
+import io.capstan.node.version.ClusterVersionTracker;
+import io.capstan.node.version.ProgramVersions;
+import io.capstan.storage.log.NodeLog;
+import io.capstan.storage.shard.RowCache;
+import io.capstan.transaction.coordinator.TransactionCoordinator;
+import java.util.Optional;
+
+/// Creates and connects the objects of a node, and gives the [Host] those that it drives. The host
+/// does not keep it: each object gets what it needs in its constructor.
+///
+/// A new [HostPart] goes into [#servingParts], and a new file into [#fileSyncs].
+final class HostWiring {
+    /// The ticket of the identity's sync.
+    private static final long IDENTITY_TICKET = -1;
+
+    private final HostOptions options;
+    private final Ports ports;
+    private final HostObserver observer;
+    private final Identity identity;
+    private final String identityFile;
+    private final Catalog catalog = new Catalog();
+    private final HostClock clock;
+    private final Timers timers;
+    private final TicketSequence tickets = new TicketSequence();
+    private final RunQueue runQueue = new RunQueue();
+    private final IncomingFrames incoming;
+    private final OutgoingFrames outgoing;
+    private final RequestTracer tracer;
+    private final LogWriter log;
+    private final StoreWriter store;
+    private final RowCache rows;
+    private final SnapshotTransfers snapshots;
+    private final VersionGc versionGc;
+    private final Replicas replicas;
+    private final NodeActors actors;
+    private final RequestDispatcher requests;
+    private final ReplicaEvents events;
+    private final MessageDispatcher messages;
+    private final ResourceMonitor resources;
+    private final CatalogSync catalogSync;
+    private final ClusterVersionTracker versions;
+    private final VersionSync versionSync;
+    private final PeerProcesses peers;
+    private final Handshakes handshakes;
+    private final HandshakeEffects handshakeEffects;
+    private final Lifecycle lifecycle;
+    private final SnapshotInstalls snapshotInstalls;
+    private final HostInputs inputs;
+    private final FrameSender frameSender;
+
+    /// The order in which random numbers are drawn here is part of every simulated run.
+    HostWiring(
+            HostOptions options,
+            Optional<InitialCluster> initialCluster,
+            Ports ports,
+            HostObserver observer,
+            ProgramVersions program,
+            StartOptions startOptions) {
+        this.options = options;
+        this.ports = ports;
+        this.observer = observer;
+        RequiredVersion.refusal(ports.disk(), program.supported())
+                .ifPresent(why -> {
+                    throw Invariant.violation("%s", why);
+                });
+        Identity.Start start =
+                Identity.start(ports.disk(), ports.entropy(), options.name(), initialCluster);
+        OutdatedReplicas outdated = new OutdatedReplicas(catalog, startOptions.trustData());
+        FolderHistory folder = new FolderHistory(ports.disk(), outdated);
+        identity = start.identity().after(folder.latestIncarnation());
+        identityFile = start.toSync();
+        NodeId self = identity.id();
+        NodeEntry ownEntry =
+                new NodeEntry(self, options.name(), options.address(), options.adminAddress());
+        Randomness random = new Randomness(ports.entropy().nextLong());
+        clock = new HostClock(ports.clock(), options.replication().maxClockErrorMillis());
+        timers = new Timers(Math.max(1, options.replication().heartbeatInterval().toNanos() / 4));
+        outgoing =
+                new OutgoingFrames(
+                        ports.network(), identity.cluster(), self, identity.incarnation());
+        NodeLog nodeLog = NodeLog.recover(ports.disk(), options.log()).log();
+        MessageSender sender = new MessageSender(outgoing);
+        tracer = new RequestTracer(self, observer, sender);
+        log = new LogWriter(nodeLog, tickets, tracer, options.diskStallAfter().toNanos());
+        store =
+                new StoreWriter(
+                        ports.store(), nodeLog, this::activeVersion, options.flushAfterBytes());
+        rows = new RowCache(options.rowCacheBytes());
+        snapshots =
+                new SnapshotTransfers(
+                        ports.store(),
+                        rows,
+                        store,
+                        log,
+                        options.replication().snapshotChunkBytes());
+        versionGc = new VersionGc(store, catalog, this::activeVersion);
+        CatalogFile file = new CatalogFile(ports.disk());
+        catalog.replaceAll(BootstrapRows.of(identity.initialCluster()), 0);
+        file.load(catalog);
+        MemberVersions members = new MemberVersions();
+        versions =
+                new ClusterVersionTracker(
+                        self, program.supported(), catalog, members, ports.disk(), ports.store());
+        replicas =
+                new Replicas(
+                        self,
+                        catalog,
+                        log,
+                        ports.store(),
+                        rows,
+                        store,
+                        new ReplicaFactory(
+                                self,
+                                nodeLog,
+                                random.stream("replicas"),
+                                options.replication(),
+                                tickets,
+                                timers,
+                                runQueue,
+                                versions),
+                        snapshots,
+                        outdated,
+                        observer);
+        actors = nodeActors(ownEntry, program, members, random);
+        requests =
+                new RequestDispatcher(
+                        self,
+                        replicas,
+                        actors,
+                        sender,
+                        timers,
+                        catalog,
+                        random.stream("router"),
+                        observer,
+                        tracer,
+                        clock.now());
+        events =
+                new ReplicaEvents(
+                        replicas, actors, requests, timers, store, catalog, observer, tracer);
+        peers = new PeerProcesses(ports.disk(), catalog, options.liveness().suspectAfter());
+        SystemGroupLookup lookup =
+                new SystemGroupLookup(
+                        catalog,
+                        ports.network(),
+                        identity.cluster(),
+                        ownEntry,
+                        NodeId.client(random.stream("lookup").nextLong()),
+                        startOptions.joinAddresses(),
+                        peers::nodes);
+        messages =
+                new MessageDispatcher(
+                        self,
+                        replicas,
+                        actors,
+                        requests,
+                        sender,
+                        observer,
+                        tracer,
+                        identity.initialCluster(),
+                        catalog,
+                        versions,
+                        lookup);
+        resources = new ResourceMonitor(log, store, replicas, observer);
+        handshakeEffects =
+                new HandshakeEffects(
+                        nodeLog, actors, outgoing, replicas, outdated, events, observer);
+        handshakes =
+                new Handshakes(
+                        identity,
+                        ownEntry,
+                        random.stream("process").nextLong(),
+                        startOptions,
+                        catalog,
+                        versions,
+                        folder,
+                        peers,
+                        ports.network(),
+                        handshakeEffects);
+        incoming = new IncomingFrames(identity.cluster(), clock.hybrid(), handshakes);
+        catalogSync =
+                new CatalogSync(
+                        catalog,
+                        file,
+                        ports.disk(),
+                        replicas,
+                        new ReplicaPolicies(self, catalog, replicas, versionGc),
+                        actors,
+                        requests,
+                        events,
+                        resources,
+                        peers,
+                        lookup,
+                        observer);
+        lifecycle = new Lifecycle(self, options.name(), catalog, handshakes, log, observer);
+        versionSync = new VersionSync(versions, actors, lifecycle);
+        snapshotInstalls = new SnapshotInstalls(snapshots, events);
+        inputs =
+                new HostInputs(
+                        clock,
+                        incoming,
+                        messages,
+                        handshakes,
+                        log,
+                        store,
+                        snapshotInstalls,
+                        observer);
+        frameSender = new FrameSender(outgoing, incoming, requests);
+    }
+
+    /// The turn of a serving node. The order lets a request be routed, proposed, written to the log
+    /// and sent to the followers in one turn, and be applied and answered in the turn of its
+    /// commit.
+    HostPart servingParts() {
+        RequestExpiry expiry = new RequestExpiry(requests);
+        StateApplier applier =
+                new StateApplier(
+                        store,
+                        log,
+                        replicas,
+                        requests,
+                        events,
+                        versionGc,
+                        expiry,
+                        inputs,
+                        frameSender);
+        OutboxExecutor outboxes =
+                new OutboxExecutor(
+                        log, store, snapshots, outgoing, observer, tracer, requests, events);
+        ActorRunner runner =
+                new ActorRunner(
+                        runQueue,
+                        actors.coordinatorSlot,
+                        outboxes,
+                        applier,
+                        events,
+                        lifecycle,
+                        observer);
+        return new HostParts(
+                lifecycle,
+                // 1. Give the actors their inputs. Messages come before deadlines, so that an
+                // answer or a heartbeat that has arrived is not taken for a missing one.
+                messages::deliver,
+                requests.router(),
+                requests.participants(),
+                new ActorTimers(timers, actors, replicas),
+                resources,
+                expiry,
+                // 2. Follow the catalog, which a message may have changed, so that no actor runs
+                // on a removed node, under an old policy, or in a program that is too old.
+                _ -> lifecycle.checkExclusion(),
+                catalogSync,
+                versionSync,
+                // 3. Step the actors. The coordinator runs before the replicas and again after
+                // them, so that a commit takes no more turns than a plain write. Only the step of
+                // the liveness actor shows whether a peer has a newer catalog.
+                runner::runCoordinator,
+                runner,
+                catalogSync::catchUp,
+                // 4. Carry out their effects, the log first; OutboxExecutor says why.
+                runner::carryOut,
+                // 5. Fill the store's batch. The applier writes it, so it comes last.
+                snapshotInstalls,
+                versionGc,
+                applier,
+                // 6. Send what all parts have queued, in as few frames as possible.
+                runner::runCoordinator,
+                frameSender);
+    }
+
+    FileSyncs fileSyncs() {
+        return new FileSyncs()
+                .required(IDENTITY_TICKET, lifecycle::identitySynced)
+                .required(ClusterVersionTracker.TICKET, versionSync::synced)
+                .required(FolderHistory.TICKET, handshakes::historySynced)
+                .optional(CatalogSync.TICKET, catalogSync::saved, catalogSync::saveFailed)
+                .optional(PeerProcesses.TICKET, peers::synced, peers::synced);
+    }
+
+    private NodeActors nodeActors(
+            NodeEntry ownEntry,
+            ProgramVersions program,
+            MemberVersions members,
+            Randomness random) {
+        NodeId self = id();
+        SystemTableRequests calls = systemTableRequests();
+        SystemTableRequests moves = systemTableRequests();
+        SystemTableRequests replacementCalls = systemTableRequests();
+        LivenessActor liveness =
+                new LivenessActor(
+                        self,
+                        identity.incarnation(),
+                        options.liveness(),
+                        random.stream("liveness"));
+        return new NodeActors(
+                self,
+                liveness,
+                new CatalogPublisher(
+                        catalog,
+                        calls,
+                        identity.initialCluster(),
+                        ownEntry,
+                        program.ofNewCluster()),
+                new CatalogFetcher(catalog, calls),
+                new ClusterOperations(
+                        catalog,
+                        calls,
+                        Protocols.names(),
+                        liveness::liveness,
+                        options.defaultLevel(),
+                        members),
+                new NodeJobRunner(
+                        catalog, moves, self, liveness::liveness, liveness::aliveFor, members),
+                new ReplicaReplacer(catalog, replacementCalls, self, replicas),
+                new TransactionCoordinator<>(
+                        self,
+                        new ClientId(random.stream("coordinator").nextLong()),
+                        new CatalogShardDirectory(catalog, this::fetchCatalog)),
+                tickets,
+                timers,
+                runQueue);
+    }
+
+    private SystemTableRequests systemTableRequests() {
+        return new SystemTableRequests(id(), new ClientId(ports.entropy().nextLong()));
+    }
+
+    /// Opens the replicas from disk and store, and starts the sync of the identity. Sends nothing.
+    void recover() {
+        versionSync.announce();
+        replicas.recover();
+        for (ReplicaSlot<?> slot : replicas.all()) events.opened(slot);
+        actors.start();
+        Invariant.check(!id().isNone() && !id().isClient(), "node %s has no id", options.name());
+        ports.disk().sync(identityFile, IDENTITY_TICKET);
+    }
+
+    HostPart handshakes() {
+        return new HandshakeRound(handshakes, handshakeEffects, catalogSync, requests);
+    }
+
+    HostPart rejection() {
+        return new RequestRejection(lifecycle, messages, catalogSync, frameSender);
+    }
+
+    Draining draining() {
+        return new Draining(requests, resources, replicas);
+    }
+
+    StatusBuilder status() {
+        return new StatusBuilder(
+                identity,
+                options.name(),
+                catalog,
+                lifecycle,
+                resources,
+                replicas,
+                actors.liveness,
+                messages,
+                versions);
+    }
+
+    MetricsBuilder metrics() {
+        return new MetricsBuilder(
+                incoming, outgoing, requests.router(), replicas, log.log(), store, rows, clock);
+    }
+
+    NodeId id() {
+        return identity.id();
+    }
+
+    ClusterVersion clusterVersion() {
+        return versions;
+    }
+
+    Lifecycle lifecycle() {
+        return lifecycle;
+    }
+
+    HostInputs inputs() {
+        return inputs;
+    }
+
+    RequestDispatcher requests() {
+        return requests;
+    }
+
+    /// For the actors, which are created before [#requests].
+    private void fetchCatalog() {
+        requests.catalogIsStale();
+    }
+
+    /// For the objects that are created before [#versions].
+    private int activeVersion() {
+        return versions.active();
+    }
+}

@@ -1,0 +1,29 @@
+package io.capstan.node.host;
+
+import io.capstan.core.time.CurrentTime;
+import io.capstan.node.actor.HostPart;
+import io.capstan.node.replica.SnapshotTransfers;
+
+/// Adds the waiting chunks of snapshots to the turn's batch, and reports each snapshot's end.
+record SnapshotInstalls(SnapshotTransfers transfers, SnapshotTransfers.Listener listener)
+        implements HostPart {
+    /// Switches to the installed states whose flush is complete.
+    void activateFlushed() {
+        transfers.activateFlushed(listener);
+    }
+
+    @Override
+    public void run(CurrentTime now) {
+        transfers.installNext(now.monotonicNanos(), listener);
+    }
+
+    @Override
+    public boolean hasWork() {
+        return transfers.hasWork();
+    }
+
+    @Override
+    public long nextTimerNanos() {
+        return transfers.nextCleanupNanos();
+    }
+}

@@ -1,0 +1,90 @@
+package io.capstan.node.host;
+
+import io.capstan.core.time.CurrentTime;
+import io.capstan.node.actor.HostPart;
+import io.capstan.node.dispatch.ReplicaEvents;
+import io.capstan.node.dispatch.RequestDispatcher;
+import io.capstan.node.replica.LogWriter;
+import io.capstan.node.replica.ReplicaSlot;
+import io.capstan.node.replica.Replicas;
+import io.capstan.node.replica.StoreWriter;
+import io.capstan.node.replica.VersionGc;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Applies committed entries, writes the turn's batch to the store, and answers the queries whose
+/// position is applied.
+final class StateApplier implements HostPart {
+    private final StoreWriter store;
+    private final LogWriter log;
+    private final Replicas replicas;
+    private final RequestDispatcher requests;
+    private final ReplicaEvents events;
+    private final VersionGc versionGc;
+    private final RequestExpiry expiry;
+    private final HostInputs inputs;
+    private final FrameSender sender;
+
+    /// The replicas that were stepped in this turn, or have applied entries.
+    private final List<ReplicaSlot<?>> touched = new ArrayList<>();
+
+    StateApplier(
+            StoreWriter store,
+            LogWriter log,
+            Replicas replicas,
+            RequestDispatcher requests,
+            ReplicaEvents events,
+            VersionGc versionGc,
+            RequestExpiry expiry,
+            HostInputs inputs,
+            FrameSender sender) {
+        this.store = store;
+        this.log = log;
+        this.replicas = replicas;
+        this.requests = requests;
+        this.events = events;
+        this.versionGc = versionGc;
+        this.expiry = expiry;
+        this.inputs = inputs;
+        this.sender = sender;
+    }
+
+    void stepped(ReplicaSlot<?> replica) {
+        touched.add(replica);
+    }
+
+    @Override
+    public void run(CurrentTime now) {
+        long nanos = now.monotonicNanos();
+        acknowledgeBeforeApplying(now);
+        store.apply(nanos, requests, events, touched);
+        for (ReplicaSlot<?> replica : touched) {
+            replica.answerDueReads(requests);
+            if (replica.takeChangedFlag()) versionGc.changed(replica, nanos);
+            Throwable failure = replica.failure();
+            if (failure != null && replica.runs()) events.failed(replica, failure);
+        }
+        store.flushIfDue(replicas.all());
+        if (!touched.isEmpty()) expiry.checkLater(nanos);
+        touched.clear();
+    }
+
+    /// The leader waits for a follower's acknowledgement, but not for its state. So entries that
+    /// nothing waits for are applied after the current sync and the messages that it releases.
+    private void acknowledgeBeforeApplying(CurrentTime now) {
+        boolean awaitsSync = !inputs.tookSync() && log.expectsSyncSoon();
+        boolean mayWait = store.mayApplyLater();
+        store.postpone(mayWait && awaitsSync);
+        if (mayWait && !awaitsSync) sender.run(now);
+    }
+
+    @Override
+    public boolean hasWork() {
+        return store.hasWork();
+    }
+
+    @Override
+    public long nextTimerNanos() {
+        return store.nextRetryNanos();
+    }
+}
