@@ -1,5 +1,6 @@
 package io.capstan.transaction.coordinator;
 
+import io.capstan.core.Invariant;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
@@ -25,6 +26,30 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Nothing here is retried. The records stay in their shards until the work is done, and their
 /// leaders ask for it again.
+///
+/// Example: a transfer writes `a` in shard A, which decides, and `b` in shard B. B has prepared,
+/// and then the coordinator's node crashes. A read of `b` waits, so B has the coordinator of its
+/// own node [#resolve] the part, by asking A:
+///
+/// | A answers | because | what follows |
+/// | --- | --- | --- |
+/// | committed at t | its `Commit` was applied | `Finish(t)`: B writes `b` at time t |
+/// | aborted | its check failed, or it was told to abort | `Finish`: B drops the part |
+/// | undecided | the `Commit` is late or lost | B asks again; once the part is 1 s old, `Abort` to A |
+///
+/// B cannot simply drop the part when it loses patience: the `Commit` may still be on its way. So
+/// `Commit` and `Abort` both go through A's log, where the first one stands and the second one gets
+/// its result. If the `Commit` wins, the answer to `Abort` is "committed", and B writes `b`.
+///
+/// If nobody reads `b`, the work starts at the other end. A keeps its commit as unfinished, and
+/// after 1 s its leader has a coordinator [#finish] it: `Finish(t)` to B, then `Complete` to A.
+/// Only then may A forget the outcome, because B will not ask any more.
+///
+/// Invariants
+/// 1. A part is resolved, and a commit is finished, by one chain of requests at a time.
+/// 2. Whatever is in progress waits for an answer or a timer. Otherwise it would never end, every
+///    later call for it would be ignored, and its rows would stay reserved.
+/// 3. `Complete` is sent only after every participant has finished or was dropped.
 final class CommitRecovery {
     /// The most transactions that are resolved, or finished, at once; others have to ask again.
     private static final int MAX_IN_PROGRESS = 4_096;
@@ -56,6 +81,8 @@ final class CommitRecovery {
     }
 
     void finish(ShardId decider, UnfinishedCommit commit) {
+        Invariant.check(
+                !commit.participants().isEmpty(), "%s has no shard to finish", commit.attempt());
         if (finishing.size() >= MAX_IN_PROGRESS || !finishing.add(commit.attempt())) return;
         List<Boolean> successes = new ArrayList<>();
         for (ShardId shard : commit.participants())
@@ -66,7 +93,7 @@ final class CommitRecovery {
                     success -> {
                         successes.add(success);
                         if (successes.size() < commit.participants().size()) return;
-                        if (successes.contains(false)) finishing.remove(commit.attempt());
+                        if (successes.contains(false)) endFinishing(commit.attempt());
                         else completeLater(decider, commit.attempt());
                     });
     }
@@ -102,8 +129,12 @@ final class CommitRecovery {
                         decider,
                         new TransactionCommand.Complete(
                                 calls.tag(), attempts.stream().map(Attempt::transaction).toList()),
-                        _ -> attempts.forEach(finishing::remove)));
+                        _ -> attempts.forEach(this::endFinishing)));
         finished.clear();
+    }
+
+    private void endFinishing(Attempt attempt) {
+        Invariant.check(finishing.remove(attempt), "%s was not being finished", attempt);
     }
 
     /// Asks the deciding shard about a part that is prepared in `shard`.
@@ -134,11 +165,32 @@ final class CommitRecovery {
     }
 
     private void resolved(PreparedAttempt prepared, @Nullable Result decision) {
-        Consumer<Boolean> end = _ -> resolving.remove(prepared);
+        Consumer<Boolean> end = _ -> endResolving(prepared);
         if (decision instanceof TransactionResult.Committed committed)
             finishIn(prepared.shard(), prepared.attempt(), Optional.of(committed.time()), end);
         else if (decision instanceof TransactionResult.Aborted)
             finishIn(prepared.shard(), prepared.attempt(), Optional.empty(), end);
-        else resolving.remove(prepared);
+        else endResolving(prepared);
+    }
+
+    private void endResolving(PreparedAttempt prepared) {
+        Invariant.check(resolving.remove(prepared), "%s was not being resolved", prepared);
+    }
+
+    /// Invariant 2. Each part has a request of its own, but one `Complete` serves many commits.
+    void checkInvariants() {
+        Invariant.check(
+                resolving.size() <= calls.openCalls(),
+                "%d parts are being resolved by %d requests",
+                resolving.size(),
+                calls.openCalls());
+        Invariant.check(
+                finished.isEmpty() || calls.hasDelayedTasks(),
+                "no timer will complete the commits in %s",
+                finished);
+        Invariant.check(
+                finishing.isEmpty() || !finished.isEmpty() || calls.openCalls() > resolving.size(),
+                "%d commits are being finished by no request",
+                finishing.size());
     }
 }

@@ -1,6 +1,7 @@
 package io.capstan.transaction.coordinator;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.Invariant;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
@@ -23,6 +24,11 @@ import java.util.stream.Stream;
 ///
 /// Without locks it asks all shards at once, for the same time. With locks it asks one after the
 /// other, and stops at the first that makes it wait.
+///
+/// Invariants
+/// 1. The client is answered once.
+/// 2. A locking read has at most one request open, so it takes its locks in the order of the
+///    shards.
 final class MultiShardRead {
     private final ShardCalls calls;
     private final Request request;
@@ -72,6 +78,10 @@ final class MultiShardRead {
     }
 
     private void askNext() {
+        Invariant.check(
+                read.lock().isEmpty() || unanswered == unasked.size(),
+                "locking read %s asks two shards at once",
+                request.id());
         Map.Entry<ShardId, RowsToRead> next = unasked.pollFirstEntry();
         calls.read(
                 request,
@@ -120,6 +130,7 @@ final class MultiShardRead {
     }
 
     private void reply(Outcome outcome) {
+        Invariant.check(!replied, "read %s is answered twice", request.id());
         replied = true;
         calls.reply(request, outcome);
     }

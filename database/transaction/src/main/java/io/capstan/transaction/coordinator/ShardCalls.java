@@ -1,5 +1,6 @@
 package io.capstan.transaction.coordinator;
 
+import io.capstan.core.Invariant;
 import io.capstan.core.actor.Outbox;
 import io.capstan.core.actor.Timer;
 import io.capstan.core.consistency.Consistency;
@@ -31,6 +32,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The coordinator's requests to shards and its delays, each with what happens afterwards. The
 /// router limits the open requests, and answers each of them by its expiry.
+///
+/// Invariant: no two open requests have the same number, so each answer continues its own work.
 final class ShardCalls {
     static final Timer TIMER = new Timer("transactions");
 
@@ -67,6 +70,10 @@ final class ShardCalls {
 
     int openCalls() {
         return open.size();
+    }
+
+    boolean hasDelayedTasks() {
+        return !delayed.isEmpty();
     }
 
     /// A tag for one step of a commit.
@@ -109,7 +116,8 @@ final class ShardCalls {
             TraceContext trace,
             Operation operation,
             Consumer<Outcome> then) {
-        open.put(tag.id().number(), then);
+        long number = tag.id().number();
+        Invariant.check(open.put(number, then) == null, "request %d is already open", number);
         out().call(
                         new Request(
                                 tag,

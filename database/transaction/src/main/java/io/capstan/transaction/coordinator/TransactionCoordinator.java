@@ -150,5 +150,7 @@ public final class TransactionCoordinator<M extends Message> implements Actor<M>
     }
 
     @Override
-    public void checkInvariants() {}
+    public void checkInvariants() {
+        recovery.checkInvariants();
+    }
 }

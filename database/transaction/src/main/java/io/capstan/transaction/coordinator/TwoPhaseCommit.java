@@ -1,5 +1,6 @@
 package io.capstan.transaction.coordinator;
 
+import io.capstan.core.Invariant;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.request.CommitRequest;
 import io.capstan.core.request.ErrorCode;
@@ -21,8 +22,13 @@ import java.util.Map;
 /// All shards but the deciding one prepare. Then the deciding shard checks its own rows and decides
 /// in one log entry. So a transaction within one shard takes one replication round, any other two.
 ///
-/// Invariant: the client hears "aborted" only after the deciding shard has recorded it. Another
-/// coordinator may be committing the same attempt.
+/// Invariants
+/// 1. The deciding shard is asked to commit only for the last part, and only after every other
+///    shard of that part has prepared.
+/// 2. The deciding shard is asked to abort at most once, and never to commit after that.
+/// 3. The client hears "aborted" only after the deciding shard has recorded it. Another coordinator
+///    may be committing the same attempt.
+/// 4. The client is answered once.
 final class TwoPhaseCommit {
     private final ShardCalls calls;
     private final CommitRecovery recovery;
@@ -36,6 +42,7 @@ final class TwoPhaseCommit {
     private HybridTime after;
     private boolean aborting;
     private boolean mayHaveCommitted;
+    private boolean replied;
 
     /// `rows`: by shard, not empty; the first shard decides, unless an earlier part has chosen one.
     TwoPhaseCommit(
@@ -44,6 +51,7 @@ final class TwoPhaseCommit {
             Request request,
             CommitRequest commit,
             Map<ShardId, ReadWriteSet> rows) {
+        Invariant.check(!rows.isEmpty(), "%s commits no rows", commit.attempt());
         this.calls = calls;
         this.recovery = recovery;
         this.request = request;
@@ -94,8 +102,7 @@ final class TwoPhaseCommit {
         if (positions.size() < toPrepare.size()) return;
         if (commit.isLastPart()) decide();
         else
-            calls.reply(
-                    request,
+            reply(
                     new Outcome.Done(
                             new TransactionResult.Prepared(positions),
                             done.shard(),
@@ -104,6 +111,12 @@ final class TwoPhaseCommit {
     }
 
     private void decide() {
+        Invariant.check(commit.isLastPart() && !aborting, "%s must not commit", commit.attempt());
+        Invariant.check(
+                positions.size() == toPrepare.size(),
+                "a commit is decided after %d of %d shards have prepared",
+                positions.size(),
+                toPrepare.size());
         calls.step(
                 request,
                 decider,
@@ -117,6 +130,7 @@ final class TwoPhaseCommit {
     }
 
     private void abort(Outcome failure) {
+        Invariant.check(!aborting, "%s is aborted twice", commit.attempt());
         aborting = true;
         TransactionResult.Aborted reason = reasonOf(failure);
         calls.step(
@@ -127,8 +141,7 @@ final class TwoPhaseCommit {
                     if (outcome instanceof Outcome.Done done) decided(done);
                     // A refusal speaks only for this coordinator, and never starts a new attempt.
                     else
-                        calls.reply(
-                                request,
+                        reply(
                                 RefusalCertainty.outcome(
                                         reasonOf(outcome).asRefusal(), mayHaveCommitted));
                 });
@@ -147,7 +160,7 @@ final class TwoPhaseCommit {
     private void decided(Outcome.Done decision) {
         if (!(decision.result() instanceof TransactionResult.Committed committed)) {
             recovery.discard(commit.attempt(), participants);
-            calls.reply(request, decision);
+            reply(decision);
             return;
         }
         // A late copy of an early part does not know all participants.
@@ -157,8 +170,7 @@ final class TwoPhaseCommit {
                     new UnfinishedCommit(commit.attempt(), committed.time(), participants));
         if (positions.size() < toPrepare.size()) {
             // The session needs its position in every shard. The client sends the request again.
-            calls.reply(
-                    request,
+            reply(
                     new Outcome.Unknown(
                             "the transaction has committed, but one of its shards does not answer"));
             return;
@@ -170,8 +182,19 @@ final class TwoPhaseCommit {
                         decision.position(),
                         committed.time(),
                         decision.evidence());
+        markReplied();
         if (commit.commitWait()) replyWhenPast(calls, request, committed.time(), answer);
         else calls.reply(request, answer);
+    }
+
+    private void reply(Outcome outcome) {
+        markReplied();
+        calls.reply(request, outcome);
+    }
+
+    private void markReplied() {
+        Invariant.check(!replied, "the commit of %s is answered twice", commit.attempt());
+        replied = true;
     }
 
     /// Commit wait: answers once `time` has passed on every correct clock.

@@ -1,6 +1,7 @@
 package io.capstan.transaction.participant;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.Invariant;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
@@ -32,6 +33,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A transaction keeps its locks until it ends or its lease runs out. A plain write that meets a
 /// lock queues like a transaction, and releases its locks as soon as it is proposed.
+///
+/// Invariants, which each tick checks
+/// 1. Whoever holds or awaits a lock has a lease, so no lock stays for ever.
+/// 2. An open request is in the queue of the next lock that it wants, so a release wakes it.
 final class LockRequests {
     /// The most locked rows in a shard, and the most owners; further requests are refused with
     /// `CAP-1103`.
@@ -164,6 +169,20 @@ final class LockRequests {
                 remove(owner);
             else if (isDue) answerPending(owner);
             continueGranted();
+        }
+        checkInvariants();
+    }
+
+    private void checkInvariants() {
+        table.checkInvariants(owners.keySet());
+        for (LockOwner owner : owners.values()) {
+            if (owner.open == null) continue;
+            WantedLock next = owner.open.wanted().peek();
+            Invariant.check(
+                    next != null && table.awaitedKey(owner.id()).equals(Optional.of(next.key())),
+                    "the open request of %s is not in the queue for %s",
+                    owner.id(),
+                    next);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.capstan.transaction.participant;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.Invariant;
 import io.capstan.core.transaction.TransactionId;
 import io.capstan.core.transaction.TransactionLimits;
 import java.util.ArrayDeque;
@@ -8,8 +9,10 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +26,8 @@ import org.jspecify.annotations.Nullable;
 /// 2. A transaction waits in at most one queue.
 /// 3. Only a holder passes the queue, when it asks for stronger access. Behind a transaction that
 ///    waits for it, it would wait for ever.
+/// 4. The first in a queue cannot be granted the lock yet. So a lock without holders has no queue,
+///    and is removed.
 final class LockTable {
     static final Bytes WHOLE_SHARD = Bytes.EMPTY;
 
@@ -43,7 +48,7 @@ final class LockTable {
     private record Waiter(TransactionId transaction, Bytes key, Access access) {}
 
     private static final class RowLock {
-        final Map<TransactionId, Access> holders = new TreeMap<>();
+        final NavigableMap<TransactionId, Access> holders = new TreeMap<>();
         final ArrayDeque<Waiter> queue = new ArrayDeque<>(0);
 
         boolean admits(TransactionId transaction, Access access) {
@@ -52,6 +57,15 @@ final class LockTable {
                 if (!combined.isCompatibleWith(holder.getValue())
                         && !holder.getKey().equals(transaction)) return false;
             return true;
+        }
+
+        /// Compatible holders all have the same access, so one other holder stands for the rest.
+        boolean isCompatible(TransactionId holder) {
+            if (holders.size() == 1) return true;
+            TransactionId other =
+                    holders.firstKey().equals(holder) ? holders.lastKey() : holders.firstKey();
+            return Objects.requireNonNull(holders.get(holder))
+                    .isCompatibleWith(Objects.requireNonNull(holders.get(other)));
         }
     }
 
@@ -100,7 +114,11 @@ final class LockTable {
         leaveQueue(transaction);
         for (Bytes key : keysOf(transaction)) {
             RowLock lock = Objects.requireNonNull(locks.get(key));
-            lock.holders.remove(transaction);
+            Invariant.check(
+                    lock.holders.remove(transaction) != null,
+                    "%s does not hold %s",
+                    transaction,
+                    key);
             advanceQueue(key, lock);
         }
         held.remove(transaction);
@@ -133,7 +151,7 @@ final class LockTable {
         Waiter waiter = waiters.remove(transaction);
         if (waiter == null) return;
         RowLock lock = Objects.requireNonNull(locks.get(waiter.key()));
-        lock.queue.remove(waiter);
+        Invariant.check(lock.queue.remove(waiter), "%s is not in its queue", waiter);
         advanceQueue(waiter.key(), lock);
     }
 
@@ -142,11 +160,16 @@ final class LockTable {
                 next != null && lock.admits(next.transaction(), next.access());
                 next = lock.queue.peek()) {
             lock.queue.remove();
-            waiters.remove(next.transaction());
+            Invariant.check(
+                    next.equals(waiters.remove(next.transaction())),
+                    "%s also waits elsewhere",
+                    next);
             grant(next.transaction(), key, next.access());
             granted.add(next.transaction());
         }
-        if (lock.holders.isEmpty()) locks.remove(key);
+        if (!lock.holders.isEmpty()) return;
+        Invariant.check(lock.queue.isEmpty(), "nobody holds %s, but it has a queue", key);
+        locks.remove(key);
     }
 
     private void grant(TransactionId transaction, Bytes key, Access access) {
@@ -154,5 +177,29 @@ final class LockTable {
         Access before = lock.holders.get(transaction);
         lock.holders.put(transaction, access.and(before));
         if (before == null) held.computeIfAbsent(transaction, _ -> new ArrayList<>()).add(key);
+        Invariant.check(
+                lock.isCompatible(transaction),
+                "%s shares the lock on %s wrongly",
+                transaction,
+                key);
+    }
+
+    /// Checks that only `owners` hold or await locks, and that every grant has been polled. It
+    /// takes time for each transaction, not for each lock.
+    void checkInvariants(Set<TransactionId> owners) {
+        Invariant.check(
+                owners.containsAll(held.keySet()),
+                "a holder of locks has no lease: %s",
+                held.keySet());
+        Invariant.check(
+                owners.containsAll(waiters.keySet()),
+                "a waiter has no lease: %s",
+                waiters.keySet());
+        Invariant.check(
+                held.isEmpty() == locks.isEmpty(),
+                "%d transactions hold %d locks",
+                held.size(),
+                locks.size());
+        Invariant.check(granted.isEmpty(), "the waits of %s have ended unnoticed", granted);
     }
 }

@@ -1,6 +1,7 @@
 package io.capstan.transaction.participant;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.Invariant;
 import io.capstan.core.request.ReadWriteSet;
 import io.capstan.core.request.Request;
 import io.capstan.core.time.HybridTime;
@@ -18,6 +19,9 @@ import java.util.Map;
 /// transactions that stay prepared or unfinished because their coordinator has failed.
 ///
 /// The number of waiters is limited by the replica's limit on open requests.
+///
+/// Invariant: a request begins to wait only for an attempt that is prepared here. Recovery ends
+/// every such attempt, and so every wait.
 final class PreparedWaiters {
     /// A working coordinator finishes sooner, so asking earlier would only add messages.
     private static final long ASK_AFTER_MILLIS = 50;
@@ -46,6 +50,10 @@ final class PreparedWaiters {
     }
 
     void add(Attempt blocker, Request request, Runnable retry) {
+        Invariant.check(
+                prepared().contains(blocker),
+                "a request waits for %s, which is not prepared",
+                blocker);
         byBlocker
                 .computeIfAbsent(blocker, _ -> new ArrayList<>())
                 .add(new WaitingRequest(request, retry));

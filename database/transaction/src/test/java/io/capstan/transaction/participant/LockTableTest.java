@@ -2,10 +2,13 @@ package io.capstan.transaction.participant;
 
 import static io.capstan.core.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.Invariant;
 import io.capstan.core.transaction.TransactionId;
 import io.capstan.transaction.participant.LockTable.Access;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class LockTableTest {
@@ -61,5 +64,28 @@ class LockTableTest {
         table.releaseAll(A);
         table.releaseAll(B);
         assertThat(table.size()).isZero();
+    }
+
+    @Test
+    void aHolderOrWaiterWithoutALeaseBreaksAnInvariant() {
+        table.tryLock(A, KEY, Access.WRITE);
+        table.enqueue(B, KEY, Access.WRITE);
+        table.checkInvariants(Set.of(A, B));
+        assertThatThrownBy(() -> table.checkInvariants(Set.of(B)))
+                .isInstanceOf(Invariant.Violation.class)
+                .hasMessageContaining("a holder of locks has no lease");
+        assertThatThrownBy(() -> table.checkInvariants(Set.of(A)))
+                .hasMessageContaining("a waiter has no lease");
+    }
+
+    @Test
+    void aGrantThatNobodyTakesBreaksAnInvariant() {
+        table.tryLock(A, KEY, Access.WRITE);
+        table.enqueue(B, KEY, Access.WRITE);
+        table.releaseAll(A);
+        assertThatThrownBy(() -> table.checkInvariants(Set.of(B)))
+                .hasMessageContaining("ended unnoticed");
+        table.pollGranted();
+        table.checkInvariants(Set.of(B));
     }
 }
