@@ -25,22 +25,20 @@ final class OpenSnapshot implements AutoCloseable {
     private boolean fullyRead;
 
     private OpenSnapshot(
-            ShardId shard, KvStore.Snapshot view, long incarnation, int chunkBytes, long now) {
+            ShardId shard, KvStore.Snapshot view, long generation, int chunkBytes, long now) {
         this.shard = shard;
         this.view = view;
         this.chunkBytes = chunkBytes;
         this.usedAt = now;
-        prefix = StoreKeys.generation(shard, incarnation);
+        prefix = StoreKeys.generation(shard, generation);
         applied =
                 AppliedState.decode(
-                        view.get(StoreKeys.section(shard, incarnation, StoreKeys.APPLIED))
+                        view.get(StoreKeys.section(shard, generation, StoreKeys.APPLIED))
                                 .orElseThrow());
         descriptor =
                 ShardDescriptorCodec.INSTANCE.read(
                         new WireReader(
-                                view.get(
-                                                StoreKeys.section(
-                                                        shard, incarnation, StoreKeys.DESCRIPTOR))
+                                view.get(StoreKeys.section(shard, generation, StoreKeys.DESCRIPTOR))
                                         .orElseThrow()));
         starts.add(Bytes.EMPTY);
     }

@@ -44,12 +44,12 @@ public final class ShardRows {
     ShardRows(
             KvStore store,
             ShardId shard,
-            long incarnation,
+            long generation,
             Partitioning partitioning,
             RowCache cache) {
         this.store = store;
         this.shard = shard;
-        this.generation = incarnation;
+        this.generation = generation;
         this.partitioning = partitioning;
         changes =
                 new UnflushedVersions(

@@ -93,8 +93,8 @@ public final class ShardStore {
             long creationEpoch,
             RowCache cache) {
         ShardId shard = descriptor.shard();
-        long incarnation = StateGenerations.nextNumber(store.latest(), shard);
-        GenerationPointer pointer = new GenerationPointer(incarnation, replica, 0, creationEpoch);
+        long generation = StateGenerations.nextNumber(store.latest(), shard);
+        GenerationPointer pointer = new GenerationPointer(generation, replica, 0, creationEpoch);
         ShardStore made =
                 new ShardStore(store, shard, pointer, descriptor, AppliedState.NOTHING, cache);
         made.inStore = new AppliedState(-1, 0, HybridTime.ZERO, 0);
@@ -105,17 +105,17 @@ public final class ShardStore {
     private static ShardStore load(
             KvStore store, ShardId shard, GenerationPointer pointer, RowCache cache) {
         KvStore.View view = store.latest();
-        long incarnation = pointer.generation();
+        long generation = pointer.generation();
         Bytes stored =
-                view.get(StoreKeys.section(shard, incarnation, StoreKeys.DESCRIPTOR)).orElseThrow();
+                view.get(StoreKeys.section(shard, generation, StoreKeys.DESCRIPTOR)).orElseThrow();
         AppliedState applied =
                 AppliedState.decode(
-                        view.get(StoreKeys.section(shard, incarnation, StoreKeys.APPLIED))
+                        view.get(StoreKeys.section(shard, generation, StoreKeys.APPLIED))
                                 .orElseThrow());
         ShardDescriptor descriptor = ShardDescriptorCodec.INSTANCE.read(new WireReader(stored));
         ShardStore loaded = new ShardStore(store, shard, pointer, descriptor, applied, cache);
         loaded.transactions.load(applied.stamp());
-        Bytes section = StoreKeys.section(shard, incarnation, StoreKeys.DEDUP);
+        Bytes section = StoreKeys.section(shard, generation, StoreKeys.DEDUP);
         try (KvStore.Cursor cursor = view.scan(section, section.prefixEnd())) {
             while (cursor.next())
                 loaded.dedup.load(
@@ -365,7 +365,7 @@ public final class ShardStore {
     public void drainTo(KvBatch batch, ClusterVersion version) {
         Invariant.check(!draining, "the changes of %s were collected twice", shard);
         draining = true;
-        long incarnation = pointer.generation();
+        long generation = pointer.generation();
         if (inStore.index() < 0) StateGenerations.switchTo(store.latest(), shard, pointer, batch);
         rows.addTo(batch);
         transactions.drainTo(batch, version);
@@ -373,9 +373,9 @@ public final class ShardStore {
         if (descriptorChanged) {
             WireWriter encoded = new WireWriter();
             ShardDescriptorCodec.INSTANCE.write(descriptor, encoded);
-            batch.put(StoreKeys.section(shard, incarnation, StoreKeys.DESCRIPTOR), encoded.bytes());
+            batch.put(StoreKeys.section(shard, generation, StoreKeys.DESCRIPTOR), encoded.bytes());
         }
-        batch.put(StoreKeys.section(shard, incarnation, StoreKeys.APPLIED), applied.encode());
+        batch.put(StoreKeys.section(shard, generation, StoreKeys.APPLIED), applied.encode());
     }
 
     private void putOrDelete(KvBatch batch, ClientId client, Optional<Bytes> row) {

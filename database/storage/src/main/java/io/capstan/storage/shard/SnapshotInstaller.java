@@ -115,11 +115,11 @@ public final class SnapshotInstaller {
     }
 
     private long begin(KvBatch batch) {
-        long incarnation = StateGenerations.nextNumber(store.latest(), shard);
+        long generation = StateGenerations.nextNumber(store.latest(), shard);
         InstallProgress half = progress;
-        if (half == null) return incarnation;
+        if (half == null) return generation;
         StateGenerations.markObsolete(shard, half.generation(), batch);
-        return Math.max(incarnation, half.generation() + 1);
+        return Math.max(generation, half.generation() + 1);
     }
 
     private InstallResult startOver(KvBatch batch, String why) {
@@ -130,15 +130,14 @@ public final class SnapshotInstaller {
         return new InstallResult.Refused(why + "; start again with chunk 0");
     }
 
-    private InstallResult put(
-            SnapshotChunk chunk, ChunkData data, long incarnation, KvBatch batch) {
-        Bytes prefix = StoreKeys.generation(shard, incarnation);
+    private InstallResult put(SnapshotChunk chunk, ChunkData data, long generation, KvBatch batch) {
+        Bytes prefix = StoreKeys.generation(shard, generation);
         for (int i = 0; i < data.keys().size(); i++)
             batch.put(prefix.concat(data.keys().get(i)), data.values().get(i));
         if (!chunk.last()) {
             InstallProgress now =
                     new InstallProgress(
-                            incarnation,
+                            generation,
                             chunk.index(),
                             chunk.term(),
                             chunk.descriptor().epoch(),
@@ -149,7 +148,7 @@ public final class SnapshotInstaller {
             return new InstallResult.ChunkInstalled(chunk.number());
         }
         GenerationPointer pointer =
-                new GenerationPointer(incarnation, replica, chunk.index(), creationEpoch());
+                new GenerationPointer(generation, replica, chunk.index(), creationEpoch());
         StateGenerations.switchTo(store.latest(), shard, pointer, batch);
         batch.delete(InstallProgress.key(shard));
         progress = null;

@@ -69,8 +69,8 @@ public final class StateGenerations {
                 });
     }
 
-    static void markObsolete(ShardId shard, long incarnation, KvBatch batch) {
-        batch.put(StoreKeys.obsolete(shard, incarnation), Bytes.EMPTY);
+    static void markObsolete(ShardId shard, long generation, KvBatch batch) {
+        batch.put(StoreKeys.obsolete(shard, generation), Bytes.EMPTY);
     }
 
     /// Deletes the rows of one generation that is marked for deletion, if there is one. Returns

@@ -51,29 +51,29 @@ final class StoreKeys {
     /// The generation number for data that outlives the generations.
     static final long NO_GENERATION = 0;
 
-    /// Shard, incarnation, section.
+    /// Shard, generation, section.
     static final int PREFIX = 17;
 
     private static final int END = 2;
 
     private StoreKeys() {}
 
-    static Bytes section(ShardId shard, long incarnation, byte section) {
-        return Bytes.wrap(prefix(shard, incarnation, section, 0).array());
+    static Bytes section(ShardId shard, long generation, byte section) {
+        return Bytes.wrap(prefix(shard, generation, section, 0).array());
     }
 
     /// The prefix of all rows of a generation.
-    static Bytes generation(ShardId shard, long incarnation) {
+    static Bytes generation(ShardId shard, long generation) {
         return Bytes.wrap(
-                ByteBuffer.allocate(16).putLong(shard.value()).putLong(incarnation).array());
+                ByteBuffer.allocate(16).putLong(shard.value()).putLong(generation).array());
     }
 
-    static Bytes obsolete(ShardId shard, long incarnation) {
-        return Bytes.wrap(prefix(shard, NO_GENERATION, OBSOLETE, 8).putLong(incarnation).array());
+    static Bytes obsolete(ShardId shard, long generation) {
+        return Bytes.wrap(prefix(shard, NO_GENERATION, OBSOLETE, 8).putLong(generation).array());
     }
 
-    static Bytes dedup(ShardId shard, long incarnation, ClientId client) {
-        return Bytes.wrap(prefix(shard, incarnation, DEDUP, 8).putLong(client.value()).array());
+    static Bytes dedup(ShardId shard, long generation, ClientId client) {
+        return Bytes.wrap(prefix(shard, generation, DEDUP, 8).putLong(client.value()).array());
     }
 
     /// The rest of a key that names a transaction.
@@ -148,10 +148,10 @@ final class StoreKeys {
         }
     }
 
-    private static ByteBuffer prefix(ShardId shard, long incarnation, byte section, int more) {
+    private static ByteBuffer prefix(ShardId shard, long generation, byte section, int more) {
         return ByteBuffer.allocate(PREFIX + more)
                 .putLong(shard.value())
-                .putLong(incarnation)
+                .putLong(generation)
                 .put(section);
     }
 }
