@@ -1,4 +1,4 @@
-/// Quorum arithmetic: majority, joint, weighted and grid quorums as pure values.
+/// Quorum arithmetic: majority, joint and grid quorums as pure values.
 @NullMarked
 package io.capstan.core.quorum;
 

@@ -1,7 +1,6 @@
 package io.capstan.core.time;
 
 import io.capstan.core.Invariant;
-import java.util.Optional;
 
 /// A reading of a wall clock with its error bound. The true time lies within `[earliestMillis,
 /// latestMillis]`, in milliseconds since 1970, as long as the clock keeps that bound.
@@ -25,45 +24,6 @@ public record TimeInterval(long earliestMillis, long latestMillis) {
     /// Whether `millis` has certainly passed.
     public boolean isAfter(long millis) {
         return earliestMillis > millis;
-    }
-
-    /// Whether `millis` has certainly not been reached.
-    public boolean isBefore(long millis) {
-        return latestMillis < millis;
-    }
-
-    /// Whether this interval ends before the other begins, so that the event of this one certainly
-    /// happened first.
-    public boolean isBefore(TimeInterval other) {
-        return latestMillis < other.earliestMillis;
-    }
-
-    /// Whether the order of the two is unknown.
-    public boolean overlaps(TimeInterval other) {
-        return !isBefore(other) && !other.isBefore(this);
-    }
-
-    /// The interval in which the true time lies if both clocks keep their bounds. Empty if they
-    /// contradict each other; then at least one clock is broken.
-    ///
-    /// Marzullo, Owicki, "Maintaining the Time in a Distributed System" (1983).
-    public Optional<TimeInterval> intersection(TimeInterval other) {
-        if (!overlaps(other)) return Optional.empty();
-        return Optional.of(
-                new TimeInterval(
-                        Math.max(earliestMillis, other.earliestMillis),
-                        Math.min(latestMillis, other.latestMillis)));
-    }
-
-    /// The smallest interval that contains both.
-    public TimeInterval hull(TimeInterval other) {
-        return new TimeInterval(
-                Math.min(earliestMillis, other.earliestMillis),
-                Math.max(latestMillis, other.latestMillis));
-    }
-
-    public TimeInterval plusMillis(long millis) {
-        return new TimeInterval(earliestMillis + millis, latestMillis + millis);
     }
 
     /// How long a commit stamped `stampMillis` must still wait before it may become visible, in

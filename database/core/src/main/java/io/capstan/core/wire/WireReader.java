@@ -15,10 +15,6 @@ public final class WireReader {
         this.bytes = bytes;
     }
 
-    public int position() {
-        return at;
-    }
-
     public int remaining() {
         return bytes.length() - at;
     }

@@ -33,10 +33,6 @@ class QuorumPropertiesTest {
         quorums.add(new JointQuorum(majority(1, 3), majority(4, 7)));
         quorums.add(new JointQuorum(majority(1, 5), majority(5, 5)));
         quorums.add(new JointQuorum(majority(1, 4), MajorityQuorum.EMPTY));
-        quorums.add(weighted(3, 1, 1, 1, 1));
-        quorums.add(weighted(0, 2, 2, 1, 0));
-        quorums.add(weighted(5, 1, 1));
-        quorums.add(new WeightedQuorum(weights(2, 2, 1, 1), 5));
         quorums.add(grid(1));
         quorums.add(grid(2, 2));
         quorums.add(grid(3, 3));
@@ -111,12 +107,6 @@ class QuorumPropertiesTest {
 
     @Test
     void aQuorumWithoutOverlapCannotBeCreated() {
-        assertThatThrownBy(() -> new WeightedQuorum(weights(1, 1), 1))
-                .isInstanceOf(Invariant.Violation.class);
-        assertThatThrownBy(() -> new WeightedQuorum(weights(1, 1), 3))
-                .isInstanceOf(Invariant.Violation.class);
-        assertThatThrownBy(() -> new WeightedQuorum(weights(-1, 3), 2))
-                .isInstanceOf(Invariant.Violation.class);
         assertThatThrownBy(() -> new GridQuorum(List.of())).isInstanceOf(Invariant.Violation.class);
         ReplicaId one = new ReplicaId(1);
         assertThatThrownBy(() -> new GridQuorum(List.of(List.of(one), List.of(one))))
@@ -161,16 +151,6 @@ class QuorumPropertiesTest {
         List<ReplicaId> members = new ArrayList<>();
         for (int i = from; i <= to; i++) members.add(new ReplicaId(i));
         return MajorityQuorum.of(members);
-    }
-
-    private static WeightedQuorum weighted(int... weights) {
-        return WeightedQuorum.majority(weights(weights));
-    }
-
-    private static SortedMap<ReplicaId, Integer> weights(int... weights) {
-        TreeMap<ReplicaId, Integer> map = new TreeMap<>();
-        for (int weight : weights) map.put(new ReplicaId(map.size() + 1), weight);
-        return map;
     }
 
     private static GridQuorum grid(int... heights) {

@@ -18,7 +18,6 @@ class TimeIntervalTest {
                 assertThat(now.latestMillis()).isGreaterThanOrEqualTo(truth);
                 assertThat(now.millis()).isEqualTo(wall);
                 if (now.isAfter(1_000)) assertThat(truth).isGreaterThan(1_000);
-                if (now.isBefore(1_000)) assertThat(truth).isLessThan(1_000);
             }
     }
 
@@ -48,30 +47,6 @@ class TimeIntervalTest {
             TimeInterval second = TimeInterval.around(skewed(random, secondBegins, error), error);
             assertThat(second.latestMillis()).isGreaterThan(firstStamp);
         }
-    }
-
-    @Test
-    void theIntersectionOfTwoClocksContainsTheTrueTime() {
-        Randomness random = new Randomness(2);
-        for (int i = 0; i < 10_000; i++) {
-            long truth = random.below(1_000L);
-            TimeInterval one = TimeInterval.around(skewed(random, truth, 20), 20);
-            TimeInterval other = TimeInterval.around(skewed(random, truth, 30), 30);
-            TimeInterval both = one.intersection(other).orElseThrow();
-            assertThat(truth).isBetween(both.earliestMillis(), both.latestMillis());
-            assertThat(one.hull(other).intersection(one)).contains(one);
-            assertThat(one.overlaps(other)).isTrue();
-        }
-    }
-
-    @Test
-    void clocksThatContradictEachOtherHaveNothingInCommon() {
-        TimeInterval early = new TimeInterval(0, 5);
-        TimeInterval late = new TimeInterval(6, 9);
-        assertThat(early.isBefore(late)).isTrue();
-        assertThat(late.isBefore(early)).isFalse();
-        assertThat(early.intersection(late)).isEmpty();
-        assertThat(early.plusMillis(1).intersection(late)).contains(new TimeInterval(6, 6));
     }
 
     private static long skewed(Randomness random, long truth, long error) {

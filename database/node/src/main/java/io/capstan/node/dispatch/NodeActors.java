@@ -28,7 +28,6 @@ import io.capstan.node.catalog.NoMessage;
 import io.capstan.node.catalog.NodeJobRunner;
 import io.capstan.node.catalog.ReplicaReplacer;
 import io.capstan.transaction.coordinator.TransactionCoordinator;
-import java.util.List;
 
 /// The node's own actors: one for liveness, and those that maintain the catalog, run cluster
 /// operations and jobs, replace lost replicas, and coordinate transactions.
@@ -94,17 +93,6 @@ public final class NodeActors {
                 new ActorSlot.MessageFormat<>(NoMessageCodec.INSTANCE, 0, Priority.DATA),
                 new ActorOutbox<>(address, tickets, timers),
                 ready);
-    }
-
-    List<ActorSlot<?>> all() {
-        return List.of(
-                livenessSlot,
-                catalogPublisherSlot,
-                catalogFetcherSlot,
-                operationsSlot,
-                jobRunnerSlot,
-                replicaReplacerSlot,
-                coordinatorSlot);
     }
 
     /// Sends the first input to each actor with timers, so that it can set them.

@@ -86,48 +86,6 @@ public record HostOptions(
                 defaultLevel);
     }
 
-    public HostOptions withFlushAfterBytes(long bytes) {
-        return new HostOptions(
-                name,
-                address,
-                adminAddress,
-                replication,
-                diskStallAfter,
-                bytes,
-                rowCacheBytes,
-                liveness,
-                log,
-                defaultLevel);
-    }
-
-    public HostOptions withRowCacheBytes(long bytes) {
-        return new HostOptions(
-                name,
-                address,
-                adminAddress,
-                replication,
-                diskStallAfter,
-                flushAfterBytes,
-                bytes,
-                liveness,
-                log,
-                defaultLevel);
-    }
-
-    public HostOptions with(LivenessOptions other) {
-        return new HostOptions(
-                name,
-                address,
-                adminAddress,
-                replication,
-                diskStallAfter,
-                flushAfterBytes,
-                rowCacheBytes,
-                other,
-                log,
-                defaultLevel);
-    }
-
     public HostOptions with(LogOptions other) {
         return new HostOptions(
                 name,
@@ -140,19 +98,5 @@ public record HostOptions(
                 liveness,
                 other,
                 defaultLevel);
-    }
-
-    public HostOptions withDefaultLevel(Optional<Consistency> level) {
-        return new HostOptions(
-                name,
-                address,
-                adminAddress,
-                replication,
-                diskStallAfter,
-                flushAfterBytes,
-                rowCacheBytes,
-                liveness,
-                log,
-                level);
     }
 }

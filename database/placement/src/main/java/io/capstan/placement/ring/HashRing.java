@@ -57,18 +57,6 @@ public final class HashRing {
         return new HashRing(byId);
     }
 
-    public HashRing plus(RingNode node) {
-        SortedMap<NodeId, RingNode> more = new TreeMap<>(nodes);
-        more.put(node.node(), node);
-        return new HashRing(more);
-    }
-
-    public HashRing minus(NodeId node) {
-        SortedMap<NodeId, RingNode> fewer = new TreeMap<>(nodes);
-        fewer.remove(node);
-        return new HashRing(fewer);
-    }
-
     public int size() {
         return nodes.size();
     }

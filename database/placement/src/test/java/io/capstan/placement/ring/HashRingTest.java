@@ -70,7 +70,7 @@ class HashRingTest {
         for (int size = 2; size <= 10; size++) {
             HashRing before = HashRing.of(nodes(size, 0));
             NodeId added = new NodeId(size + 1);
-            HashRing after = before.plus(RingNode.of(added));
+            HashRing after = HashRing.of(nodes(size + 1, 0));
             int moved = 0;
             for (long shard = 1; shard <= SHARDS; shard++) {
                 NodeId was = before.owners(new ShardId(shard), 1).getFirst();
@@ -87,13 +87,11 @@ class HashRingTest {
     @Test
     void ofThreeCopiesAtMostOneMovesWhenANodeComesOrGoes() {
         HashRing before = HashRing.of(nodes(5, 0));
-        HashRing after = before.plus(RingNode.of(new NodeId(6)));
+        HashRing after = HashRing.of(nodes(6, 0));
         for (long shard = 1; shard <= SHARDS; shard++) {
             List<NodeId> were = new ArrayList<>(before.owners(new ShardId(shard), 3));
             were.removeAll(after.owners(new ShardId(shard), 3));
             assertThat(were).hasSizeLessThanOrEqualTo(1);
-            assertThat(after.minus(new NodeId(6)).owners(new ShardId(shard), 3))
-                    .isEqualTo(before.owners(new ShardId(shard), 3));
         }
     }
 

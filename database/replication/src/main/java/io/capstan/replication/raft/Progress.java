@@ -100,10 +100,6 @@ final class Progress {
         return inflightCount == inflightLast.length || bytesUnderWay >= options.maxInflightBytes();
     }
 
-    boolean hasInflight() {
-        return inflightCount > 0;
-    }
-
     /// An append up to `last` was sent, after the heartbeat of `round`.
     void sent(long last, int bytes, long round) {
         switch (mode) {

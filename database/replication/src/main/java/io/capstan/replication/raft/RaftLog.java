@@ -71,10 +71,6 @@ final class RaftLog {
         return previousIndex;
     }
 
-    long previousTerm() {
-        return previousTerm;
-    }
-
     long lastIndex() {
         return lastIndex;
     }

@@ -19,7 +19,6 @@ import io.capstan.core.time.CurrentTime;
 import io.capstan.core.trace.TraceEvent;
 import java.time.Duration;
 import java.util.EnumSet;
-import java.util.Optional;
 
 /// The state that all parts of a replica share: term, vote, role, log, configuration and positions,
 /// and the `now` and `out` of the current step.
@@ -222,9 +221,5 @@ final class RaftState {
         publishedLeader = leader;
         publishedTerm = term();
         out.publish(new ActorEvent.LeaderKnown(leader, leaderNode(), term()));
-    }
-
-    Optional<Leader> asLeader() {
-        return role instanceof Leader leader ? Optional.of(leader) : Optional.empty();
     }
 }

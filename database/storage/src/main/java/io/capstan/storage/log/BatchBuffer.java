@@ -24,10 +24,6 @@ final class BatchBuffer {
     private int records;
     private long participants;
 
-    boolean isEmpty() {
-        return records == 0;
-    }
-
     int size() {
         return size;
     }

@@ -18,8 +18,4 @@ public record RecoveryReport(
     public RecoveryReport {
         problems = List.copyOf(problems);
     }
-
-    public boolean foundCorruption() {
-        return damagedBatches > 0;
-    }
 }

@@ -40,10 +40,6 @@ final class DedupRecords {
     private final TreeSet<RecordExpiry> expiring = new TreeSet<>();
     private final TreeSet<ClientId> changed = new TreeSet<>();
 
-    int clients() {
-        return clients.size();
-    }
-
     void load(ClientId client, Bytes stored) {
         ClientRecord record = ClientRecord.decode(stored);
         clients.put(client, record);

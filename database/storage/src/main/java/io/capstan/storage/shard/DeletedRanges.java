@@ -62,10 +62,6 @@ final class DeletedRanges {
         return before.getValue().since().isAfter(time) ? null : before.getValue();
     }
 
-    int size() {
-        return ranges.size();
-    }
-
     // ---- writes -----------------------------------------------------------------------------
 
     /// The row has a value now, or may have one for others: it is in no range any more.

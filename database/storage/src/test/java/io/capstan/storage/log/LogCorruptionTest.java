@@ -79,7 +79,7 @@ final class LogCorruptionTest {
         // This offset is in the body of an early record of one shard.
         disk.flip(RecordLocation.segmentFile(1), 400);
         LogRecovery recovery = NodeLog.recover(disk, OPTIONS);
-        assertThat(recovery.report().foundCorruption()).isTrue();
+        assertThat(recovery.report().damagedBatches()).isPositive();
         assertThat(check(recovery, 0)).isEqualTo(1);
     }
 
@@ -125,7 +125,7 @@ final class LogCorruptionTest {
         String file = disk.files().getLast();
         disk.flip(file, disk.size(file) - 3);
         LogRecovery recovery = NodeLog.recover(disk, OPTIONS);
-        assertThat(recovery.report().foundCorruption()).isFalse();
+        assertThat(recovery.report().damagedBatches()).isZero();
         assertThat(recovery.report().truncatedBytes()).isPositive();
         assertThat(check(recovery, 2)).isZero();
     }
@@ -139,7 +139,7 @@ final class LogCorruptionTest {
             for (String file : copy.files())
                 copy.write(file, copy.size(file), Bytes.wrap(new byte[zeros]));
             LogRecovery recovery = NodeLog.recover(copy, OPTIONS);
-            assertThat(recovery.report().foundCorruption()).isFalse();
+            assertThat(recovery.report().damagedBatches()).isZero();
             assertThat(check(recovery, 0)).isZero();
         }
     }
