@@ -62,18 +62,6 @@ final class HtmlBuilder {
         return (c >= ' ' && c != 0x7f) || c == '\n' || c == '\t';
     }
 
-    /// A JSON string that is safe within a script element: it cannot end the element.
-    static String json(String text) {
-        StringBuilder safe = new StringBuilder(text.length() + 16).append('"');
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            boolean plain = c >= ' ' && c < 0x7f && c != '"' && c != '\\' && c != '<' && c != '&';
-            if (plain) safe.append(c);
-            else safe.append(String.format(Locale.ROOT, "\\u%04x", (int) c));
-        }
-        return safe.append('"').toString();
-    }
-
     /// The text, shortened with an ellipsis if it is longer than `most`.
     static String shortened(String text, int most) {
         return text.length() <= most ? text : text.substring(0, most - 1) + "…";

@@ -5,12 +5,14 @@ import io.capstan.recording.operation.RunHistory;
 import io.capstan.verify.judge.RunRecord;
 import io.capstan.verify.record.FaultInterval;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 
 /// Selects the operations that the page's time line shows, as data for its script.
 ///
@@ -32,6 +34,7 @@ final class OperationSample {
 
     private final RunRecord runRecord;
     private final Optional<FocusRange> focus;
+    private final Function<Object, String> json;
     private final Map<String, Integer> keys = new LinkedHashMap<>();
     private final Map<String, Integer> strings = new LinkedHashMap<>();
     private final Map<String, Integer> reasons = new LinkedHashMap<>();
@@ -40,9 +43,11 @@ final class OperationSample {
     /// The key and the time range to show first, in nanoseconds.
     record FocusRange(String key, long from, long until) {}
 
-    OperationSample(RunRecord runRecord, Optional<FocusRange> focus) {
+    OperationSample(
+            RunRecord runRecord, Optional<FocusRange> focus, Function<Object, String> json) {
         this.runRecord = runRecord;
         this.focus = focus;
+        this.json = json;
     }
 
     /// The selected rows, ascending.
@@ -78,64 +83,50 @@ final class OperationSample {
     SampleData data(int nodes, int clients) {
         List<RunHistory.Entry> entries = runRecord.history().entries();
         List<Integer> rows = chosen(entries, focus);
-        StringBuilder ops = new StringBuilder();
+        List<Number> ops = new ArrayList<>();
         long before = 0;
         for (int row : rows) before = add(ops, entries.get(row), before);
-        String json =
-                "{\"end\":"
-                        + RunTimeline.axis(runRecord).nanos() / 1_000
-                        + ",\"nodes\":"
-                        + nodes
-                        + ",\"clients\":"
-                        + clients
-                        + ",\"bad\":"
-                        + focus.map(this::bad).orElse("null")
-                        + ",\"bands\":"
-                        + bands()
-                        + ",\"keys\":"
-                        + list(keys)
-                        + ",\"strings\":"
-                        + list(strings)
-                        + ",\"reasons\":"
-                        + list(reasons)
-                        + ",\"ops\":["
-                        + ops
-                        + "]}";
-        return new SampleData(json, rows.size());
+        Map<String, Object> data = new LinkedHashMap<>();
+        data.put("end", RunTimeline.axis(runRecord).nanos() / 1_000);
+        data.put("nodes", nodes);
+        data.put("clients", clients);
+        data.put("bad", focus.map(this::bad));
+        data.put(
+                "bands",
+                runRecord.faults().stream()
+                        .limit(FaultIntervalsPlot.MAX_DRAWN)
+                        .map(OperationSample::band)
+                        .toList());
+        data.put("keys", List.copyOf(keys.keySet()));
+        data.put("strings", List.copyOf(strings.keySet()));
+        data.put("reasons", List.copyOf(reasons.keySet()));
+        data.put("ops", ops);
+        return new SampleData(json.apply(data), rows.size());
     }
 
-    private String bad(FocusRange on) {
+    private List<Number> bad(FocusRange on) {
         long from = Math.max(0, on.from / 1_000);
-        return "[" + number(keys, on.key) + "," + from + "," + (on.until - on.from) / 1_000 + "]";
+        return List.of(number(keys, on.key), from, (on.until - on.from) / 1_000);
     }
 
     /// Appends the eleven numbers of an operation; the script relies on their order.
-    private long add(StringBuilder ops, RunHistory.Entry entry, long before) {
+    private long add(List<Number> ops, RunHistory.Entry entry, long before) {
         ClientOperation o = entry.operation();
         long start = o.invokedNanos() / 1_000;
         Optional<String> value = o.isRead() ? o.readValue() : o.value();
-        if (!ops.isEmpty()) ops.append(',');
-        ops.append(start - before)
-                .append(',')
-                .append(RunTimeline.endOf(o) / 1_000 - start)
-                .append(',')
-                .append(o.client())
-                .append(',')
-                .append(o.process())
-                .append(',')
-                .append(number(o.kind()))
-                .append(',')
-                .append(number(keys, o.key()))
-                .append(',')
-                .append(o.expected().map(e -> number(strings, e)).orElse(-1))
-                .append(',')
-                .append(value.map(v -> number(strings, v)).orElse(-1))
-                .append(',')
-                .append(number(OutcomeStyle.of(o.result())))
-                .append(',')
-                .append(entry.attempts())
-                .append(',')
-                .append(entry.reason().isEmpty() ? -1 : reason(entry.reason()));
+        Collections.addAll(
+                ops,
+                start - before,
+                RunTimeline.endOf(o) / 1_000 - start,
+                o.client(),
+                o.process(),
+                number(o.kind()),
+                number(keys, o.key()),
+                o.expected().map(e -> number(strings, e)).orElse(-1),
+                value.map(v -> number(strings, v)).orElse(-1),
+                number(OutcomeStyle.of(o.result())),
+                entry.attempts(),
+                entry.reason().isEmpty() ? -1 : reason(entry.reason()));
         return start;
     }
 
@@ -162,7 +153,7 @@ final class OperationSample {
         String shortened = HtmlBuilder.shortened(whole, LONGEST);
         Integer known = dictionary.get(shortened);
         if (known != null) return known;
-        text += HtmlBuilder.json(shortened).length() + 1;
+        text += json.apply(shortened).length() + 1;
         return put(dictionary, text > MAX_TEXT ? LEFT_OUT : shortened);
     }
 
@@ -177,35 +168,12 @@ final class OperationSample {
         return known == null ? dictionary.size() - 1 : known;
     }
 
-    private static String list(Map<String, Integer> dictionary) {
-        StringBuilder out = new StringBuilder("[");
-        for (String word : dictionary.keySet()) {
-            if (out.length() > 1) out.append(',');
-            out.append(HtmlBuilder.json(word));
-        }
-        return out.append(']').toString();
-    }
-
-    private String bands() {
-        StringBuilder out = new StringBuilder("[");
-        List<FaultInterval> all = runRecord.faults();
-        for (FaultInterval band :
-                all.subList(0, Math.min(all.size(), FaultIntervalsPlot.MAX_DRAWN))) {
-            if (out.length() > 1) out.append(',');
-            out.append('[')
-                    .append(band.fromNanos() / 1_000)
-                    .append(',')
-                    .append(band.untilNanos() / 1_000)
-                    .append(',')
-                    .append(HtmlBuilder.json(FaultIntervalsPlot.lane(band)))
-                    .append(',')
-                    .append(
-                            HtmlBuilder.json(
-                                    HtmlBuilder.shortened(band.description(), LONGEST_REASON)))
-                    .append(',')
-                    .append(band.nodes())
-                    .append(']');
-        }
-        return out.append(']').toString();
+    private static List<Object> band(FaultInterval band) {
+        return List.of(
+                band.fromNanos() / 1_000,
+                band.untilNanos() / 1_000,
+                FaultIntervalsPlot.lane(band),
+                HtmlBuilder.shortened(band.description(), LONGEST_REASON),
+                band.nodes());
     }
 }

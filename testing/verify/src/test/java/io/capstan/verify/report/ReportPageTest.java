@@ -2,6 +2,7 @@ package io.capstan.verify.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.capstan.verify.live.ScriptJson;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -23,14 +24,22 @@ class ReportPageTest {
 
     @Test
     void aRunOfManyOperationsStaysBelowTheBound() {
-        String page = ReportPage.of(SampleRuns.valid(MANY, ""), SampleRuns.facts("capstan verify"));
+        String page =
+                ReportPage.of(
+                        SampleRuns.valid(MANY, ""),
+                        SampleRuns.facts("capstan verify"),
+                        ScriptJson::of);
         assertThat(page.getBytes(StandardCharsets.UTF_8).length).isLessThan(ReportPage.MAX_BYTES);
         assertThat(page).contains("Valid: linearizable held", "12,000 of 100,000 operations");
     }
 
     @Test
     void thePageLoadsNothing() {
-        String page = ReportPage.of(SampleRuns.stale(2_000), SampleRuns.facts("capstan verify"));
+        String page =
+                ReportPage.of(
+                        SampleRuns.stale(2_000),
+                        SampleRuns.facts("capstan verify"),
+                        ScriptJson::of);
         assertThat(page).contains("default-src 'none'");
         assertThat(page)
                 .doesNotContain("http://")
@@ -45,9 +54,19 @@ class ReportPageTest {
 
     @Test
     void elementsCloseInTheOrderInWhichTheyWereOpened() {
-        assertThat(unbalanced(ReportPage.of(SampleRuns.stale(2_000), SampleRuns.facts("x"))))
+        assertThat(
+                        unbalanced(
+                                ReportPage.of(
+                                        SampleRuns.stale(2_000),
+                                        SampleRuns.facts("x"),
+                                        ScriptJson::of)))
                 .isEmpty();
-        assertThat(unbalanced(ReportPage.of(SampleRuns.valid(0, ""), SampleRuns.facts("x"))))
+        assertThat(
+                        unbalanced(
+                                ReportPage.of(
+                                        SampleRuns.valid(0, ""),
+                                        SampleRuns.facts("x"),
+                                        ScriptJson::of)))
                 .isEmpty();
     }
 
@@ -71,7 +90,10 @@ class ReportPageTest {
     @Test
     void userTextIsEscaped() {
         String page =
-                ReportPage.of(SampleRuns.valid(MANY, HOSTILE), SampleRuns.facts("run " + HOSTILE));
+                ReportPage.of(
+                        SampleRuns.valid(MANY, HOSTILE),
+                        SampleRuns.facts("run " + HOSTILE),
+                        ScriptJson::of);
         assertThat(page.getBytes(StandardCharsets.UTF_8).length).isLessThan(ReportPage.MAX_BYTES);
         assertThat(page).doesNotContain("<img", "<!--", "\u0000");
         assertThat(page.split("</script>", -1)).hasSize(3);
@@ -80,7 +102,8 @@ class ReportPageTest {
 
     @Test
     void aViolationIsExplainedAndDrawn() {
-        String page = ReportPage.of(SampleRuns.stale(20_000), SampleRuns.facts("x"));
+        String page =
+                ReportPage.of(SampleRuns.stale(20_000), SampleRuns.facts("x"), ScriptJson::of);
         assertThat(page)
                 .contains("Violated: linearizability", "a stale value", "bar culprit", "✗ read")
                 .contains("id=story", "process ");
@@ -88,7 +111,8 @@ class ReportPageTest {
 
     @Test
     void everyOutcomeHasASymbolBesideItsColour() {
-        String page = ReportPage.of(SampleRuns.valid(2_000, ""), SampleRuns.facts("x"));
+        String page =
+                ReportPage.of(SampleRuns.valid(2_000, ""), SampleRuns.facts("x"), ScriptJson::of);
         for (OutcomeStyle look : OutcomeStyle.values())
             assertThat(page).contains(look.symbol() + " " + look.label(), "class='" + look.style());
         assertThat(page).contains("id=hatch", "id=dots", "id=bars");
@@ -96,7 +120,8 @@ class ReportPageTest {
 
     @Test
     void thePageSupportsDarkModeAndTheKeyboard() {
-        String page = ReportPage.of(SampleRuns.valid(200, ""), SampleRuns.facts("x"));
+        String page =
+                ReportPage.of(SampleRuns.valid(200, ""), SampleRuns.facts("x"), ScriptJson::of);
         assertThat(page)
                 .contains("color-scheme:light dark", "prefers-color-scheme:dark")
                 .contains("prefers-reduced-motion", "focus-visible", "ArrowLeft", "tabindex=0")
