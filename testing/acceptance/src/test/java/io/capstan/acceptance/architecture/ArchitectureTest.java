@@ -1,8 +1,11 @@
 package io.capstan.acceptance.architecture;
 
 import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
+import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
@@ -18,9 +21,9 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
 import io.capstan.core.planted.PlantedViolations;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.Collection;
 import java.util.List;
-import java.util.Map;
+import java.util.concurrent.Executors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
@@ -31,46 +34,11 @@ import org.junit.jupiter.api.TestFactory;
 /// Enforces the architecture rules in `docs/internals/architecture.md`: which module may import
 /// which, and what pure code may use.
 ///
-/// A new module needs an entry in [#ALLOWED_IMPORTS], and in [#PURE] if the simulator runs it.
+/// A new module needs a row in that page's code map, and an entry in [#PURE] if the simulator runs
+/// it.
 @Tag("slow")
 class ArchitectureTest {
-    /// The modules that each module may import, besides the JDK and third-party libraries.
-    private static final Map<String, List<String>> ALLOWED_IMPORTS = new LinkedHashMap<>();
-
-    static {
-        ALLOWED_IMPORTS.put("core", List.of());
-        ALLOWED_IMPORTS.put("replication", List.of("core"));
-        ALLOWED_IMPORTS.put("placement", List.of("core"));
-        ALLOWED_IMPORTS.put("membership", List.of("core"));
-        ALLOWED_IMPORTS.put("storage", List.of("core"));
-        ALLOWED_IMPORTS.put("transaction", List.of("core", "storage"));
-        ALLOWED_IMPORTS.put("checker", List.of("core"));
-        ALLOWED_IMPORTS.put("client", List.of("core"));
-        ALLOWED_IMPORTS.put("sql", List.of("core"));
-        ALLOWED_IMPORTS.put("sqlstore", withTransitiveImports("sql", "client"));
-        ALLOWED_IMPORTS.put("gateway", withTransitiveImports("sql"));
-        ALLOWED_IMPORTS.put(
-                "node",
-                List.of(
-                        "core",
-                        "replication",
-                        "placement",
-                        "membership",
-                        "storage",
-                        "transaction"));
-        ALLOWED_IMPORTS.put("recording", withTransitiveImports("client", "checker"));
-        ALLOWED_IMPORTS.put("sim", withTransitiveImports("node", "recording"));
-        ALLOWED_IMPORTS.put("server", withTransitiveImports("node", "sqlstore", "gateway"));
-        ALLOWED_IMPORTS.put("bench", withTransitiveImports("sim"));
-        ALLOWED_IMPORTS.put("verify", withTransitiveImports("recording"));
-        ALLOWED_IMPORTS.put("console", withTransitiveImports("recording", "server"));
-        ALLOWED_IMPORTS.put("backup", withTransitiveImports("client", "sql"));
-        ALLOWED_IMPORTS.put("transfer", withTransitiveImports("client"));
-        ALLOWED_IMPORTS.put("sqlsim", withTransitiveImports("sim", "sqlstore", "backup"));
-        ALLOWED_IMPORTS.put("mutation", withTransitiveImports("sqlsim"));
-        ALLOWED_IMPORTS.put(
-                "cli", withTransitiveImports("console", "verify", "bench", "transfer", "mutation"));
-    }
+    private static final CodeMap CODE_MAP = CodeMap.read();
 
     /// Code that the simulator runs, or that must behave the same there as in production.
     private static final DescribedPredicate<JavaClass> PURE =
@@ -113,11 +81,13 @@ class ArchitectureTest {
 
     @TestFactory
     Stream<DynamicTest> modulesImportOnlyWhatTheyMay() {
-        return ALLOWED_IMPORTS.entrySet().stream()
-                .map(arrow ->
+        return CODE_MAP.modules().stream()
+                .map(module ->
                         DynamicTest.dynamicTest(
-                                arrow.getKey(),
-                                () -> importRule(arrow.getKey(), arrow.getValue()).check(capstan)));
+                                module,
+                                () ->
+                                        importRule(module, CODE_MAP.mayImport(module))
+                                                .check(capstan)));
     }
 
     @Test
@@ -128,7 +98,7 @@ class ArchitectureTest {
                         .filter(name -> name.startsWith("io.capstan."))
                         .map(name -> name.split("\\.", 4)[2])
                         .distinct();
-        assertThat(modules).isSubsetOf(ALLOWED_IMPORTS.keySet());
+        assertThat(modules).containsExactlyInAnyOrderElementsOf(CODE_MAP.modules());
     }
 
     @Test
@@ -167,6 +137,26 @@ class ArchitectureTest {
                 .dependOnClassesThat()
                 .resideInAnyPackage("io.capstan.client.net..", "io.capstan.server..")
                 .allowEmptyShould(true)
+                .check(capstan);
+    }
+
+    @Test
+    void whatTheSimulatorRunsOnThreadsLeavesTimeAndThreadsToIt() {
+        noClasses()
+                .that()
+                .resideInAnyPackage(
+                        "io.capstan.sqlstore..",
+                        "io.capstan.backup.job..",
+                        "io.capstan.backup.cluster..")
+                .and()
+                .doNotHaveFullyQualifiedName("io.capstan.backup.job.Progress")
+                .should()
+                .callMethodWhere(
+                        target(nameMatching("nanoTime|currentTimeMillis|now|sleep|parkNanos"))
+                                .and(target(owner(resideInAPackage("java..")))))
+                .orShould()
+                .dependOnClassesThat()
+                .belongToAnyOf(Thread.class, Executors.class)
                 .check(capstan);
     }
 
@@ -233,7 +223,7 @@ class ArchitectureTest {
                     .or(PurityRules.primitivesAndArrays())
                     .as("the JDK's plain data types and Capstan");
 
-    private static ArchRule importRule(String module, List<String> mayImport) {
+    private static ArchRule importRule(String module, Collection<String> mayImport) {
         var allowed = new ArrayList<>(mayImport);
         allowed.add(module);
         var packages =
@@ -262,16 +252,5 @@ class ArchitectureTest {
 
     private static String violations(ArchRule rule, JavaClasses classes) {
         return rule.evaluate(classes).getFailureReport().toString();
-    }
-
-    /// These modules, and everything that they may import.
-    private static List<String> withTransitiveImports(String... modules) {
-        return Stream.of(modules)
-                .flatMap(module ->
-                        Stream.concat(
-                                Stream.of(module),
-                                ALLOWED_IMPORTS.getOrDefault(module, List.of()).stream()))
-                .distinct()
-                .toList();
     }
 }
