@@ -16,7 +16,7 @@ import io.capstan.core.policy.PolicyCheck;
 import io.capstan.core.policy.PolicyOptions;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
-import io.capstan.node.catalog.TableCreation;
+import io.capstan.node.control.TableCreation;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;

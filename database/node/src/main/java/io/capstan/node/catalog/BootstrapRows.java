@@ -72,7 +72,7 @@ public final class BootstrapRows {
                 Configuration.ofVoters(members.stream().map(Member::replica).toList()));
     }
 
-    static TableEntry systemTable(int replicas) {
+    public static TableEntry systemTable(int replicas) {
         return new TableEntry(
                 TableId.SYSTEM,
                 SYSTEM_NAME,

@@ -157,7 +157,7 @@ public final class Catalog {
                 .toList();
     }
 
-    ConfirmedSteps confirmedBy(NodeId node) {
+    public ConfirmedSteps confirmedBy(NodeId node) {
         return new ConfirmedSteps(row(CatalogKeys.confirmed(node)).orElse(Bytes.EMPTY));
     }
 

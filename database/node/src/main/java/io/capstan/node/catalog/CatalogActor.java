@@ -10,7 +10,7 @@ import io.capstan.core.time.CurrentTime;
 
 /// An actor of the node itself that works by calls to the system table. It has no peers and no log:
 /// its only inputs are requests, its timer, and the answers to its calls.
-interface CatalogActor extends Actor<NoMessage> {
+public interface CatalogActor extends Actor<NoMessage> {
     @Override
     default void on(CurrentTime now, ActorInput<NoMessage> input, Outbox<NoMessage> out) {
         switch (input) {

@@ -46,11 +46,11 @@ public final class SystemTableRequests {
         this.client = client;
     }
 
-    boolean hasRoom() {
+    public boolean hasRoom() {
         return pending.size() < MAX_PENDING;
     }
 
-    Request change(CurrentTime now, List<Condition> conditions, List<Mutation> mutations) {
+    public Request change(CurrentTime now, List<Condition> conditions, List<Mutation> mutations) {
         RequestTag tag = tag(now);
         return request(
                 tag,
@@ -78,7 +78,7 @@ public final class SystemTableRequests {
 
     /// Asks a shard to change its members. That can take as long as filling a replica from a
     /// snapshot. If it is not done in time, it is requested again and continues where it was.
-    Request changeMembers(
+    public Request changeMembers(
             CurrentTime now, ShardDescriptor shard, AdminOperation.ChangeMembers change) {
         return new Request(
                 tag(now, MEMBER_CHANGE_TIMEOUT_MILLIS),
@@ -93,7 +93,7 @@ public final class SystemTableRequests {
     }
 
     /// The call has been answered.
-    void answered(RequestId id) {
+    public void answered(RequestId id) {
         pending.remove(id.number());
     }
 
@@ -125,7 +125,7 @@ public final class SystemTableRequests {
     }
 
     /// The condition that a row still is as this node knows it.
-    static Condition unchanged(Catalog catalog, Bytes key) {
+    public static Condition unchanged(Catalog catalog, Bytes key) {
         return catalog.row(key)
                 .<Condition>map(value -> new Condition.ValueIs(key, value))
                 .orElseGet(() -> new Condition.Absent(key));

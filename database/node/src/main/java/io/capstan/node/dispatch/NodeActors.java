@@ -23,10 +23,10 @@ import io.capstan.node.actor.TicketSequence;
 import io.capstan.node.actor.Timers;
 import io.capstan.node.catalog.CatalogFetcher;
 import io.capstan.node.catalog.CatalogPublisher;
-import io.capstan.node.catalog.ClusterOperations;
 import io.capstan.node.catalog.NoMessage;
-import io.capstan.node.catalog.NodeJobRunner;
-import io.capstan.node.catalog.ReplicaReplacer;
+import io.capstan.node.control.ClusterOperations;
+import io.capstan.node.control.NodeJobRunner;
+import io.capstan.node.control.ReplicaReplacer;
 import io.capstan.transaction.coordinator.TransactionCoordinator;
 
 /// The node's own actors: one for liveness, and those that maintain the catalog, run cluster

@@ -14,7 +14,7 @@ import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.wire.MalformedDataException;
 import io.capstan.node.actor.HostObserver;
 import io.capstan.node.catalog.Catalog;
-import io.capstan.node.catalog.ReplicaReplacer;
+import io.capstan.node.control.ReplicaReplacer;
 import io.capstan.storage.log.NodeLog;
 import io.capstan.storage.log.ReplicaLog;
 import io.capstan.storage.shard.RowCache;
@@ -85,12 +85,14 @@ public final class Replicas implements ReplicaReplacer.LocalReplicas {
         closedReplicas = new ClosedReplicas(log, kv, storeWriter);
     }
 
-    @Nullable public ReplicaSlot<?> of(ShardId shard) {
+    @Nullable
+    public ReplicaSlot<?> of(ShardId shard) {
         return open.get(shard);
     }
 
     /// A replica of the shard that has not stopped.
-    @Nullable public ReplicaSlot<?> running(ShardId shard) {
+    @Nullable
+    public ReplicaSlot<?> running(ShardId shard) {
         ReplicaSlot<?> slot = open.get(shard);
         return slot != null && slot.runs() ? slot : null;
     }

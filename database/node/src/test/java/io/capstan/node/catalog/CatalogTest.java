@@ -18,6 +18,7 @@ import io.capstan.core.request.Mutation;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.wire.ShardDescriptorCodec;
+import io.capstan.node.control.TableCreation;
 import io.capstan.node.harness.MemoryDisk;
 import io.capstan.node.identity.InitialCluster;
 import java.util.List;

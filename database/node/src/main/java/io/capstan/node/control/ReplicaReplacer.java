@@ -1,4 +1,4 @@
-package io.capstan.node.catalog;
+package io.capstan.node.control;
 
 import io.capstan.core.Invariant;
 import io.capstan.core.actor.ActorStatus;
@@ -14,6 +14,10 @@ import io.capstan.core.request.Request;
 import io.capstan.core.request.Result;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.CurrentTime;
+import io.capstan.node.catalog.Catalog;
+import io.capstan.node.catalog.CatalogActor;
+import io.capstan.node.catalog.NoMessage;
+import io.capstan.node.catalog.SystemTableRequests;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.SortedMap;

@@ -1,4 +1,4 @@
-package io.capstan.node.catalog;
+package io.capstan.node.control;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.CatalogKeys;
@@ -17,6 +17,8 @@ import io.capstan.core.request.Outcome;
 import io.capstan.core.request.RequestLimits;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.wire.ShardDescriptorCodec;
+import io.capstan.node.catalog.Catalog;
+import io.capstan.node.catalog.SystemTableRequests;
 import io.capstan.placement.TableLayout;
 import io.capstan.placement.ring.HashRing;
 import io.capstan.placement.ring.RingNode;

@@ -1,4 +1,4 @@
-package io.capstan.node.catalog;
+package io.capstan.node.control;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
@@ -27,6 +27,11 @@ import io.capstan.core.request.Result;
 import io.capstan.core.shard.Member;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.CurrentTime;
+import io.capstan.node.catalog.Catalog;
+import io.capstan.node.catalog.CatalogActor;
+import io.capstan.node.catalog.MemberVersions;
+import io.capstan.node.catalog.NoMessage;
+import io.capstan.node.catalog.SystemTableRequests;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

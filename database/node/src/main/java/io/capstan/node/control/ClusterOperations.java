@@ -1,4 +1,4 @@
-package io.capstan.node.catalog;
+package io.capstan.node.control;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.actor.ActorStatus;
@@ -26,6 +26,11 @@ import io.capstan.core.request.Result;
 import io.capstan.core.request.Row;
 import io.capstan.core.time.CurrentTime;
 import io.capstan.core.time.HybridTime;
+import io.capstan.node.catalog.Catalog;
+import io.capstan.node.catalog.CatalogActor;
+import io.capstan.node.catalog.MemberVersions;
+import io.capstan.node.catalog.NoMessage;
+import io.capstan.node.catalog.SystemTableRequests;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;

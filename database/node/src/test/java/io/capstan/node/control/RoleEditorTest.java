@@ -1,4 +1,4 @@
-package io.capstan.node.catalog;
+package io.capstan.node.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.capstan.node.catalog;
+package io.capstan.node.control;
 
 import io.capstan.core.access.Grant;
 import io.capstan.core.access.PasswordVerifier;

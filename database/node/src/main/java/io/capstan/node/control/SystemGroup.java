@@ -1,4 +1,4 @@
-package io.capstan.node.catalog;
+package io.capstan.node.control;
 
 import io.capstan.core.actor.Liveness;
 import io.capstan.core.catalog.CatalogKeys;
@@ -13,6 +13,8 @@ import io.capstan.core.request.AdminOperation.MemberChange;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.shard.Member;
 import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.node.catalog.BootstrapRows;
+import io.capstan.node.catalog.Catalog;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,9 +1,10 @@
-package io.capstan.node.catalog;
+package io.capstan.node.control;
 
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.AdminOperation.MemberChange;
 import io.capstan.core.shard.Member;
 import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.node.catalog.Catalog;
 import java.util.List;
 import java.util.Optional;
 

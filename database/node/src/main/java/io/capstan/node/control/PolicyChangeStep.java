@@ -1,4 +1,4 @@
-package io.capstan.node.catalog;
+package io.capstan.node.control;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.CatalogKeys;
@@ -11,6 +11,8 @@ import io.capstan.core.request.Mutation;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.wire.ShardDescriptorCodec;
+import io.capstan.node.catalog.Catalog;
+import io.capstan.node.catalog.SystemTableRequests;
 import io.capstan.replication.quorum.membership.MembershipTransition;
 import java.util.List;
 import java.util.stream.Stream;

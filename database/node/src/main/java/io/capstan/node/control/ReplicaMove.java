@@ -1,4 +1,4 @@
-package io.capstan.node.catalog;
+package io.capstan.node.control;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.id.NodeId;

@@ -1,4 +1,4 @@
-package io.capstan.node.catalog;
+package io.capstan.node.control;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.CatalogKeys;
@@ -12,6 +12,8 @@ import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.RequestLimits;
+import io.capstan.node.catalog.Catalog;
+import io.capstan.node.catalog.SystemTableRequests;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

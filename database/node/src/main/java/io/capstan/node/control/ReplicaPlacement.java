@@ -1,8 +1,9 @@
-package io.capstan.node.catalog;
+package io.capstan.node.control;
 
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.node.catalog.Catalog;
 import io.capstan.placement.ring.HashRing;
 import io.capstan.placement.ring.RingNode;
 import java.util.List;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.capstan.node.control;
+
+import org.jspecify.annotations.NullMarked;
