@@ -24,7 +24,7 @@ public final class ShellSocketFactory extends WrappedFactory {
     }
 
     /// The driver's properties for this login.
-    static Properties properties(Path folder, Credentials credentials) {
+    public static Properties properties(Path folder, Credentials credentials) {
         Properties properties = new Properties();
         properties.setProperty("user", credentials.user());
         properties.setProperty("sslmode", "verify-full");

@@ -4,7 +4,9 @@ import io.capstan.cli.common.ExitCode;
 import io.capstan.cli.common.TemporaryFolders;
 import io.capstan.cli.common.Terminal;
 import io.capstan.cli.security.DemoSecurity;
+import io.capstan.cli.sql.ShellSocketFactory;
 import io.capstan.cli.table.TableCommand;
+import io.capstan.client.ReadOptions;
 import io.capstan.client.net.Address;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
@@ -14,6 +16,7 @@ import io.capstan.console.Console;
 import io.capstan.console.lab.SampleTables;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.SystemGroupSize;
+import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.server.Addresses;
 import io.capstan.server.ProgramClasses;
@@ -27,10 +30,12 @@ import io.capstan.server.telemetry.LogFormat;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Properties;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Collectors;
@@ -94,6 +99,12 @@ public final class DemoCommand implements Callable<Integer> {
             description = "Require TLS and logins; creates certificates and an administrator.")
     private boolean secure;
 
+    @Option(
+            names = "--sample",
+            description =
+                    "Create the SQL database 'sample', a small library, unless it has tables already.")
+    private boolean sample;
+
     private Optional<DemoSecurity> security = Optional.empty();
     private boolean ended;
 
@@ -132,13 +143,18 @@ public final class DemoCommand implements Callable<Integer> {
             return failed(failure.getMessage() + hint);
         } catch (CapstanException failure) {
             return failed("the cluster did not become ready: " + failure.getMessage());
+        } catch (SQLException failure) {
+            return failed(
+                    "cannot create the sample database: "
+                            + failure.getMessage()
+                            + "; start the demo without --sample");
         }
     }
 
-    private int run(LocalCluster cluster, Path folder, Shutdown shutdown) {
+    private int run(LocalCluster cluster, Path folder, Shutdown shutdown) throws SQLException {
         for (RestartableNode node : cluster.nodes()) Console.mount(node, ConsoleSettings.DEMO);
         printNodes(cluster, folder);
-        awaitReady(cluster.entries());
+        awaitReady(cluster);
         String admin = Addresses.print(cluster.nodes().getFirst().runner().settings().admin());
         terminal.out().println("Console with fault lab: " + scheme() + admin + "/console");
         terminal.out()
@@ -180,8 +196,8 @@ public final class DemoCommand implements Callable<Integer> {
                 usesDefaultPort(cluster)
                         ? ""
                         : " --server " + cluster.entries().getFirst().address();
-        String url =
-                "postgresql://capstan@" + String.join(",", cluster.sqlAddresses()) + "/capstan";
+        String sqlServer = "postgresql://capstan@" + String.join(",", cluster.sqlAddresses());
+        String url = sqlServer + "/capstan";
         boolean defaultSqlPort = url.contains("@127.0.0.1:" + LocalPorts.SQL);
         terminal.out().println("sql: " + url);
         terminal.out().println();
@@ -189,12 +205,21 @@ public final class DemoCommand implements Callable<Integer> {
         security.map(DemoSecurity::shellLines)
                 .orElse(List.of())
                 .forEach(line -> terminal.out().println("  " + line));
+        if (sample)
+            terminal.out()
+                    .println(
+                            "  ./capstan sql "
+                                    + sqlServer
+                                    + "/"
+                                    + SampleDatabase.NAME
+                                    + " -c 'SELECT * FROM books'");
         terminal.out().println("  ./capstan sql" + (defaultSqlPort ? "" : " " + url));
         terminal.out().println("  psql " + url);
         terminal.out().println("  ./capstan kv put hello world" + server);
         terminal.out().println("  ./capstan kv get hello" + server);
         terminal.out().println("  ./capstan kv put ann milk --table carts" + server);
         terminal.out().println("  ./capstan status" + server);
+        if (!sample) terminal.out().println("--sample adds a small SQL database to query.");
         if (keep == null)
             terminal.out().println("The data is deleted when the demo ends; --keep DIR keeps it.");
         terminal.out().println();
@@ -210,8 +235,9 @@ public final class DemoCommand implements Callable<Integer> {
     }
 
     /// Creates the sample tables if they do not exist, and waits until every shard answers.
-    private void awaitReady(List<NodeEntry> entries) {
-        List<Address> contacts = entries.stream().map(n -> Address.parse(n.address())).toList();
+    private void awaitReady(LocalCluster cluster) throws SQLException {
+        List<Address> contacts =
+                cluster.entries().stream().map(n -> Address.parse(n.address())).toList();
         int replicas = Math.min(nodes, TablePolicy.DEFAULT.replicas());
         if (replicas < TablePolicy.DEFAULT.replicas())
             terminal.err()
@@ -227,7 +253,19 @@ public final class DemoCommand implements Callable<Integer> {
                         .println(TableCommand.card(table.entry(), SystemGroupSize.forNodes(nodes)));
                 terminal.out().println();
             }
+            if (sample) createSample(cluster, client);
         }
+    }
+
+    private void createSample(LocalCluster cluster, CapstanClient client) throws SQLException {
+        Properties login = new Properties();
+        login.setProperty("user", "capstan");
+        login.setProperty("sslmode", "disable");
+        security.ifPresent(
+                demo -> login.putAll(ShellSocketFactory.properties(demo.folder(), demo.root())));
+        List<TableEntry> tables = client.catalog(ReadOptions.DEFAULT).tables();
+        new SampleDatabase(String.join(",", cluster.sqlAddresses()), login)
+                .createIfMissing(tables.stream().map(TableEntry::name).toList());
     }
 
     /// Stops the cluster once; later callers wait for the first. All nodes stop together, so none
