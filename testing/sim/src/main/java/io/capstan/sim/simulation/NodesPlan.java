@@ -14,14 +14,16 @@ public record NodesPlan() implements WorkloadPlan {
     public static final String NAME = "nodes";
 
     /// A group of one voter survives no loss of data. A table of three replicas would keep the
-    /// cluster from shrinking. A move by hand could put a shard's only replica on a node whose
-    /// removal has just found nothing left on it.
+    /// cluster from shrinking, and the fault with a stale snapshot needs such a table. A move by
+    /// hand could put a shard's only replica on a node whose removal has just found nothing left on
+    /// it.
     private static final List<FaultKind> LEFT_OUT =
             List.of(
                     FaultKind.WIPE,
                     FaultKind.ROT,
                     FaultKind.RESTORE,
                     FaultKind.CREATE_TABLE,
+                    FaultKind.STALE_SNAPSHOT,
                     FaultKind.MEMBERSHIP,
                     FaultKind.PARTITION_JOINT_CONFIG);
 
