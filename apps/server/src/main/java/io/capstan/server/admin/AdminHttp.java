@@ -1,8 +1,6 @@
 package io.capstan.server.admin;
 
 import io.capstan.node.host.NodeStatus;
-import io.capstan.server.health.Readiness;
-import io.capstan.server.health.StopSafety;
 import io.capstan.server.port.network.ListeningSocket;
 import io.capstan.server.port.network.RefusalReason;
 import io.capstan.server.port.network.Transport;

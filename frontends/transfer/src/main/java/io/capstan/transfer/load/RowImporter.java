@@ -7,7 +7,6 @@ import io.capstan.client.net.Table;
 import io.capstan.core.Bytes;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.request.Outcome;
-import io.capstan.transfer.read.MalformedRow;
 import io.capstan.transfer.read.RowReader;
 import io.capstan.transfer.row.KeyValue;
 import java.io.IOException;

@@ -1,7 +1,6 @@
 package io.capstan.transfer.write;
 
 import io.capstan.core.Bytes;
-import io.capstan.transfer.read.RowReader;
 import io.capstan.transfer.row.JsonOutput;
 import io.capstan.transfer.row.QuoteCheck;
 import io.capstan.transfer.row.RowFormat;

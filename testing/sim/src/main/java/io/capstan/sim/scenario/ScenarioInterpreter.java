@@ -8,7 +8,6 @@ import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Outcome;
 import io.capstan.recording.scenario.CommandArguments;
 import io.capstan.recording.scenario.Scenario;
-import io.capstan.recording.scenario.ScenarioLoad;
 import io.capstan.recording.scenario.ScenarioRequest;
 import io.capstan.recording.scenario.TranscriptStep;
 import java.time.Duration;

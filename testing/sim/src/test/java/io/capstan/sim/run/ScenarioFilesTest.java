@@ -12,8 +12,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
-/// Every scenario in `testing/scenarios/` must match its transcript. After an intended change, `./capstan
-/// sim --scenario FILE --rewrite` updates the file.
+/// Every scenario in `testing/scenarios/` must match its transcript. After an intended change,
+/// `./capstan sim --scenario FILE --rewrite` updates the file.
 @Tag("slow")
 class ScenarioFilesTest {
     private static Path folder() {
