@@ -58,7 +58,7 @@ javac25() {
     local libraries
     libraries=$(test_libraries) || return 1
     # shellcheck disable=SC2046,SC2086
-    "$JDK25/bin/javac" $(printf -- '-J%s ' $(error_prone_jvm) $jit $serial_heap -Xmx2g) -parameters -encoding UTF-8 \
+    "$JDK25/bin/javac" $(printf -- '-J%s ' $(error_prone_jvm) $jit $serial_heap -Xms2g -Xmx2g) -parameters -encoding UTF-8 \
         -implicit:none -cp "$test_classes:$classes:$libraries" "$@"
 }
 
@@ -167,4 +167,9 @@ lint() {
     while read -r argument; do arguments+=("$argument"); done < <(lint_arguments)
     [[ ${arguments[*]} == *-Xplugin:ErrorProne* ]] || { echo "pom.xml has no <arg> line for Error Prone"; return 1; }
     javac25 "${arguments[@]}" -processorpath "$plugins" -XDshould-stop.ifNoError=FLOW -d "$work/linted" @"$compiled/to-lint"
+}
+
+# All sources, and no compiled classes, which a build may be replacing.
+lint_everything() {
+    classes=$work/none test_classes=$work/none lint sources
 }

@@ -82,27 +82,30 @@ share_of_variant() { # NAME SHARE LAST ARGUMENT...
 }
 
 determinism() {
-    count_each in_two_jvms <<'END'
+    jit='' count_each in_two_jvms <<'END'
 raft --ops 500 --seeds 1..4
 quorum --ops 500 --seeds 1..4
 raft --ops 200 --seeds 2 --workload sql
 END
 }
 
-# The seeds have no violation, and give the same traces in two JVMs that differ in all that must not matter.
+# The seeds have no violation, and give the same traces in two JVMs that differ in all that must not matter. The
+# second one has the compilers of $jit.
 in_two_jvms() { # ARGUMENT...
     local one other
     echo "./capstan sim $*"
     one=$(CAPSTAN_JAVA_OPTS="-XX:+UnlockExperimentalVMOptions -XX:hashCode=1 -Xmx600m -XX:+UseSerialGC $quick_jit
         -Duser.language=tr -Duser.country=TR -Duser.timezone=Asia/Kolkata -Dfile.encoding=ISO-8859-1" trace_hashes "$@") &&
-        other=$(CAPSTAN_JAVA_OPTS="-XX:+UnlockExperimentalVMOptions -XX:hashCode=2 -Xmx2g -XX:+UseParallelGC $optimizing_jit
+        other=$(CAPSTAN_JAVA_OPTS="-XX:+UnlockExperimentalVMOptions -XX:hashCode=2 -Xmx2g -XX:+UseParallelGC $jit
         -Duser.language=ar -Duser.country=EG -Duser.timezone=America/St_Johns" trace_hashes "$@") || return 1
     printf 'one JVM:\n%s\nanother JVM:\n%s\n' "$one" "$other"
     [ "$one" = "$other" ]
 }
 
+# The exit code is of no use: so few seeds can have too little coverage by chance.
 trace_hashes() { # ARGUMENT...
-    ./capstan sim "$@" --jobs 1 --json >"$work/seeds.json" || { cat "$work/seeds.json" >&2; return 1; }
+    ./capstan sim "$@" --jobs 1 --json >"$work/seeds.json"
+    grep -q '"violated":0,"unknown":0,' "$work/seeds.json" || { cat "$work/seeds.json" >&2; return 1; }
     grep -o '"traceHash":"[0-9a-f]*"' "$work/seeds.json"
 }
 

@@ -85,12 +85,14 @@ public final class Replicas implements ReplicaReplacer.LocalReplicas {
         closedReplicas = new ClosedReplicas(log, kv, storeWriter);
     }
 
-    @Nullable public ReplicaSlot<?> of(ShardId shard) {
+    @Nullable
+    public ReplicaSlot<?> of(ShardId shard) {
         return open.get(shard);
     }
 
     /// A replica of the shard that has not stopped.
-    @Nullable public ReplicaSlot<?> running(ShardId shard) {
+    @Nullable
+    public ReplicaSlot<?> running(ShardId shard) {
         ReplicaSlot<?> slot = open.get(shard);
         return slot != null && slot.runs() ? slot : null;
     }

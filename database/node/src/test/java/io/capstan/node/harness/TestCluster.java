@@ -61,7 +61,7 @@ public final class TestCluster implements Clock {
     }
 
     public TestCluster(int founders, ReplicationOptions replication) {
-        this(founders, replication, LogOptions.DEFAULT);
+        this(founders, replication, smallReserve(LogOptions.DEFAULT));
     }
 
     public TestCluster(int founders, ReplicationOptions replication, LogOptions log) {
@@ -335,5 +335,17 @@ public final class TestCluster implements Clock {
 
     public long wallMillis() {
         return EPOCH_MILLIS + nanos / MILLI;
+    }
+
+    /// Each node fills its reserve when it starts, and a [MemoryDisk] is full only when told so.
+    private static LogOptions smallReserve(LogOptions log) {
+        return new LogOptions(
+                log.segmentBytes(),
+                log.maxSegments(),
+                4_096,
+                log.cacheBytes(),
+                log.moveBytes(),
+                log.maxUnflushedStoreBytes(),
+                log.keepFreeBytes());
     }
 }
