@@ -85,14 +85,12 @@ public final class Replicas implements ReplicaReplacer.LocalReplicas {
         closedReplicas = new ClosedReplicas(log, kv, storeWriter);
     }
 
-    @Nullable
-    public ReplicaSlot<?> of(ShardId shard) {
+    public @Nullable ReplicaSlot<?> of(ShardId shard) {
         return open.get(shard);
     }
 
     /// A replica of the shard that has not stopped.
-    @Nullable
-    public ReplicaSlot<?> running(ShardId shard) {
+    public @Nullable ReplicaSlot<?> running(ShardId shard) {
         ReplicaSlot<?> slot = open.get(shard);
         return slot != null && slot.runs() ? slot : null;
     }
