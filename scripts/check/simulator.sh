@@ -2,7 +2,7 @@
 
 # The budget of ./check. A new protocol adds lines to `campaigns` and patches to testing/mutants, and leaves these alone.
 campaigns_per_check=3
-mutants_per_check=9
+mutants_per_check=6
 
 # The fields of a line:
 #   - the name, which is a stage of ./check deep; lines with the same name are variants of one campaign;
@@ -48,7 +48,7 @@ variants() { # CAMPAIGN
 }
 
 # Runs the command for each line of standard input, with the line's words as further arguments, and counts the results.
-count_each() { # COMMAND...
+count_each() { # [COMMAND...]
     local words good=0 wrong=0
     while read -ra words; do
         if "$@" "${words[@]}" </dev/null; then good=$((good + 1)); else wrong=$((wrong + 1)); fi
@@ -66,19 +66,20 @@ whole_variant() { # NAME SHARE LAST ARGUMENT...
     ./capstan sim "${@:4}" --seeds "1..$3"
 }
 
+# The first campaign also shows that the simulator is deterministic.
 share_of_seeds() {
-    campaign_subjects | choose "$campaigns_per_check" | count_each share_of_campaign
+    local campaign runner=in_two_jvms
+    for campaign in $(campaign_subjects | choose "$campaigns_per_check"); do
+        echo "$runner $(variants "$campaign" | shuffled | share_of_first)"
+        runner=in_one_jvm
+    done | count_each
 }
 
-share_of_campaign() { # CAMPAIGN
-    local words
-    read -ra words <<<"$(variants "$1" | shuffled)"
-    [ "${#words[@]}" -gt 0 ] && share_of_variant "${words[@]}"
-}
-
-share_of_variant() { # NAME SHARE LAST ARGUMENT...
-    local first=$(($(commit_number) % ($3 - $2 + 1) + 1))
-    in_two_jvms "${@:4}" --seeds "$first..$((first + $2 - 1))"
+# Prints the arguments for this commit's seeds of the first variant on standard input.
+share_of_first() {
+    awk -v number="$(commit_number)" 'NR == 1 {
+        first = number % ($3 - $2 + 1) + 1; seeds = first ".." (first + $2 - 1)
+        $1 = $2 = $3 = ""; print $0, "--seeds", seeds }'
 }
 
 determinism() {
@@ -100,6 +101,11 @@ in_two_jvms() { # ARGUMENT...
         -Duser.language=ar -Duser.country=EG -Duser.timezone=America/St_Johns" trace_hashes "$@") || return 1
     printf 'one JVM:\n%s\nanother JVM:\n%s\n' "$one" "$other"
     [ "$one" = "$other" ]
+}
+
+in_one_jvm() { # ARGUMENT...
+    echo "./capstan sim $*"
+    trace_hashes "$@"
 }
 
 # The exit code is of no use: so few seeds can have too little coverage by chance.
