@@ -1,0 +1,142 @@
+#!/usr/bin/env bash
+# Runs the pods of deploy/kubernetes/capstan.yaml as local processes, with the manifest's scripts and variables. Only
+# paths and ports differ, and a hosts file stands in for DNS. The pods found a cluster, restart all at once, get a
+# fourth node, lose a volume, and become three again. On empty volumes they found no second cluster.
+#   scripts/live/kubernetes-pods.sh
+# The last line is `N passed, N failed`.
+set -u
+adjacent_ports=1
+. "$(dirname "${BASH_SOURCE[0]}")/cluster.sh"
+
+deploy=$root/deploy/kubernetes
+domain=capstan-nodes.db.svc
+java_options="${CAPSTAN_JAVA_OPTS:-} -Djdk.net.hosts.file=$work/hosts"
+for n in 0 1 2 3; do native[n]=$(free_port); done
+echo "127.0.0.1 localhost" >"$work/hosts"
+
+# Exports the variables of pod N, and expands $(NAME) in them as Kubernetes does.
+enter_pod() {
+    local name value n
+    export POD_NAME=capstan-$1 POD_NAMESPACE=db
+    while read -r name value; do
+        while [[ $value =~ \$\(([A-Z_]+)\) ]]; do value=${value//"${BASH_REMATCH[0]}"/${!BASH_REMATCH[1]}}; done
+        for n in "${!native[@]}"; do value=${value//capstan-$n.$domain:7400/capstan-$n.$domain:${native[n]}}; done
+        export "$name=$value"
+    done < <(awk '$2 == "name:" { name = $3 } $1 == "value:" { $1 = name; print }' "$deploy/capstan.yaml")
+    export CAPSTAN_DATA=$work/volume-$1/node CAPSTAN_CERTS=$work/certs CAPSTAN_JAVA_OPTS="$CAPSTAN_JAVA_OPTS $java_options"
+    export CAPSTAN_LISTEN=127.0.0.1:${native[$1]} HEALTH_ADDRESS=127.0.0.1:$(admin_port "${native[$1]}")
+    export CAPSTAN_ADMIN_LISTEN=$HEALTH_ADDRESS CAPSTAN_SQL_LISTEN=127.0.0.1:$(sql_port "${native[$1]}")
+}
+
+in_pod() ( # N COMMAND...
+    enter_pod "$1"
+    shift
+    exec "$@"
+)
+
+start_pods() {
+    local n
+    for n in "$@"; do
+        mkdir -p "$work/volume-$n"
+        : >"$work/n$n.out"
+        (enter_pod "$n" && exec "$deploy/start-node.sh") >"$work/n$n.out" 2>"$work/n$n.log" &
+        pid[$n]=$!
+        disown
+    done
+}
+
+stop_pods() {
+    local n
+    for n in "$@"; do kill "${pid[$n]}"; done
+    for n in "$@"; do await "capstan-$n to stop" has_ended "$n" && unset "pid[$n]"; done
+}
+
+publish_names() {
+    printf "127.0.0.1 capstan-%s.$domain\n" "$@" >>"$work/hosts"
+}
+
+await() { # WHAT COMMAND...
+    local what=$1 deadline=$((SECONDS + 120))
+    shift
+    until "$@"; do
+        ((SECONDS < deadline)) || fail "waited in vain for $what: $(tail -n 3 "$work"/n?.log)"
+        sleep 0.5
+    done
+}
+
+await_pods() {
+    local n
+    for n in "$@"; do await "capstan-$n to be ready" is_ready "$n"; done
+}
+
+has_ended() { ! kill -0 "${pid[$1]}" 2>/dev/null; }
+is_ready() { [ "$(http "$1" readyz)" = 200 ]; }
+name_of() { cat "$work/volume-$1/name"; }
+
+row_is_on() {
+    [ "$(in_pod "$1" "$capstan" kv get apple --table fruit --deadline 30)" = red ] || fail "capstan-$1 lacks the row"
+}
+
+export CAPSTAN_CERTS=$work/certs
+{ "$capstan" cert create-ca && "$capstan" cert create-node "*.$domain" capstan.db.svc 127.0.0.1 &&
+    "$capstan" cert create-client root; } >/dev/null || fail "no certificates"
+chmod 440 "$work"/certs/*
+
+MAY_FOUND=yes start_pods 0 1 2
+await "capstan-0 to look for the others" grep -q 'waiting for capstan-1' "$work/n0.log"
+publish_names 0 1 2
+await_pods 0 1 2
+in_pod 0 "$capstan" table create fruit --shards 2 --deadline 60 || fail "no table"
+in_pod 0 "$capstan" kv put apple red --table fruit --deadline 30 || fail "no write"
+said "founded, although no name resolved at the start"
+
+in_pod 0 "$deploy/before-stop.sh" || fail "the hook holds back a pod of a healthy cluster"
+stop_pods 0
+in_pod 1 "$deploy/before-stop.sh" &
+hook=$!
+sleep 10
+kill -0 "$hook" || fail "the hook lets a second pod stop"
+start_pods 0
+wait "$hook" || fail "the hook does not notice that the first pod is back"
+said "the hook held back a second pod until the first was back"
+
+stop_pods 0 1 2
+start_pods 0 1 2
+await_pods 0 1 2
+row_is_on 2
+said "restarted as a whole"
+
+publish_names 3
+MAY_FOUND=yes start_pods 3
+await_pods 3
+row_is_on 3
+said "a fourth pod has joined, although founding was allowed"
+
+lost=$(name_of 0)
+kill_node 0
+rm -r "$work/volume-0"
+MAY_FOUND=yes start_pods 0
+await_pods 0
+row_is_on 0
+in_pod 1 timeout 120 "$capstan" node replace "$lost" --with "$(name_of 0)" || fail "$lost is not replaced"
+said "the first founder has lost its volume, and joined as $(name_of 0)"
+
+in_pod 0 timeout 120 "$capstan" node remove "$(name_of 3)" || fail "capstan-3 is not removed"
+await "capstan-3 to end" has_ended 3
+unset "pid[3]"
+await_pods 0 1 2
+in_pod 0 "$capstan" status || fail "three nodes are not healthy"
+row_is_on 0
+said "scaled down"
+
+stop_pods 0 1 2
+rm -r "$work"/volume-?
+start_pods 0 1 2
+for n in 0 1 2; do await "capstan-$n to wait" grep -q 'waiting for' "$work/n$n.log"; done
+! grep -q '^ready ' "$work"/n[012].out || fail "pods on empty volumes have founded a second cluster"
+said "three pods on empty volumes wait"
+
+stop_pods 0 1 2
+MAY_FOUND=yes start_pods 0 1 2
+await_pods 0 1 2
+said "they found a cluster once that is allowed"
