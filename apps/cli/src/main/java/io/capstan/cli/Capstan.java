@@ -12,6 +12,7 @@ import io.capstan.cli.doctor.DoctorCommand;
 import io.capstan.cli.help.CompletionCommand;
 import io.capstan.cli.help.HelpCommand;
 import io.capstan.cli.kv.KvCommand;
+import io.capstan.cli.logs.LogsCommand;
 import io.capstan.cli.mutant.MutantsCommand;
 import io.capstan.cli.node.NodeCommand;
 import io.capstan.cli.security.CertCommand;
@@ -159,6 +160,7 @@ public final class Capstan {
         verbs.put("grant", () -> GrantCommand.granting(terminal));
         verbs.put("revoke", () -> GrantCommand.revoking(terminal));
         verbs.put("txn", () -> TxnCommand.with(terminal));
+        verbs.put("logs", () -> new LogsCommand(terminal));
         verbs.put("trace", () -> new TraceCommand(terminal));
         verbs.put("sim", () -> SimCommand.with(terminal));
         verbs.put("check", CheckCommand::new);

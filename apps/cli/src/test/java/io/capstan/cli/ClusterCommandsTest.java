@@ -100,6 +100,10 @@ class ClusterCommandsTest {
                 "start --name n1 --disk tape",
                 "start --name n1 --log-format xml",
                 "start --name n1 --set trace.otlp_endpoint=localhost:4318",
+                "logs --trace 12ab",
+                "logs --since yesterday",
+                "logs --level loud",
+                "logs --tail -1",
                 "trace",
                 "trace 12ab",
                 "trace 0123456789ABCDEF0123456789ABCDEF"

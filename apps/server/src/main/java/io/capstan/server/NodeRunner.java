@@ -45,6 +45,7 @@ import io.capstan.server.postgres.PeerSessions;
 import io.capstan.server.postgres.PostgresProtocol;
 import io.capstan.server.postgres.SessionPages;
 import io.capstan.server.security.NodeSecurity;
+import io.capstan.server.telemetry.LogClock;
 import io.capstan.server.telemetry.NodeMetrics;
 import io.capstan.server.telemetry.Telemetry;
 import io.capstan.storage.log.NodeLog;
@@ -129,8 +130,8 @@ public final class NodeRunner implements AutoCloseable {
             Optional<Path> certificates) {
         this.settings = settings;
         try {
-            SystemClock clock = new SystemClock(clockError());
-            telemetry = register(new Telemetry(name(), settings.otlpEndpoint()));
+            LogClock clock = new LogClock(new SystemClock(clockError()), clockError().toMillis());
+            telemetry = register(new Telemetry(name(), settings.otlpEndpoint(), clock));
             security =
                     certificates.map(
                             files -> register(new NodeSecurity(files, settings.data(), telemetry)));
@@ -172,7 +173,7 @@ public final class NodeRunner implements AutoCloseable {
             metrics.registerInboxBytes(loop, HostLoop::waitingBytes);
             metrics.registerConnections("native", sockets, NettyNetwork::connections);
             HostObserver observer =
-                    telemetry.observer(clock, this::updatePeer, sockets::reportRefusedFrame);
+                    telemetry.observer(this::updatePeer, sockets::reportRefusedFrame);
             ProgramVersions program = ProgramVersions.OF_THIS_PROGRAM;
             host =
                     new Host(
@@ -182,6 +183,8 @@ public final class NodeRunner implements AutoCloseable {
                             observer,
                             program,
                             new StartOptions(joinList(), folder.isCopy(), trustData));
+            clock.setCluster(host.status().cluster());
+            register(telemetry.keepLogIn(settings.data()));
             security.ifPresent(secure -> host.restrictClients(secure.access()));
             admin =
                     register(

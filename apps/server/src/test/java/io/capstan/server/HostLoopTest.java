@@ -24,6 +24,7 @@ import io.capstan.server.port.network.EventLoops;
 import io.capstan.server.port.network.Transport;
 import io.capstan.server.port.store.RocksStore;
 import io.capstan.server.telemetry.LatestStatus;
+import io.capstan.server.telemetry.LogClock;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -55,7 +56,9 @@ class HostLoopTest {
     @Test
     void manyWaitingFramesAreAllProcessed() throws Exception {
         int many = Host.MAX_FRAMES + 1_000;
-        SystemClock clock = new SystemClock(SystemClock.MAX_ERROR);
+        LogClock clock =
+                new LogClock(
+                        new SystemClock(SystemClock.MAX_ERROR), SystemClock.MAX_ERROR.toMillis());
         try (Transport transport = new Transport();
                 EventLoops loops = transport.loops("n1", 1)) {
             HostLoop loop = new HostLoop(loops.hostLoop(), clock, () -> {}, new LatestStatus());

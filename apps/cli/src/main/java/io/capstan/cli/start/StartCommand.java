@@ -143,7 +143,13 @@ public final class StartCommand implements Callable<Integer> {
             Transport transport = new Transport();
             Optional<Path> certificates = NodeSettingsFactory.certificates(configuration);
             Supplier<NodeRunner> launcher =
-                    () -> NodeRunner.launch(settings, transport, trustData, certificates);
+                    () -> {
+                        NodeRunner runner =
+                                NodeRunner.launch(settings, transport, trustData, certificates);
+                        NodeSettingsFactory.logCollector(configuration)
+                                .ifPresent(runner.telemetry()::exportLogTo);
+                        return runner;
+                    };
             ConsoleSettings console = ConsoleSettings.of(configuration);
             RestartableNode node = start(launcher, console, shutdown);
             printReady(settings, node.runner());

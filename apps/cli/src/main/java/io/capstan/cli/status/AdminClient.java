@@ -54,7 +54,7 @@ public final class AdminClient {
     }
 
     /// `timeout`: for each request.
-    AdminClient(Duration timeout, Optional<Credentials> credentials) {
+    public AdminClient(Duration timeout, Optional<Credentials> credentials) {
         this.credentials = credentials;
         this.timeout = Duration.ofMillis(Math.max(1, timeout.toMillis()));
         http =

@@ -9,11 +9,8 @@ import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /// `capstan trace`: shows the path of one request through all replicas.
 @Command(
@@ -32,8 +29,6 @@ public final class TraceCommand implements Callable<Integer> {
 
     private final Terminal terminal;
 
-    @Spec private CommandSpec spec = CommandSpec.create();
-
     @Mixin private ServerOptions server = new ServerOptions();
 
     @Parameters(paramLabel = "ID", description = "The trace's id: 32 hexadecimal digits.")
@@ -46,16 +41,18 @@ public final class TraceCommand implements Callable<Integer> {
         this.terminal = terminal;
     }
 
+    /// Returns `id`, or throws a usage error of the command that has these options.
+    public static String checkedId(String id, ServerOptions server) {
+        if (ID.matcher(id).matches()) return id;
+        throw server.usage(
+                "'" + id + "' is not a trace id; an id has 32 hexadecimal digits in lower case");
+    }
+
     @Override
     public Integer call() {
-        if (!ID.matcher(id).matches())
-            throw new ParameterException(
-                    spec.commandLine(),
-                    "'"
-                            + id
-                            + "' is not a trace id; an id has 32 hexadecimal digits in lower case");
+        String trace = checkedId(id, server);
         Optional<TraceTimeline> seen =
-                new TraceQuery(server.credentials()).of(server.addresses(), id);
+                new TraceQuery(server.credentials()).of(server.addresses(), trace);
         if (seen.isEmpty())
             return failed(
                     "no node answers at "

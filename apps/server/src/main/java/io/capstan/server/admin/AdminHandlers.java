@@ -8,6 +8,7 @@ import io.capstan.server.health.Readiness;
 import io.capstan.server.health.StatusJson;
 import io.capstan.server.health.StopSafety;
 import io.capstan.server.security.Caller;
+import io.capstan.server.telemetry.LogCursor;
 import io.capstan.server.telemetry.Telemetry;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,6 +31,8 @@ final class AdminHandlers {
     private static final String TRACES = "/traces/";
     private static final Pattern CLIENT_SPAN =
             Pattern.compile("span=([0-9a-f]{16})&start_us=([0-9]{1,17})&took_us=([0-9]{1,17})");
+
+    private static final Pattern TRACE_ID = Pattern.compile("[0-9a-f]{32}");
 
     /// Reasons listed in an error; above it only their number is given.
     private static final int MAX_REASONS = 10;
@@ -91,6 +94,7 @@ final class AdminHandlers {
                                             AdminResponse.OK,
                                             PROMETHEUS,
                                             telemetry.metrics().scrape()));
+            case "/logs" -> respond(what, () -> log(what));
             case "/readyz" -> respondWithStatus(what, now -> readiness(now, what));
             case "/safe-to-stop" ->
                     what.isRead() ? respondWithSafety() : completed(wrongMethod(what));
@@ -183,6 +187,24 @@ final class AdminHandlers {
             told.add("and " + (against.size() - MAX_REASONS) + " more");
         String message = "not " + good + ": " + String.join("; ", told);
         return AdminResponse.error(AdminResponse.UNAVAILABLE, code, message, told);
+    }
+
+    private AdminResponse log(AdminQuery what) {
+        LogCursor after = LogCursor.START;
+        String trace = "";
+        for (String parameter : what.query().split("&", -1)) {
+            String value = parameter.substring(parameter.indexOf('=') + 1);
+            Optional<LogCursor> cursor = LogCursor.parse(value);
+            if (parameter.startsWith("after=") && cursor.isPresent()) after = cursor.get();
+            else if (parameter.startsWith("trace=") && TRACE_ID.matcher(value).matches())
+                trace = value;
+            else if (!parameter.isEmpty())
+                return AdminResponse.error(
+                        AdminResponse.BAD_REQUEST,
+                        ErrorCode.MALFORMED,
+                        "/logs takes after=CURSOR, with 'next' of its last answer, and trace=ID");
+        }
+        return AdminResponse.json(telemetry.logAfter(after, trace).json());
     }
 
     private AdminResponse trace(AdminQuery what, String id) {

@@ -58,6 +58,11 @@ public final class NodeSettingsFactory {
                 via);
     }
 
+    /// The OTLP address that receives the node's log lines, if any.
+    public static Optional<String> logCollector(Configuration given) {
+        return given.find(TelemetrySchema.LOG_OTLP_ENDPOINT);
+    }
+
     /// The folder of certificates that the node must be launched with; empty if it is insecure.
     public static Optional<Path> certificates(Configuration given) {
         return given.find(NodeSchema.CERTS);

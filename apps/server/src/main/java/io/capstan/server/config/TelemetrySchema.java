@@ -24,7 +24,16 @@ final class TelemetrySchema {
                     "The URL that receives spans of traced requests by OTLP over HTTP; without"
                             + " it, none are sent.");
 
-    static final List<Setting<?>> ALL = List.of(LOG_FORMAT, OTLP_ENDPOINT);
+    static final Setting<String> LOG_OTLP_ENDPOINT =
+            Setting.of(
+                    "log.otlp_endpoint",
+                    "",
+                    new HttpUrlType(),
+                    new DefaultValue.None<>(),
+                    "The URL that receives log lines by OTLP over HTTP, usually ending in /v1/logs;"
+                            + " without it, none are sent.");
+
+    static final List<Setting<?>> ALL = List.of(LOG_FORMAT, OTLP_ENDPOINT, LOG_OTLP_ENDPOINT);
 
     private TelemetrySchema() {}
 }

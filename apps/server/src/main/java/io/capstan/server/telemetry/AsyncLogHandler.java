@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.logging.Handler;
 import java.util.logging.Level;
 import java.util.logging.LogManager;
@@ -25,6 +26,8 @@ public final class AsyncLogHandler extends Handler {
     private final PrintStream output;
     private final Thread writer;
     private volatile boolean closing;
+    private volatile String owner = "";
+    private volatile Consumer<LogRecord> copies = _ -> {};
 
     AsyncLogHandler(LogFormatter format, PrintStream to) {
         this.output = to;
@@ -47,12 +50,23 @@ public final class AsyncLogHandler extends Handler {
         LogManager.getLogManager().reset();
         Logger root = Logger.getLogger("");
         root.setLevel(least);
-        root.addHandler(new AsyncLogHandler(format.formatter(node), System.err));
+        AsyncLogHandler handler = new AsyncLogHandler(format.formatter(node), System.err);
+        handler.owner = node;
+        root.addHandler(handler);
+    }
+
+    /// From now on `buffer` also gets the lines that are no [LogEvent], such as those of libraries,
+    /// if the process runs this node alone. Otherwise nothing says whose they are.
+    static void copyPlainLines(String node, LogBuffer buffer) {
+        for (Handler handler : Logger.getLogger("").getHandlers())
+            if (handler instanceof AsyncLogHandler lines && lines.owner.equals(node))
+                lines.copies = line -> buffer.add(LogLine.of(line, node));
     }
 
     @Override
     public void publish(LogRecord line) {
         if (!isLoggable(line)) return;
+        if (LogFormatter.eventOf(line) == null) copies.accept(line);
         if (!queue.offer(getFormatter().format(line))) dropped.incrementAndGet();
     }
 

@@ -9,6 +9,9 @@ record LogEvent(LogEventKind kind, String message, Map<String, Object> fields) {
     /// The name of the field with a trace's id.
     static final String TRACE = "trace_id";
 
+    /// The name of the field with the id of a span of that trace.
+    static final String SPAN = "span_id";
+
     static LogEvent of(LogEventKind kind, String message) {
         return new LogEvent(kind, message, new LinkedHashMap<>());
     }

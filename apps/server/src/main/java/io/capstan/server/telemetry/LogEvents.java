@@ -7,9 +7,9 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// Writes a node's log events. Of each kind it writes at most [#MAX_PER_WINDOW] lines within
-/// [#WINDOW_NANOS]; it counts the others, and the next line of that kind says how many were
-/// suppressed.
+/// Writes a node's log events, to the logger and to the [LogBuffer]. Of each kind it writes at most
+/// [#MAX_PER_WINDOW] lines within [#WINDOW_NANOS]; it counts the others, and the next line of that
+/// kind says how many were suppressed.
 public final class LogEvents {
     static final int MAX_PER_WINDOW = 20;
     static final long WINDOW_NANOS = 10_000_000_000L;
@@ -25,13 +25,17 @@ public final class LogEvents {
         private int suppressedLines;
     }
 
+    private final String node;
+    private final LogBuffer buffer;
     private final System.Logger log;
     private final Map<LogEventKind, ArrayDeque<RecentEvent>> recent =
             new EnumMap<>(LogEventKind.class);
     private final Map<LogEventKind, RateLimit> limits = new EnumMap<>(LogEventKind.class);
     private final AtomicLong suppressed = new AtomicLong();
 
-    LogEvents(String node) {
+    LogEvents(String node, LogBuffer buffer) {
+        this.node = node;
+        this.buffer = buffer;
         log = System.getLogger("capstan." + node);
     }
 
@@ -43,6 +47,7 @@ public final class LogEvents {
         LogEvent told = admit(event, System.nanoTime());
         if (told == null) return;
         if (told.kind() != LogEventKind.REQUEST_TRACED) keep(told);
+        buffer.add(LogLine.of(told, why, node));
         // The event is a parameter in both cases: a logger takes parameters or an exception, not
         // both.
         if (why == null) log.log(told.kind().level(), "{0}", told);

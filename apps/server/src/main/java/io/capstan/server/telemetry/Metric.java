@@ -254,7 +254,17 @@ enum Metric {
             Kind.COUNTER,
             "capstan.log.suppressed",
             "capstan_log_suppressed_total",
-            "log lines suppressed by the rate limit of their event");
+            "log lines suppressed by the rate limit of their event"),
+    LOG_EXPORTED(
+            Kind.COUNTER,
+            "capstan.log.exported",
+            "capstan_log_exported_total",
+            "log lines in batches that the collector at log.otlp_endpoint accepted"),
+    LOG_DROPPED(
+            Kind.COUNTER,
+            "capstan.log.dropped",
+            "capstan_log_dropped_total",
+            "log lines that did not reach the collector");
 
     /// The Prometheus type of a metric.
     enum Kind {

@@ -229,7 +229,9 @@ public final class NodeMetrics implements AutoCloseable {
         TRACE_SIGHTINGS(Metric.TRACE_SIGHTINGS),
         TRACE_EXPORTED(Metric.TRACE_EXPORTED),
         TRACE_DROPPED(Metric.TRACE_DROPPED),
-        LOG_SUPPRESSED(Metric.LOG_SUPPRESSED);
+        LOG_SUPPRESSED(Metric.LOG_SUPPRESSED),
+        LOG_EXPORTED(Metric.LOG_EXPORTED),
+        LOG_DROPPED(Metric.LOG_DROPPED);
 
         private final Metric metric;
 

@@ -7,7 +7,6 @@ import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
-import io.capstan.core.port.Clock;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.OperationKind;
 import io.capstan.core.request.Outcome;
@@ -31,7 +30,7 @@ final class NodeObserver implements HostObserver {
     private static final long MICROS_A_SECOND = 1_000_000;
     private static final long NANOS_A_MICRO = 1_000;
 
-    private final Clock clock;
+    private final LogClock clock;
     private final NodeMetrics metrics;
     private final LogEvents log;
     private final TraceBuffer traceBuffer;
@@ -44,7 +43,7 @@ final class NodeObserver implements HostObserver {
     /// `known` receives each node entry of the catalog. `onRefusedFrame` receives the sender of
     /// each refused frame, with the reason.
     NodeObserver(
-            Clock clock,
+            LogClock clock,
             NodeMetrics metrics,
             LogEvents log,
             DisplayNames names,
@@ -218,7 +217,13 @@ final class NodeObserver implements HostObserver {
     public void traceStageReached(
             TraceContext trace, TraceStage stage, ActorAddress where, String detail) {
         traceBuffer.add(
-                new TracePoint(trace, stage, where, withNames(stage, detail), wallMicros()));
+                new TracePoint(
+                        trace,
+                        stage,
+                        where,
+                        withNames(stage, detail),
+                        wallMicros(),
+                        clock.stamp()));
     }
 
     /// The router describes a request as `get t4`. Operations on the cluster have no table.
@@ -249,6 +254,7 @@ final class NodeObserver implements HostObserver {
                                         + took / NANOS_A_MICRO
                                         + " us")
                         .with(LogEvent.TRACE, request.trace().id())
+                        .with(LogEvent.SPAN, request.trace().spanId())
                         .with("table", request.table().toString())
                         .with("table_name", table)
                         .with("outcome", outcomeWord(outcome)));

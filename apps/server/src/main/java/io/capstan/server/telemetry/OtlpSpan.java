@@ -73,6 +73,10 @@ record OtlpSpan(Span span, String node) implements SpanData {
 
     @Override
     public Resource getResource() {
+        return resourceOf(node);
+    }
+
+    static Resource resourceOf(String node) {
         return Resource.create(
                 Attributes.builder()
                         .put("service.name", "capstan")

@@ -2,14 +2,16 @@ package io.capstan.server.telemetry;
 
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.id.NodeId;
-import io.capstan.core.port.Clock;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.trace.TraceContext;
 import io.capstan.node.actor.HostObserver;
+import io.capstan.server.port.IoErrorText;
 import io.capstan.server.port.network.RefusalListener;
 import io.capstan.server.port.network.RefusalReason;
 import io.capstan.sql.table.transaction.StoredTableNames;
+import java.io.IOException;
 import java.net.SocketAddress;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -22,20 +24,30 @@ import java.util.function.Consumer;
 /// Creating the metrics registry takes a quarter of a second. A background thread does it while the
 /// node opens its folder, and the node waits for it before the host starts.
 public final class Telemetry implements RefusalListener, AutoCloseable {
+    private static final String SAVED_LOG = "recent-log.json";
+
     private final String node;
     private final LatestStatus latestStatus = new LatestStatus();
     private final DisplayNames names = new DisplayNames();
     private final CompletableFuture<NodeMetrics> metrics;
     private final TraceBuffer traceBuffer = new TraceBuffer();
+    private final LogClock clock;
+    private final LogBuffer logBuffer;
     private final LogEvents log;
     private final Optional<OtlpExporter> export;
+    private volatile Optional<OtlpExporter> logExport = Optional.empty();
     private final ClientSpans clientSpans = new ClientSpans();
 
     /// `collector`: the OTLP address that receives spans, if any.
-    public Telemetry(String node, Optional<String> collector) {
+    public Telemetry(String node, Optional<String> collector, LogClock clock) {
         this.node = node;
-        log = new LogEvents(node);
-        export = collector.map(url -> new OtlpExporter(url, node, traceBuffer));
+        this.clock = clock;
+        logBuffer = new LogBuffer(clock);
+        log = new LogEvents(node, logBuffer);
+        AsyncLogHandler.copyPlainLines(node, logBuffer);
+        export =
+                collector.map(
+                        url -> new OtlpExporter(node, new SpanSignal(url, node, traceBuffer)));
         metrics = CompletableFuture.supplyAsync(this::createMetrics, Telemetry::runInBackground);
     }
 
@@ -59,7 +71,42 @@ public final class Telemetry implements RefusalListener, AutoCloseable {
                 NodeMetrics.ExternalCounter.TRACE_DROPPED,
                 export,
                 to -> to.map(OtlpExporter::dropped).orElse(0L));
+        made.registerCounter(
+                NodeMetrics.ExternalCounter.LOG_EXPORTED,
+                this,
+                of -> of.logExport.map(OtlpExporter::exported).orElse(0L));
+        made.registerCounter(
+                NodeMetrics.ExternalCounter.LOG_DROPPED,
+                this,
+                of -> of.logExport.map(OtlpExporter::dropped).orElse(0L));
         return made;
+    }
+
+    /// Continues the log that the node's last run saved in its data folder. Closing the result
+    /// saves this run's. Call it before the admin port opens.
+    public AutoCloseable keepLogIn(Path folder) {
+        Path file = folder.resolve(SAVED_LOG);
+        SavedLog.take(file).ifPresent(logBuffer::restore);
+        return () -> {
+            try {
+                logBuffer.save().write(file);
+            } catch (IOException e) {
+                System.getLogger("capstan." + node)
+                        .log(
+                                System.Logger.Level.WARNING,
+                                "cannot write " + file + ": " + IoErrorText.of(e));
+            }
+        };
+    }
+
+    /// Sends the log lines of this run, from its first, to this OTLP address. Call it at most once.
+    public void exportLogTo(String collector) {
+        logExport = Optional.of(new OtlpExporter(node, new LogSignal(collector, logBuffer)));
+    }
+
+    /// The log lines after this cursor; only those of `trace`, unless that is empty.
+    public LogPage logAfter(LogCursor cursor, String trace) {
+        return new LogPages(node, logBuffer, traceBuffer).after(cursor, trace);
     }
 
     /// Waits until the metrics registry exists.
@@ -96,7 +143,7 @@ public final class Telemetry implements RefusalListener, AutoCloseable {
     /// The observer of the node's host. `known` receives each node entry of the catalog.
     /// `onRefusedFrame` receives the sender of each refused frame, with the reason.
     public HostObserver observer(
-            Clock clock, Consumer<NodeEntry> known, BiConsumer<NodeId, String> onRefusedFrame) {
+            Consumer<NodeEntry> known, BiConsumer<NodeId, String> onRefusedFrame) {
         return new NodeObserver(clock, metrics(), log, names, traceBuffer, known, onRefusedFrame);
     }
 
@@ -177,6 +224,7 @@ public final class Telemetry implements RefusalListener, AutoCloseable {
     @Override
     public void close() {
         export.ifPresent(OtlpExporter::close);
+        logExport.ifPresent(OtlpExporter::close);
         metrics().close();
     }
 }

@@ -7,4 +7,9 @@ import io.capstan.core.trace.TraceStage;
 /// A traced request reached a stage on this node, at this wall clock time in microseconds since
 /// 1970.
 record TracePoint(
-        TraceContext trace, TraceStage stage, ActorAddress where, String detail, long micros) {}
+        TraceContext trace,
+        TraceStage stage,
+        ActorAddress where,
+        String detail,
+        long micros,
+        LogStamp stamp) {}

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.capstan.core.id.ClusterId;
 import io.capstan.core.id.NodeId;
 import io.capstan.node.host.NodeStatus;
+import io.capstan.server.port.SystemClock;
 import io.capstan.server.port.network.Transport;
+import io.capstan.server.telemetry.LogClock;
 import io.capstan.server.telemetry.Telemetry;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -43,7 +45,13 @@ class AdminHttpTest {
                     List.of());
 
     private final Transport transport = new Transport();
-    private final Telemetry telemetry = new Telemetry("n1", Optional.empty());
+    private final Telemetry telemetry =
+            new Telemetry(
+                    "n1",
+                    Optional.empty(),
+                    new LogClock(
+                            new SystemClock(SystemClock.MAX_ERROR),
+                            SystemClock.MAX_ERROR.toMillis()));
     private final List<Socket> sockets = new ArrayList<>();
     private CompletableFuture<NodeStatus> status = CompletableFuture.completedFuture(NEW);
     private AdminHttp admin = listen(AdminLimits.DEFAULT);
@@ -103,6 +111,9 @@ class AdminHttpTest {
                 error("GET /nothing HTTP/1.1", 404, "CAP-1701", "there is no page /nothing"),
                 error("GET /traces/7 HTTP/1.1", 404, "CAP-1701", "this node has no spans"),
                 error("POST /traces/7 HTTP/1.1", 400, "CAP-1405", "report a client's latency as"),
+                error("GET /logs?after=7 HTTP/1.1", 400, "CAP-1405", "/logs takes after=CURSOR"),
+                error("GET /logs?trace=7 HTTP/1.1", 400, "CAP-1405", "/logs takes after=CURSOR"),
+                error("POST /logs HTTP/1.1", 405, "CAP-1702", "POST"),
                 error("DELETE /status HTTP/1.1", 405, "CAP-1702", "DELETE"),
                 error("GET /readyz HTTP/1.1", 503, "CAP-1703", "has not been loaded yet"),
                 error("\u0001\u0002\u00ff nonsense", 400, "CAP-1405", "not an HTTP request"),

@@ -105,7 +105,8 @@ class SchemaTest {
         return List.of(
                 NodeSettingsFactory.create(given, false, Map.of()),
                 ConsoleSettings.of(given),
-                NodeSettingsFactory.certificates(given));
+                NodeSettingsFactory.certificates(given),
+                NodeSettingsFactory.logCollector(given));
     }
 
     private static Optional<String> usualText(Setting<?> setting) {

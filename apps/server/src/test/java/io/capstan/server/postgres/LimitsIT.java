@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.capstan.server.listener.Listener;
 import io.capstan.server.listener.OpenConnections;
 import io.capstan.server.listener.SessionSocket;
+import io.capstan.server.port.SystemClock;
 import io.capstan.server.security.Caller;
+import io.capstan.server.telemetry.LogClock;
 import io.capstan.server.telemetry.Telemetry;
 import io.capstan.sql.api.OpenSessionRequest;
 import io.capstan.sql.api.SqlClient;
@@ -140,7 +142,13 @@ class LimitsIT {
                 };
         var protocol = new PostgresProtocol(none);
         var askedFor = new PostgresSettings(node.address(), false, 1, Duration.ofSeconds(1));
-        try (var telemetry = new Telemetry("n2", Optional.empty());
+        try (var telemetry =
+                        new Telemetry(
+                                "n2",
+                                Optional.empty(),
+                                new LogClock(
+                                        new SystemClock(SystemClock.MAX_ERROR),
+                                        SystemClock.MAX_ERROR.toMillis()));
                 var port =
                         Listener.open(
                                 PostgresSettings.onLoopback(node.address().getPort()).listener(),

@@ -47,9 +47,9 @@ class LogFormatterTest {
     }
 
     @Test
-    void aTextLineEndsWithTheFields() {
+    void aTextLineIsOneLineAndEndsWithTheFields() {
         assertThat(new LogFormatter.Text().format(line(Level.WARNING, "{0}", ELECTED)))
-                .isEqualTo("03:04:05.678 WARN  n1  s5/r1 \"leads\"\nnow  shard=s5  term=7\n");
+                .isEqualTo("03:04:05.678 WARN  n1  s5/r1 \"leads\"\\nnow  shard=s5  term=7\n");
     }
 
     @Test
@@ -74,7 +74,8 @@ class LogFormatterTest {
         logger.setUseParentHandlers(false);
         logger.addHandler(lines);
 
-        new LogEvents("teller").log(ELECTED, new IllegalStateException("x"));
+        new LogEvents("teller", LogBufferTest.newBuffer())
+                .log(ELECTED, new IllegalStateException("x"));
         lines.close();
 
         assertThat(out.toString(StandardCharsets.UTF_8))
@@ -117,7 +118,7 @@ class LogFormatterTest {
         Logger logger = Logger.getLogger("capstan.chatter");
         logger.setUseParentHandlers(false);
         logger.addHandler(lines);
-        LogEvents happenings = new LogEvents("chatter");
+        LogEvents happenings = new LogEvents("chatter", LogBufferTest.newBuffer());
 
         for (int i = 0; i < LogEvents.MAX_PER_WINDOW + 5; i++) happenings.log(ELECTED);
         happenings.log(LogEvent.of(LogEventKind.MEMBER_DEAD, "n3"));

@@ -51,6 +51,12 @@ class OperationsPageTest {
                         "the first " + ShardMetrics.MAX_FOLLOWERS + " pairs",
                         "the first " + ShardMetrics.MAX_MEMBERS + " nodes",
                         String.format(Locale.ROOT, "%,d", TraceBuffer.CAPACITY) + " stages",
+                        String.format(
+                                Locale.ROOT,
+                                "%,d lines or %d MiB",
+                                LogBuffer.MAX_LINES,
+                                LogBuffer.MAX_BYTES >> 20),
+                        String.format(Locale.ROOT, "%,d characters", LogBuffer.MAX_TEXT_CHARS),
                         LogEvents.MAX_PER_WINDOW + " lines");
     }
 

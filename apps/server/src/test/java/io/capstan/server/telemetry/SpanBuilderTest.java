@@ -24,7 +24,7 @@ class SpanBuilderTest {
 
     private void addPoint(ActorAddress where, TraceStage stage, long micros, String detail) {
         TraceContext context = where.equals(ROUTER) ? TRACE : TRACE.childSpan(NODE.value());
-        seen.add(new TracePoint(context, stage, where, detail, micros));
+        seen.add(new TracePoint(context, stage, where, detail, micros, new LogStamp(0, 0)));
     }
 
     private List<String> spans() {

@@ -20,7 +20,8 @@ class TraceBufferTest {
                             TraceStage.ROUTED,
                             ActorAddress.ofNode(new NodeId(1)),
                             "",
-                            i));
+                            i,
+                            new LogStamp(0, i)));
     }
 
     @Test
@@ -38,7 +39,7 @@ class TraceBufferTest {
         add(11, TraceBuffer.CAPACITY);
 
         assertThat(book.of(new TraceContext(0, 10, 0).id())).isEmpty();
-        assertThat(book.since(0)).hasSize(TraceBuffer.CAPACITY);
-        assertThat(book.since(book.writtenCount() - 2)).hasSize(2);
+        assertThat(book.since(0).items()).hasSize(TraceBuffer.CAPACITY);
+        assertThat(book.since(book.writtenCount() - 2).items()).hasSize(2);
     }
 }

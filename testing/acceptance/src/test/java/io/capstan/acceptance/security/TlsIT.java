@@ -110,6 +110,7 @@ class TlsIT {
                             "/metrics",
                             "/safe-to-stop",
                             "/traces/1",
+                            "/logs",
                             "/other")) {
                 var request =
                         HttpRequest.newBuilder(URI.create("https://" + cluster.admin() + page))

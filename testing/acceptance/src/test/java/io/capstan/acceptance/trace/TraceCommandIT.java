@@ -32,7 +32,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Traces requests on three real nodes, and checks the output of `capstan trace`.
+/// Traces requests on three real nodes, and checks the output of `capstan trace` and `capstan
+/// logs`.
 class TraceCommandIT {
     private static final Pattern TOLD = Pattern.compile("trace ([0-9a-f]{32}) took ([0-9.]+) ms\n");
     private static final Pattern LEG = Pattern.compile("(-?[0-9]+\\.[0-9]{3})");
@@ -167,6 +168,30 @@ class TraceCommandIT {
         assertThat(output("n3", "trace", cas, "--json"))
                 .startsWith("{\"trace\":\"" + cas + "\",\"node\":\"")
                 .contains("\"name\":\"fsync\"");
+    }
+
+    @Test
+    void theLogsOfAllNodesAreMergedInCausalOrder() {
+        String id = traced("n2", "kv", "put", "logged", "v", "--trace").group(1);
+        completeTrace(id);
+        List<String> lines = output("n3", "logs", "--trace", id).lines().toList();
+        assertThat(lines).allMatch(line -> line.contains("trace_id=" + id));
+        for (String node : List.of("n1", "n2", "n3"))
+            assertThat(lines).anyMatch(line -> line.contains(node + "  applied"));
+        assertThat(String.join("\n", lines))
+                .containsPattern("^\\S+ DEBUG n2  received the request")
+                .containsSubsequence(
+                        "began to serve",
+                        "learned of the entry",
+                        "committed",
+                        "sent the outcome",
+                        "INFO  n2  write of demo took");
+        assertThat(output("n1", "logs", "--node", "n3", "--since", "1h"))
+                .contains("INFO  n3  the node has recovered")
+                .doesNotContain("INFO  n1", "DEBUG");
+        assertThat(output("n1", "logs", "--trace", id, "--level", "info", "--tail", "1", "--json"))
+                .contains("\"event.name\":\"capstan.request.traced\"")
+                .hasLineCount(1);
     }
 
     @Test
