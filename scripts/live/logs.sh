@@ -26,10 +26,10 @@ done
 for n in 1 2 3; do launch_skewed "$n" $((400 - 200 * n)); done
 for n in 1 2 3; do await_node "$n"; done
 await_readiness
-on 1 table create kv --shards 1 --deadline 60 >/dev/null
+on 1 table create orders --shards 1 --deadline 60 >/dev/null
 
 for n in 1 3; do
-    trace=$(on "$n" kv put a b --trace --deadline 60 2>&1 | grep -oE -m 1 '[0-9a-f]{32}' | head -n 1)
+    trace=$(on "$n" kv put a b --table orders --trace --deadline 60 2>&1 | grep -oE -m 1 '[0-9a-f]{32}' | head -n 1)
     on 2 logs --trace "$trace" >"$work/trace"
     tr '\n' ' ' <"$work/trace" |
         grep -qE "^[^ ]* DEBUG n$n  received the request.*began to serve.*learned of.*committed.*sent the outcome.*received the outcome" ||

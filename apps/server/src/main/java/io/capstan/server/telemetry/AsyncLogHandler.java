@@ -60,7 +60,11 @@ public final class AsyncLogHandler extends Handler {
     static void copyPlainLines(String node, LogBuffer buffer) {
         for (Handler handler : Logger.getLogger("").getHandlers())
             if (handler instanceof AsyncLogHandler lines && lines.owner.equals(node))
-                lines.copies = line -> buffer.add(LogLine.of(line, node));
+                lines.copyPlainLinesTo(buffer);
+    }
+
+    void copyPlainLinesTo(LogBuffer buffer) {
+        copies = line -> buffer.add(LogLine.of(line, owner));
     }
 
     @Override

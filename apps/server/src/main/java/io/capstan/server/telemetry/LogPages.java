@@ -51,7 +51,7 @@ record LogPages(String node, LogBuffer log, TraceBuffer traceBuffer) {
 
     private static String describe(TraceStage stage) {
         return switch (stage) {
-            case ROUTED -> "received the request";
+            case ROUTED -> "received the request:";
             case ASKED -> "asked";
             case TAKEN -> "began to serve";
             case ANNOUNCED -> "learned of the entry";
@@ -59,9 +59,9 @@ record LogPages(String node, LogBuffer log, TraceBuffer traceBuffer) {
             case DURABLE -> "synced";
             case COMMITTED -> "committed";
             case APPLIED -> "applied";
-            case ANSWERED -> "sent the outcome";
-            case HEARD -> "received the outcome";
-            case REPLIED -> "answered the client";
+            case ANSWERED -> "sent the outcome:";
+            case HEARD -> "received the outcome from";
+            case REPLIED -> "answered the client:";
         };
     }
 }

@@ -83,6 +83,23 @@ class LogFormatterTest {
     }
 
     @Test
+    void linesOfLibrariesAreCopiedToTheBufferButEventsAreNot() {
+        LogBuffer buffer = LogBufferTest.newBuffer();
+        AsyncLogHandler lines =
+                new AsyncLogHandler(
+                        new LogFormatter.Text(),
+                        new PrintStream(new ByteArrayOutputStream(), true, StandardCharsets.UTF_8));
+        lines.copyPlainLinesTo(buffer);
+        lines.publish(line(Level.INFO, "{0}", ELECTED));
+        lines.publish(line(Level.SEVERE, "{0} failed", "a flush"));
+        lines.close();
+
+        assertThat(buffer.since(0).items())
+                .extracting(one -> one.line().body())
+                .containsExactly("a flush failed");
+    }
+
+    @Test
     void aStalledLogReaderDoesNotBlockLogging() throws InterruptedException {
         CountDownLatch stuck = new CountDownLatch(1);
         ByteArrayOutputStream out = new ByteArrayOutputStream();
