@@ -2,12 +2,12 @@ package io.capstan.server;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.id.NodeId;
+import io.capstan.core.port.Clock;
 import io.capstan.node.host.Host;
 import io.capstan.node.host.NodeExcluded;
 import io.capstan.server.port.CompletionListener;
 import io.capstan.server.port.network.FrameInbox;
 import io.capstan.server.telemetry.LatestStatus;
-import io.capstan.server.telemetry.LogClock;
 import io.netty.channel.EventLoop;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -53,7 +53,7 @@ public final class HostLoop implements CompletionListener, FrameInbox {
     }
 
     private final EventLoop loop;
-    private final LogClock clock;
+    private final Clock clock;
     private final Reader reader;
     private final LatestStatus latestStatus;
     private final ConcurrentLinkedQueue<ReceivedFrame> receivedFrames =
@@ -74,9 +74,9 @@ public final class HostLoop implements CompletionListener, FrameInbox {
     private long lastTurnNanos;
     private boolean idleCheckScheduled;
 
-    /// `clock` is shown every frame that the host gets. `reader` is called when there is room again
-    /// after reading was paused. After turns, the host's status is published to `latestStatus`.
-    public HostLoop(EventLoop loop, LogClock clock, Reader reader, LatestStatus latestStatus) {
+    /// `reader` is called when there is room again after reading was paused. After turns, the
+    /// host's status is published to `latestStatus`.
+    public HostLoop(EventLoop loop, Clock clock, Reader reader, LatestStatus latestStatus) {
         this.loop = loop;
         this.clock = clock;
         this.reader = reader;
@@ -209,7 +209,6 @@ public final class HostLoop implements CompletionListener, FrameInbox {
         for (int frames = 0; frames < Host.MAX_FRAMES && taken <= MAX_WAITING_BYTES; frames++) {
             ReceivedFrame next = receivedFrames.poll();
             if (next == null) break;
-            clock.received(next.from, next.frame);
             host.received(next.from, next.frame);
             taken += next.frame.length();
         }

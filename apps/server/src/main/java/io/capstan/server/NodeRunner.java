@@ -45,7 +45,6 @@ import io.capstan.server.postgres.PeerSessions;
 import io.capstan.server.postgres.PostgresProtocol;
 import io.capstan.server.postgres.SessionPages;
 import io.capstan.server.security.NodeSecurity;
-import io.capstan.server.telemetry.LogClock;
 import io.capstan.server.telemetry.NodeMetrics;
 import io.capstan.server.telemetry.Telemetry;
 import io.capstan.storage.log.NodeLog;
@@ -130,8 +129,8 @@ public final class NodeRunner implements AutoCloseable {
             Optional<Path> certificates) {
         this.settings = settings;
         try {
-            LogClock clock = new LogClock(new SystemClock(clockError()), clockError().toMillis());
-            telemetry = register(new Telemetry(name(), settings.otlpEndpoint(), clock));
+            SystemClock clock = new SystemClock(clockError());
+            telemetry = register(new Telemetry(name(), settings.otlpEndpoint()));
             security =
                     certificates.map(
                             files -> register(new NodeSecurity(files, settings.data(), telemetry)));
@@ -173,7 +172,7 @@ public final class NodeRunner implements AutoCloseable {
             metrics.registerInboxBytes(loop, HostLoop::waitingBytes);
             metrics.registerConnections("native", sockets, NettyNetwork::connections);
             HostObserver observer =
-                    telemetry.observer(this::updatePeer, sockets::reportRefusedFrame);
+                    telemetry.observer(clock, this::updatePeer, sockets::reportRefusedFrame);
             ProgramVersions program = ProgramVersions.OF_THIS_PROGRAM;
             host =
                     new Host(
@@ -183,7 +182,7 @@ public final class NodeRunner implements AutoCloseable {
                             observer,
                             program,
                             new StartOptions(joinList(), folder.isCopy(), trustData));
-            clock.setCluster(host.status().cluster());
+
             register(telemetry.keepLogIn(settings.data()));
             security.ifPresent(secure -> host.restrictClients(secure.access()));
             admin =

@@ -24,7 +24,6 @@ import io.capstan.server.port.network.EventLoops;
 import io.capstan.server.port.network.Transport;
 import io.capstan.server.port.store.RocksStore;
 import io.capstan.server.telemetry.LatestStatus;
-import io.capstan.server.telemetry.LogClock;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -56,9 +55,7 @@ class HostLoopTest {
     @Test
     void manyWaitingFramesAreAllProcessed() throws Exception {
         int many = Host.MAX_FRAMES + 1_000;
-        LogClock clock =
-                new LogClock(
-                        new SystemClock(SystemClock.MAX_ERROR), SystemClock.MAX_ERROR.toMillis());
+        SystemClock clock = new SystemClock(SystemClock.MAX_ERROR);
         try (Transport transport = new Transport();
                 EventLoops loops = transport.loops("n1", 1)) {
             HostLoop loop = new HostLoop(loops.hostLoop(), clock, () -> {}, new LatestStatus());

@@ -7,11 +7,13 @@ import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
+import io.capstan.core.port.Clock;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.OperationKind;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Request;
 import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.core.time.HybridTime;
 import io.capstan.core.trace.TraceContext;
 import io.capstan.core.trace.TraceStage;
 import io.capstan.node.actor.HostObserver;
@@ -30,7 +32,8 @@ final class NodeObserver implements HostObserver {
     private static final long MICROS_A_SECOND = 1_000_000;
     private static final long NANOS_A_MICRO = 1_000;
 
-    private final LogClock clock;
+    private final Clock clock;
+    private final LogClock logClock;
     private final NodeMetrics metrics;
     private final LogEvents log;
     private final TraceBuffer traceBuffer;
@@ -43,7 +46,8 @@ final class NodeObserver implements HostObserver {
     /// `known` receives each node entry of the catalog. `onRefusedFrame` receives the sender of
     /// each refused frame, with the reason.
     NodeObserver(
-            LogClock clock,
+            Clock clock,
+            LogClock logClock,
             NodeMetrics metrics,
             LogEvents log,
             DisplayNames names,
@@ -51,6 +55,7 @@ final class NodeObserver implements HostObserver {
             Consumer<NodeEntry> known,
             BiConsumer<NodeId, String> onRefusedFrame) {
         this.clock = clock;
+        this.logClock = logClock;
         this.metrics = metrics;
         this.log = log;
         this.names = names;
@@ -214,6 +219,11 @@ final class NodeObserver implements HostObserver {
     }
 
     @Override
+    public void turnBegan(HybridTime now) {
+        logClock.turnBegan(now);
+    }
+
+    @Override
     public void traceStageReached(
             TraceContext trace, TraceStage stage, ActorAddress where, String detail) {
         traceBuffer.add(
@@ -223,7 +233,7 @@ final class NodeObserver implements HostObserver {
                         where,
                         withNames(stage, detail),
                         wallMicros(),
-                        clock.stamp()));
+                        logClock.stamp()));
     }
 
     /// The router describes a request as `get t4`. Operations on the cluster have no table.

@@ -2,6 +2,7 @@ package io.capstan.server.telemetry;
 
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.id.NodeId;
+import io.capstan.core.port.Clock;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.trace.TraceContext;
 import io.capstan.node.actor.HostObserver;
@@ -31,7 +32,7 @@ public final class Telemetry implements RefusalListener, AutoCloseable {
     private final DisplayNames names = new DisplayNames();
     private final CompletableFuture<NodeMetrics> metrics;
     private final TraceBuffer traceBuffer = new TraceBuffer();
-    private final LogClock clock;
+    private final LogClock logClock = new LogClock();
     private final LogBuffer logBuffer;
     private final LogEvents log;
     private final Optional<OtlpExporter> export;
@@ -39,10 +40,9 @@ public final class Telemetry implements RefusalListener, AutoCloseable {
     private final ClientSpans clientSpans = new ClientSpans();
 
     /// `collector`: the OTLP address that receives spans, if any.
-    public Telemetry(String node, Optional<String> collector, LogClock clock) {
+    public Telemetry(String node, Optional<String> collector) {
         this.node = node;
-        this.clock = clock;
-        logBuffer = new LogBuffer(clock);
+        logBuffer = new LogBuffer(logClock);
         log = new LogEvents(node, logBuffer);
         AsyncLogHandler.copyPlainLines(node, logBuffer);
         export =
@@ -143,8 +143,9 @@ public final class Telemetry implements RefusalListener, AutoCloseable {
     /// The observer of the node's host. `known` receives each node entry of the catalog.
     /// `onRefusedFrame` receives the sender of each refused frame, with the reason.
     public HostObserver observer(
-            Consumer<NodeEntry> known, BiConsumer<NodeId, String> onRefusedFrame) {
-        return new NodeObserver(clock, metrics(), log, names, traceBuffer, known, onRefusedFrame);
+            Clock clock, Consumer<NodeEntry> known, BiConsumer<NodeId, String> onRefusedFrame) {
+        return new NodeObserver(
+                clock, logClock, metrics(), log, names, traceBuffer, known, onRefusedFrame);
     }
 
     @Override

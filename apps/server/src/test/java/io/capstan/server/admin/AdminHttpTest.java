@@ -5,9 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.capstan.core.id.ClusterId;
 import io.capstan.core.id.NodeId;
 import io.capstan.node.host.NodeStatus;
-import io.capstan.server.port.SystemClock;
 import io.capstan.server.port.network.Transport;
-import io.capstan.server.telemetry.LogClock;
 import io.capstan.server.telemetry.Telemetry;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -45,13 +43,7 @@ class AdminHttpTest {
                     List.of());
 
     private final Transport transport = new Transport();
-    private final Telemetry telemetry =
-            new Telemetry(
-                    "n1",
-                    Optional.empty(),
-                    new LogClock(
-                            new SystemClock(SystemClock.MAX_ERROR),
-                            SystemClock.MAX_ERROR.toMillis()));
+    private final Telemetry telemetry = new Telemetry("n1", Optional.empty());
     private final List<Socket> sockets = new ArrayList<>();
     private CompletableFuture<NodeStatus> status = CompletableFuture.completedFuture(NEW);
     private AdminHttp admin = listen(AdminLimits.DEFAULT);

@@ -6,9 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.capstan.server.listener.Listener;
 import io.capstan.server.listener.OpenConnections;
 import io.capstan.server.listener.SessionSocket;
-import io.capstan.server.port.SystemClock;
 import io.capstan.server.security.Caller;
-import io.capstan.server.telemetry.LogClock;
 import io.capstan.server.telemetry.Telemetry;
 import io.capstan.sql.api.OpenSessionRequest;
 import io.capstan.sql.api.SqlClient;
@@ -142,13 +140,7 @@ class LimitsIT {
                 };
         var protocol = new PostgresProtocol(none);
         var askedFor = new PostgresSettings(node.address(), false, 1, Duration.ofSeconds(1));
-        try (var telemetry =
-                        new Telemetry(
-                                "n2",
-                                Optional.empty(),
-                                new LogClock(
-                                        new SystemClock(SystemClock.MAX_ERROR),
-                                        SystemClock.MAX_ERROR.toMillis()));
+        try (var telemetry = new Telemetry("n2", Optional.empty());
                 var port =
                         Listener.open(
                                 PostgresSettings.onLoopback(node.address().getPort()).listener(),

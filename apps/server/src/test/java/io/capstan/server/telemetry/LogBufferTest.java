@@ -2,7 +2,6 @@ package io.capstan.server.telemetry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.capstan.server.port.SystemClock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,7 +15,7 @@ class LogBufferTest {
     private final LogBuffer log = newBuffer();
 
     static LogBuffer newBuffer() {
-        return new LogBuffer(new LogClock(new SystemClock(SystemClock.MAX_ERROR), 250));
+        return new LogBuffer(new LogClock());
     }
 
     static void add(LogBuffer to, String body) {

@@ -24,6 +24,10 @@ public interface HostObserver {
     /// Ignores everything.
     HostObserver NONE = new HostObserver() {};
 
+    /// A turn has taken its frames. `now` is later than their times, and the frames that it sends
+    /// carry it.
+    default void turnBegan(HybridTime now) {}
+
     /// An actor, a replica's or one of the node's own, has processed one input.
     default void inputHandled(ActorAddress actor, Actor<?> stepped, ActorInput<?> input) {}
 

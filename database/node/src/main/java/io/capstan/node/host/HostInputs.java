@@ -85,7 +85,9 @@ final class HostInputs {
         clock.read();
         handshakes.startTurn(clock.monotonicNanos());
         incoming.drain(clock.wallMillis(), messages);
-        return clock.now();
+        CurrentTime now = clock.now();
+        observer.turnBegan(now.hybrid());
+        return now;
     }
 
     /// Whether this turn began with a sync of the log.
