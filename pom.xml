@@ -65,6 +65,7 @@
     <opentelemetry.version>1.67.0</opentelemetry.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <pgjdbc.version>42.7.14</pgjdbc.version>
+    <checker-qual.version>3.55.1</checker-qual.version> <!-- the one that pgjdbc names -->
     <bouncycastle.version>1.87</bouncycastle.version>
     <scram.version>3.4</scram.version>
     <jline.version>4.5.0</jline.version>
@@ -115,6 +116,7 @@
       <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId><version>${jmh.version}</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
       <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><version>${pgjdbc.version}</version></dependency>
+      <dependency><groupId>org.checkerframework</groupId><artifactId>checker-qual</artifactId><version>${checker-qual.version}</version></dependency>
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
       <dependency><groupId>com.ongres.scram</groupId><artifactId>scram-client</artifactId><version>${scram.version}</version></dependency>
       <dependency><groupId>org.jline</groupId><artifactId>jline</artifactId><version>${jline.version}</version></dependency>
