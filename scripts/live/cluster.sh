@@ -2,7 +2,7 @@
 # Gives: work (a folder that goes at the end), servers (addresses), capstan (the command), and
 #   begin_cluster [OPTION...]    starts n1, n2, n3 with these options and waits until they serve
 #                                (founders=1: n1 alone; adjacent_ports=1: admin and SQL on the next two ports)
-#   start_node N | kill_node N | pause_node N | resume_node N
+#   start_node N | kill_node N... | pause_node N | resume_node N
 #   add_node N                   starts one more that joins
 #   use_certificates             makes all later nodes and commands secure; commands run as root
 #   end_nodes                    ends all that was started; done at the end anyway
@@ -175,9 +175,11 @@ must_not_start() { # NAME FOLDER PORT WORDS
     said "refused: $(grep "$4" "$output" | tail -n 1)"
 }
 
-kill_node() {
-    kill -9 "${pid[$1]}"
-    while kill -0 "${pid[$1]}" 2>/dev/null; do sleep 0.02; done
+# Kills these nodes at once, and waits until they have released their folders and ports.
+kill_node() { # N...
+    local n
+    for n in "$@"; do kill -9 "${pid[$n]}"; done
+    for n in "$@"; do while kill -0 "${pid[$n]}" 2>/dev/null; do sleep 0.02; done; done
 }
 
 pause_node() {

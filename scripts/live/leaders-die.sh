@@ -38,7 +38,7 @@ await_readiness
 compare words "$work/rows" "$work/acked"
 "$capstan" shard verify words --server "$servers" | tail -n 1
 "$capstan" status --server "$servers"
-for i in 1 2 3; do kill -9 "${pid[$i]}"; done
+kill_node 1 2 3
 said "killed all three"
 for i in 1 2 3; do launch_node "$i"; done
 for i in 1 2 3; do await_node "$i"; done

@@ -44,10 +44,9 @@ kill_all() {
     local n
     start_run 1 1 -T 20
     sleep 3
-    kill -9 "${pid[@]}"
+    kill_node 1 2 3
     said "killed all three"
     was_cut 1
-    for n in 1 2 3; do while kill -0 "${pid[$n]}" 2>/dev/null; do sleep 0.02; done; done
     for n in 1 2 3; do launch_node "$n"; done
     for n in 1 2 3; do await_node "$n"; done
     await_readiness
