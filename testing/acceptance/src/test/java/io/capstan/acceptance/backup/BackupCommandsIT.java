@@ -143,6 +143,19 @@ class BackupCommandsIT {
     void aBackupThatOutlastsItsHoldOnOldVersionsHasOnlyWholeTransactions() {
         Table bank = cluster.table("bank", "--shards 4 --version-age 1s", 400);
         List<String> notices = new ArrayList<>();
+        // The cleaner does not always reach the old versions while a backup still needs them.
+        for (int i = 0; i < 4 && notices.stream().noneMatch(n -> n.contains("catching up")); i++)
+            backUpDuringTransfers(bank, notices);
+        assertThat(notices).anyMatch(notice -> notice.contains("catching up"));
+        backup(0, "restore --replace");
+        List<Row> rows =
+                cluster.client.transact(
+                        TransactionOptions.DEFAULT.asLinearizable(),
+                        tx -> tx.scanPrefix(bank, Bytes.utf8("k")));
+        assertThat(rows.stream().mapToInt(BackupCommandsIT::balance).sum()).isEqualTo(40_000);
+    }
+
+    private void backUpDuringTransfers(Table bank, List<String> notices) {
         var job =
                 new BackupJob(
                         cluster.client,
@@ -162,13 +175,6 @@ class BackupCommandsIT {
             transfer(
                     bank, key(random.nextInt(5)), key(5 + random.nextInt(5)), random.nextInt(1000));
         assertThat(backup.join().rows()).isEqualTo(400);
-        assertThat(notices).anyMatch(notice -> notice.contains("catching up"));
-        backup(0, "restore --replace");
-        List<Row> rows =
-                cluster.client.transact(
-                        TransactionOptions.DEFAULT.asLinearizable(),
-                        tx -> tx.scanPrefix(bank, Bytes.utf8("k")));
-        assertThat(rows.stream().mapToInt(BackupCommandsIT::balance).sum()).isEqualTo(40_000);
     }
 
     private static void transfer(Table bank, Bytes from, Bytes to, int amount) {
