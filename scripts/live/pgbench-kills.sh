@@ -9,9 +9,9 @@ set -eu
 kills=${1:-3}
 declare -A run_pid=()
 
-start_run() { # RUN NODE PGBENCH-OPTION...
+start_run() { # RUN URL PGBENCH-OPTION...
     pgbench -n -c 2 --max-tries 1000 -f "$root/scripts/live/clients/transfer.sql" -D run="$1" \
-        -l --log-prefix "$work/acked.$1" "${@:3}" "${urls[$2]}" >"$work/run.$1" 2>&1 &
+        -l --log-prefix "$work/acked.$1" "${@:3}" "$2" >"$work/run.$1" 2>&1 &
     run_pid[$1]=$!
     background+=" $!"
 }
@@ -26,15 +26,25 @@ was_cut() { # RUN
     cut_runs+=" $1 "
 }
 
+# A node that is still catching up may answer 57P03, and libpq would then take the next host of a URL.
+await_login() { # NODE
+    for _ in $(seq 100); do
+        ! query "$(sql_url "$1")" 'select 1' >/dev/null 2>"$work/login" || return 0
+        sleep 0.1
+    done
+    fail "n$1 takes no SQL client: $(<"$work/login")"
+}
+
 kill_leader() { # ROUND
     local n leader
+    for n in 1 2 3; do await_login "$n"; done
     leader=$(leader_of sql.capstan)
-    for n in 1 2 3; do start_run "$1$n" "$n" -T 8; done
+    for n in 1 2 3; do start_run "$1$n" "$(sql_url "$n")" -T 8; done
     sleep 3
     kill_node "$leader"
     said "killed n$leader, which led"
     was_cut "$1$leader"
-    start_run "${1}0" "$leader" -t 10 # the same URL now leads to another node
+    start_run "${1}0" "${urls[$leader]}" -t 10 # this URL begins with the dead node
     for n in 0 1 2 3; do [ "$n" = "$leader" ] || must_succeed "$1$n"; done
     start_node "$leader"
     await_readiness
@@ -42,7 +52,7 @@ kill_leader() { # ROUND
 
 kill_all() {
     local n
-    start_run 1 1 -T 20
+    start_run 1 "${urls[1]}" -T 20
     sleep 3
     kill_node 1 2 3
     said "killed all three"
