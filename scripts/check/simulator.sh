@@ -29,13 +29,13 @@ END
 # Each campaign, and parts of the paths of the code that it tests above all.
 campaign_subjects() {
     cat <<'END'
+nodes         /node/control/ /node/catalog/ /node/identity/ database/membership/
+alter         /node/control/ /core/policy/
+corners       /replication/quorum/ /core/quorum/
 raft          /replication/raft/ database/storage/ /node/host/ /node/router/
 quorum        /replication/quorum/ /core/version/
 transactions  /transaction/
 sql           /sql/table/ /sql/ddl/ frontends/sqlstore/ frontends/backup/ testing/sqlsim/
-nodes         /node/control/ /node/catalog/ /node/identity/ database/membership/
-alter         /node/control/ /core/policy/
-corners       /replication/quorum/ /core/quorum/
 END
 }
 
