@@ -13,6 +13,7 @@ serial_heap='-XX:+UseSerialGC -Xms768m'
 if grep -qs '\[madvise\]' /sys/kernel/mm/transparent_hugepage/enabled; then
     serial_heap+=' -XX:+UseTransparentHugePages'
 fi
+small_objects=-XX:+UseCompactObjectHeaders # not for JVMs that use a start-up cache, which was made without it
 # For code that runs less than a minute, the optimizing compiler costs more than it saves. Without that compiler the
 # code cache would shrink to 48 MB.
 quick_jit='-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m'
@@ -73,7 +74,7 @@ error_prone_jvm() {
 
 # Maven on the JDK 25, with the compiler inside it and two modules at a time.
 maven() {
-    local options="$quick_jit $serial_heap"
+    local options="$quick_jit $serial_heap $small_objects"
     # The user's own heap size or collector could contradict these, and the JVM would not start.
     case ${MAVEN_OPTS:-} in *-X*) options=$quick_jit ;; esac
     JAVA_HOME=$JDK25 JAVA25_HOME=$JDK25 MAVEN_OPTS="$options ${MAVEN_OPTS:-}$(error_prone_jvm)" \

@@ -51,15 +51,19 @@ lint_libraries() {
 
 # The compiler's arguments in the parent pom: warnings as errors, Error Prone, NullAway.
 lint_arguments() {
-    sed -n '/<compilerArgs/,/<\/compilerArgs>/s|.*<arg>\(.*\)</arg>.*|\1|p' "$root/pom.xml" | grep -v '^-J'
+    local off
+    # shellcheck disable=SC2046
+    off=$(printf -- ' -Xep:%s:OFF' $(grep -v '^#' "$root/scripts/check/foreign-lint-checks.txt"))
+    sed -n '/<compilerArgs/,/<\/compilerArgs>/s|.*<arg>\(.*\)</arg>.*|\1|p' "$root/pom.xml" | grep -v '^-J' |
+        sed "/^-Xplugin:ErrorProne/s/\$/$off/"
 }
 
 javac25() {
     local libraries
     libraries=$(test_libraries) || return 1
     # shellcheck disable=SC2046,SC2086
-    "$JDK25/bin/javac" $(printf -- '-J%s ' $(error_prone_jvm) $jit $serial_heap -Xms2g -Xmx2g) -parameters -encoding UTF-8 \
-        -implicit:none -cp "$test_classes:$classes:$libraries" "$@"
+    "$JDK25/bin/javac" $(printf -- '-J%s ' $(error_prone_jvm) $jit $serial_heap $small_objects -Xms2g -Xmx2g) \
+        -parameters -encoding UTF-8 -implicit:none -cp "$test_classes:$classes:$libraries" "$@"
 }
 
 # Lists the sources that match the given tests of `find`. One compiler accepts only one package-info.java per package.

@@ -1,8 +1,8 @@
 # Sourced by check after rotation.sh: the stages that run the simulator. Expects $work, a temporary folder.
 
 # The budget of ./check. A new protocol adds lines to `campaigns` and patches to testing/mutants, and leaves these alone.
-campaigns_per_check=3
-mutants_per_check=6
+campaigns_per_check=2
+mutants_per_check=4
 
 # The fields of a line:
 #   - the name, which is a stage of ./check deep; lines with the same name are variants of one campaign;

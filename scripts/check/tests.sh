@@ -18,7 +18,7 @@ modules_except() { # MODULES
 }
 
 pure_tests() {
-    run_tests pure "$(modules_except "$process_packages $cluster_packages")" "$jars"
+    jit="$jit $small_objects" run_tests pure "$(modules_except "$process_packages $cluster_packages")" "$jars"
 }
 
 # These tests start dozens of nodes. Through the environment, each gets the start-up cache that `capstan start` uses.

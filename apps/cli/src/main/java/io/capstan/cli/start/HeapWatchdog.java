@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
@@ -16,7 +17,7 @@ import java.util.concurrent.locks.LockSupport;
 /// The JVM's `ExitOnOutOfMemoryError` does not fit: it would end the node for one SQL statement
 /// that allocates too much, and it misses a JVM that only collects garbage without ever throwing.
 final class HeapWatchdog {
-    private static final long SAMPLE_NANOS = 3_000_000_000L;
+    private static final Duration SAMPLE_PERIOD = Duration.ofSeconds(3);
 
     // With a full heap, loading classes takes minutes and allocating fails. So all that sampling
     // and exiting need exists from the start.
@@ -41,10 +42,15 @@ final class HeapWatchdog {
 
     /// Watches this process from now on. `command` begins the last message.
     static HeapWatchdog install(String command) {
+        return install(command, SAMPLE_PERIOD);
+    }
+
+    static HeapWatchdog install(String command, Duration samplePeriod) {
         HeapWatchdog watchdog = new HeapWatchdog(command);
         var _ = isFromFullHeap(new OutOfMemoryError()); // its first run allocates, to link it
         Thread.setDefaultUncaughtExceptionHandler(watchdog::threadFailed);
-        Thread.ofPlatform().name("capstan-heap").daemon().start(watchdog::watchCollections);
+        long nanos = samplePeriod.toNanos();
+        Thread.ofPlatform().name("capstan-heap").daemon().start(() -> watchdog.watch(nanos));
         return watchdog;
     }
 
@@ -68,9 +74,9 @@ final class HeapWatchdog {
         failure.printStackTrace(System.err);
     }
 
-    private void watchCollections() {
+    private void watch(long sampleNanos) {
         while (!overhead.isExcessive()) {
-            LockSupport.parkNanos(SAMPLE_NANOS);
+            LockSupport.parkNanos(sampleNanos);
             overhead.record(System.nanoTime(), pausedMillis(), usedShareOfHeap());
         }
         exit();

@@ -6,6 +6,7 @@ import io.capstan.cli.common.ExitCode;
 import java.lang.ref.Reference;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -45,7 +46,7 @@ class HeapWatchdogIT {
         private EndlessCollections() {}
 
         static void main() {
-            var _ = HeapWatchdog.install("start");
+            var _ = HeapWatchdog.install("start", Duration.ofMillis(700));
             Object[] chain = {};
             long links = Runtime.getRuntime().maxMemory() * 83 / 100 / LINK_BYTES;
             for (long i = 0; i < links; i++) chain = new Object[] {chain};

@@ -19,6 +19,7 @@ public final class MemoryStore implements KvStore {
     private TreeMap<Bytes, Bytes> rows = new TreeMap<>();
     private TreeMap<Bytes, Bytes> durable = new TreeMap<>();
     private final List<PendingFlush> flushes = new ArrayList<>();
+    private final List<MemoryCursor> cursorsOnRows = new ArrayList<>();
     private long unflushed;
     private boolean stalled;
     private int openSnapshots;
@@ -80,6 +81,8 @@ public final class MemoryStore implements KvStore {
     @Override
     public WriteResult write(KvBatch batch) {
         if (stalled) return WriteResult.STALLED;
+        cursorsOnRows.forEach(MemoryCursor::copyRest);
+        cursorsOnRows.clear();
         for (KvBatch.Change change : batch.changes()) {
             switch (change) {
                 case KvBatch.Change.Put put -> rows.put(put.key(), put.value());
@@ -119,8 +122,8 @@ public final class MemoryStore implements KvStore {
 
         @Override
         public Cursor scan(Bytes from, Bytes until) {
-            var range = until.isEmpty() ? rows.tailMap(from) : rows.subMap(from, until);
-            return new MemoryCursor(List.copyOf(range.entrySet()).iterator());
+            return new MemoryCursor(
+                    until.isEmpty() ? rows.tailMap(from) : rows.subMap(from, until));
         }
 
         @Override
@@ -130,12 +133,20 @@ public final class MemoryStore implements KvStore {
     }
 
     private final class MemoryCursor implements Cursor {
-        private final Iterator<Map.Entry<Bytes, Bytes>> rest;
+        private Iterator<Map.Entry<Bytes, Bytes>> rest;
         private Bytes key = Bytes.EMPTY;
         private Bytes value = Bytes.EMPTY;
 
-        MemoryCursor(Iterator<Map.Entry<Bytes, Bytes>> rest) {
-            this.rest = rest;
+        MemoryCursor(Map<Bytes, Bytes> range) {
+            rest = range.entrySet().iterator();
+            cursorsOnRows.add(this);
+        }
+
+        /// Later writes do not show in the cursor.
+        void copyRest() {
+            List<Map.Entry<Bytes, Bytes>> copy = new ArrayList<>();
+            rest.forEachRemaining(row -> copy.add(Map.entry(row.getKey(), row.getValue())));
+            rest = copy.iterator();
         }
 
         @Override
@@ -159,6 +170,8 @@ public final class MemoryStore implements KvStore {
         }
 
         @Override
-        public void close() {}
+        public void close() {
+            cursorsOnRows.remove(this);
+        }
     }
 }
