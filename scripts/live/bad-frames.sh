@@ -31,8 +31,8 @@ bad=0 wrote=0
 said "the malformed traffic has ended"
 wait "$import" || wrote=$?
 tail -n 1 "$work/import.out"
-[ "$bad" -eq 0 ] || { said "a node was not to be reached, or took what is over its limits"; exit 1; }
-[ "$wrote" -eq 0 ] || { said "the import ended with $wrote"; exit 1; }
+[ "$bad" -eq 0 ] || fail "a node did not answer in time, or took what is over its limits"
+[ "$wrote" -eq 0 ] || fail "the import ended with $wrote"
 for n in 1 2 3; do
     kill -0 "${pid[$n]}" || { said "n$n is gone"; tail -n 20 "$work/n$n.log"; exit 1; }
     [ "$(http "$n" readyz)" = 200 ] || { said "n$n is not ready"; exit 1; }

@@ -51,6 +51,6 @@ begun=$(date +%s%N)
 start_node 1
 millis=$((($(date +%s%N) - begun) / 1000000))
 said "n1 was ready $millis ms after its start"
-[ "$millis" -le $((most_seconds * 1000)) ]
+[ "$millis" -le $((most_seconds * 1000)) ] || fail "the limit is $most_seconds s; was the machine busy with other work?"
 await_readiness
 "$capstan" shard verify hot --wait 60 --server "$servers" >"$work/verify" || fail "$(cat "$work/verify")"
