@@ -39,7 +39,16 @@ public enum Feature {
 
     /// A shard's state and its snapshots record since when it has all versions of its rows. An
     /// older program would remove versions without updating the record.
-    GC_HORIZON(7);
+    GC_HORIZON(7),
+
+    /// The requests, log entries and stored records with which shards split and merge.
+    SPLITS(8),
+
+    /// Jobs of every kind, which can be paused and cancelled. An older node would not run them.
+    JOBS(8),
+
+    /// The reports in which nodes tell the sizes and loads of their shards.
+    SHARD_STATISTICS(8);
 
     private final int since;
 
