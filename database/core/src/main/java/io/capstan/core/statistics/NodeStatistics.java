@@ -1,0 +1,38 @@
+package io.capstan.core.statistics;
+
+import io.capstan.core.id.NodeId;
+import java.util.List;
+
+/// One node's report about its disk and its replicas.
+///
+/// `ageMillis`: how long ago the report was asked for. `freeBytes` and `totalBytes` are
+/// [Long#MAX_VALUE] if the disk has no known limit.
+public record NodeStatistics(
+        NodeId node,
+        long ageMillis,
+        long freeBytes,
+        long totalBytes,
+        List<ReplicaStatistics> replicas) {
+
+    public NodeStatistics {
+        replicas = List.copyOf(replicas);
+    }
+
+    public NodeStatistics withAge(long millis) {
+        return new NodeStatistics(node, millis, freeBytes, totalBytes, replicas);
+    }
+
+    /// The bytes of all its replicas.
+    public long bytes() {
+        return replicas.stream().mapToLong(ReplicaStatistics::bytes).sum();
+    }
+
+    /// The load of all its replicas.
+    public Load load() {
+        return replicas.stream().map(ReplicaStatistics::load).reduce(Load::plus).orElse(Load.NONE);
+    }
+
+    public long leaders() {
+        return replicas.stream().filter(ReplicaStatistics::leads).count();
+    }
+}
