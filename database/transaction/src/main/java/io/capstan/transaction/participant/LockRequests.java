@@ -27,6 +27,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Takes the locks that requests need at a leader, and passes each request on once it has them.
@@ -135,6 +138,20 @@ final class LockRequests {
 
     boolean holds(LockRequest lock, Bytes key) {
         return table.holds(lock.attempt().transaction(), key, access(lock.mode()));
+    }
+
+    boolean isOwner(TransactionId id) {
+        return owners.containsKey(id);
+    }
+
+    SortedSet<TransactionId> ownersOf(Predicate<Bytes> keys) {
+        SortedSet<TransactionId> found = new TreeSet<>();
+        Predicate<Bytes> matches = key -> !key.isEmpty() && keys.test(key);
+        for (TransactionId id : owners.keySet())
+            if (table.holds(id, LockTable.WHOLE_SHARD, Access.READ)
+                    || table.keysOf(id).stream().anyMatch(matches)
+                    || table.awaitedKey(id).filter(matches).isPresent()) found.add(id);
+        return found;
     }
 
     boolean preparesParts(Attempt attempt) {

@@ -19,12 +19,15 @@ import io.capstan.core.transaction.Attempt;
 import io.capstan.core.transaction.LockRequest;
 import io.capstan.core.transaction.RowsToRead;
 import io.capstan.core.transaction.TransactionActivity;
+import io.capstan.core.transaction.TransactionId;
 import io.capstan.core.transaction.WaitPolicy;
 import io.capstan.storage.shard.TransactionStateMachine;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedSet;
+import java.util.function.Predicate;
 
 /// One replica's part in transactions. The node shows it each request before the protocol gets it,
 /// each query before it is answered, and the result of each command.
@@ -60,6 +63,17 @@ public final class Participant {
         locks.submitWaiting();
         locks = new LockRequests(context);
         if (needsTicks()) context.requestTicks();
+    }
+
+    /// The transactions that hold or await a lock on one of these keys, or have locked the whole
+    /// shard against writers.
+    public SortedSet<TransactionId> lockOwners(Predicate<Bytes> keys) {
+        return locks.ownersOf(keys);
+    }
+
+    /// Whether the transaction has a lease here: it holds or awaits locks, or prepares parts.
+    public boolean hasLocks(TransactionId id) {
+        return locks.isOwner(id);
     }
 
     /// A new request has arrived.

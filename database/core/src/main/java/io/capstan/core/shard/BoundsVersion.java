@@ -1,0 +1,52 @@
+package io.capstan.core.shard;
+
+import io.capstan.core.consistency.ReadPosition;
+
+/// Numbers the bounds that a shard has had, as a part of its epoch and of the positions in its
+/// answers. So every catalog, replica and session token has the number without a further field.
+///
+/// A change of members raises the epoch by one. A split or merge raises it to the next multiple of
+/// 1000: the epochs 1, 2, 1000, 1001, 2000 have the versions 0, 0, 1, 1, 2. In version 2, the
+/// answers of a replica that has applied entry 57 name the position 20000000000057.
+///
+/// Invariant: two descriptors of a shard with the same version have the same bounds. The reverse
+/// need not hold.
+public final class BoundsVersion {
+    /// The last version that fits into a position. A shard that has it must not split or merge.
+    public static final long MAX = 900_000;
+
+    private static final long EPOCHS_PER_VERSION = 1_000;
+    private static final long INDEXES_PER_VERSION = 10_000_000_000_000L;
+
+    private BoundsVersion() {}
+
+    /// The epoch after a split or merge. For a merge, `epoch` is the later one of the two shards.
+    public static long nextEpoch(long epoch) {
+        return (epoch / EPOCHS_PER_VERSION + 1) * EPOCHS_PER_VERSION;
+    }
+
+    /// 0 if the shard has the bounds with which its table was created.
+    public static long of(ShardDescriptor shard) {
+        return shard.epoch() / EPOCHS_PER_VERSION;
+    }
+
+    /// The version of the replica that answered at this position.
+    public static long of(ReadPosition answered) {
+        return answered.position() instanceof Position.LogIndex(long value)
+                ? value / INDEXES_PER_VERSION
+                : 0;
+    }
+
+    /// The position in a log, as a replica with this version names it in its answers.
+    public static ReadPosition mark(ReadPosition inLog, long version) {
+        return ReadPosition.atIndex(
+                version * INDEXES_PER_VERSION + inLog.position().index(), inLog.time());
+    }
+
+    /// The position in the log that a marked position stands for.
+    public static ReadPosition unmark(ReadPosition answered) {
+        return answered.position() instanceof Position.LogIndex(long value)
+                ? ReadPosition.atIndex(value % INDEXES_PER_VERSION, answered.time())
+                : answered;
+    }
+}
