@@ -21,6 +21,12 @@ final class AnsweredRows {
         return rows.keySet();
     }
 
+    /// The row's state at the catalog's version, given its `current` one.
+    Optional<Bytes> atVersion(Bytes key, Optional<Bytes> current) {
+        AnsweredRow known = rows.get(key);
+        return known == null ? current : known.heldBack;
+    }
+
     /// Notes an answer of index `at`. Returns false if a newer one is known.
     boolean add(Bytes key, long at, Optional<Bytes> current) {
         AnsweredRow known = rows.get(key);

@@ -60,6 +60,11 @@ public final class Catalog {
     private final SortedMap<Long, JobEntry> jobs = new TreeMap<>();
     private final SortedMap<TableId, PolicyChange> policyChanges = new TreeMap<>();
     private final AnsweredRows answered = new AnsweredRows();
+
+    /// Ids that have lost their row or their reservation while their table exists. The row that
+    /// says what became of them may arrive later, so they do not count as dropped.
+    private final SortedMap<ShardId, TableId> formerShards = new TreeMap<>();
+
     private long version;
     private long changes;
 
@@ -182,15 +187,62 @@ public final class Catalog {
         return Optional.ofNullable(shards.get(shard));
     }
 
-    /// Whether the shard's table was dropped: the shard's id has been assigned, and it has no row.
-    /// Ids are assigned together with the rows, and never again.
-    public boolean isDropped(ShardId shard) {
+    public ShardState shardState(ShardId shard) {
+        ShardDescriptor live = shards.get(shard);
+        if (live != null) return new ShardState.Live(live);
+        Bytes merged = rows.get(BoundsKeys.merged(shard));
+        if (merged != null) return new ShardState.Merged(new ShardId(merged.longAt(0)));
+        for (BoundsIntent intent : intents())
+            if (intent instanceof BoundsIntent.Split && intent.right().equals(shard))
+                return new ShardState.Reserved(intent.left());
+        return isAssigned(shard)
+                        && !rows.containsKey(CatalogKeys.shard(shard))
+                        && !formerShards.containsKey(shard)
+                ? new ShardState.Dropped()
+                : new ShardState.Unknown();
+    }
+
+    /// Ids are assigned together with a row or an intent, which an answer does not show.
+    private boolean isAssigned(ShardId shard) {
         return !shard.equals(ShardId.SYSTEM)
-                && !rows.containsKey(CatalogKeys.shard(shard))
-                && row(CatalogKeys.NEXT_SHARD)
+                && answered.atVersion(CatalogKeys.NEXT_SHARD, row(CatalogKeys.NEXT_SHARD))
                         .filter(next -> next.length() == Long.BYTES)
                         .filter(next -> next.longAt(0) > shard.value())
                         .isPresent();
+    }
+
+    public boolean isDropped(ShardId shard) {
+        return shardState(shard) instanceof ShardState.Dropped;
+    }
+
+    /// Whether the shard needs no replicas any more.
+    public boolean isDroppedOrMerged(ShardId shard) {
+        ShardState state = shardState(shard);
+        return state instanceof ShardState.Dropped || state instanceof ShardState.Merged;
+    }
+
+    /// The shard that has taken over from this one after any number of merges; itself after none.
+    public ShardId successor(ShardId shard) {
+        ShardId last = shard;
+        while (shardState(last) instanceof ShardState.Merged(ShardId into)) last = into;
+        return last;
+    }
+
+    /// The splits and merges that are under way.
+    public List<BoundsIntent> intents() {
+        return rows.subMap(BoundsKeys.INTENTS, BoundsKeys.INTENTS.prefixEnd()).values().stream()
+                .flatMap(value -> BoundsIntent.decode(value).stream())
+                .toList();
+    }
+
+    /// The split or merge that is about to move the end of this shard.
+    public Optional<BoundsIntent> intent(ShardId left) {
+        return row(BoundsKeys.intent(left)).flatMap(BoundsIntent::decode);
+    }
+
+    /// Whether a user has asked for a shard to begin here. Only a user's merge removes it.
+    public boolean isManualBoundary(TableId table, Bytes routingKey) {
+        return rows.containsKey(BoundsKeys.manualBoundary(table, routingKey));
     }
 
     public Collection<ShardDescriptor> shards() {
@@ -375,14 +427,21 @@ public final class Catalog {
         if (CatalogKeys.isShard(key)) {
             ShardDescriptor gone =
                     shards.remove(new ShardId(key.longAt(CatalogKeys.SHARDS.length())));
-            if (gone != null) removeRange(gone);
+            if (gone != null) {
+                removeRange(gone);
+                rememberFormer(gone.shard(), gone.table());
+            }
         }
+        if (key.startsWith(BoundsKeys.INTENTS))
+            row(key).flatMap(BoundsIntent::decode)
+                    .ifPresent(intent -> rememberFormer(intent.right(), intent.table()));
         if (CatalogKeys.isTable(key)) {
             TableEntry gone =
                     tables.remove(key.slice(CatalogKeys.TABLES.length(), key.length()).utf8());
             if (gone != null) {
                 tablesById.remove(gone.id());
                 guarantees.remove(gone.id());
+                formerShards.values().removeIf(gone.id()::equals);
                 // A renamed table lives on under its other row.
                 tables.values().stream()
                         .filter(table -> table.id().equals(gone.id()))
@@ -396,6 +455,10 @@ public final class Catalog {
         boolean existed = rows.remove(key) != null;
         updateCommitWait(key);
         return existed;
+    }
+
+    private void rememberFormer(ShardId shard, TableId table) {
+        if (tablesById.containsKey(table)) formerShards.put(shard, table);
     }
 
     private void removeRange(ShardDescriptor shard) {

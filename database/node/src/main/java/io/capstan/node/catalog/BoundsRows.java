@@ -1,0 +1,59 @@
+package io.capstan.node.catalog;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.catalog.CatalogKeys;
+import io.capstan.core.id.TableId;
+import io.capstan.core.request.Mutation;
+import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.core.wire.ShardDescriptorCodec;
+import java.util.ArrayList;
+import java.util.List;
+
+/// The rows that a split or merge changes. Each list is one write to the system table, so the
+/// shards of a table never have a gap or an overlap there.
+public final class BoundsRows {
+    private BoundsRows() {}
+
+    static List<Mutation> ofSplit(
+            BoundsIntent.Split split, ShardDescriptor left, ShardDescriptor right) {
+        List<Mutation> rows = new ArrayList<>(List.of(put(right), put(left)));
+        if (split.manual())
+            rows.add(
+                    new Mutation.Put(
+                            BoundsKeys.manualBoundary(split.table(), split.boundary()),
+                            Bytes.EMPTY));
+        rows.add(new Mutation.Delete(split.key()));
+        return rows;
+    }
+
+    static List<Mutation> ofMerge(BoundsIntent.Merge merge, ShardDescriptor merged) {
+        Bytes forward =
+                Bytes.ofLong(merge.left().value()).concat(Bytes.ofLong(merge.table().value()));
+        return List.of(
+                put(merged),
+                new Mutation.Put(BoundsKeys.merged(merge.right()), forward),
+                new Mutation.Delete(CatalogKeys.shard(merge.right())),
+                new Mutation.Delete(BoundsKeys.manualBoundary(merge.table(), merge.boundary())),
+                new Mutation.Delete(merge.key()));
+    }
+
+    /// The keys that splits and merges have left, and that go when the table is dropped.
+    public static List<Bytes> keysOf(Catalog catalog, TableId table) {
+        Bytes boundaries = BoundsKeys.manualBoundary(table, Bytes.EMPTY);
+        List<Bytes> keys =
+                new ArrayList<>(catalog.rows().subMap(boundaries, boundaries.prefixEnd()).keySet());
+        catalog.rows()
+                .subMap(BoundsKeys.MERGED, BoundsKeys.MERGED.prefixEnd())
+                .forEach((key, forward) -> {
+                    if (forward.longAt(Long.BYTES) == table.value()) keys.add(key);
+                });
+        for (BoundsIntent intent : catalog.intents())
+            if (intent.table().equals(table)) keys.add(intent.key());
+        return keys;
+    }
+
+    private static Mutation put(ShardDescriptor shard) {
+        return new Mutation.Put(
+                CatalogKeys.shard(shard.shard()), ShardDescriptorCodec.INSTANCE.encode(shard));
+    }
+}
