@@ -29,6 +29,7 @@ record ChangeDescriptions(Catalog catalog, ShardId shard) {
             case AdminOperation.AlterTable alter ->
                     List.of("alter table " + alter.name() + " to " + options(alter.to()));
             case AdminOperation.DropTable drop -> List.of("drop table " + drop.name());
+            case AdminOperation.StatisticsRequest _ -> List.of();
             case AdminOperation.DropTableWithId drop -> List.of("drop table " + drop.name());
             case AdminOperation.RenameTables rename ->
                     rename.tables().stream()

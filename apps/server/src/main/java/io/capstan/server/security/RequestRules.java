@@ -17,6 +17,8 @@ import io.capstan.core.catalog.VersionHold;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.AdminOperation;
+import io.capstan.core.request.AdminOperation.StatisticsRequest.ReadSize;
+import io.capstan.core.request.AdminOperation.StatisticsRequest.ReadStatistics;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.CommitRequest;
 import io.capstan.core.request.ErrorCode;
@@ -198,6 +200,8 @@ final class RequestRules {
             case AdminOperation.CreateTable create -> require(Grant.on(CREATE, create.name()));
             case AdminOperation.AlterTable alter -> require(Grant.on(ADMINISTER, alter.name()));
             case AdminOperation.DropTable drop -> require(Grant.on(ADMINISTER, drop.name()));
+            case ReadStatistics read -> statistics(read);
+            case ReadSize size -> size(size);
             case AdminOperation.ChangeRoles roles when setsOwnPassword(roles.changes()) -> {}
             case AdminOperation.ChangeRoles _,
                     AdminOperation.ChangeMembers _,
@@ -209,6 +213,24 @@ final class RequestRules {
                     AdminOperation.RaiseVersion _ ->
                     require(Grant.EVERYTHING);
         }
+    }
+
+    /// Keys are data, so a grant for monitoring does not show them.
+    private void statistics(ReadStatistics read) {
+        Optional<Grant> rows = read.table().map(id -> Grant.on(READ, nameOf(id)));
+        if (read.withKeys()) require(rows.orElse(Grant.on(READ, Grant.ALL_TABLES)));
+        else if (!permissions.include(Grant.MONITORING)) require(rows.orElse(Grant.MONITORING));
+    }
+
+    private String nameOf(TableId id) {
+        return id.equals(TableId.SYSTEM) ? Grant.MONITORING.tables() : table(id).name();
+    }
+
+    /// The sizes of narrow ranges tell which keys exist.
+    private void size(ReadSize size) {
+        TableEntry table = table(size.table());
+        requireSomeKeys(table);
+        size.ranges().forEach(range -> requireRange(table, range.from(), range.until()));
     }
 
     private boolean setsOwnPassword(List<RoleChange> changes) {

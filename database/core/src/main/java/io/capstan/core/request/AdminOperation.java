@@ -6,8 +6,10 @@ import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.TableId;
+import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.Member;
 import java.util.List;
+import java.util.Optional;
 
 /// An administrative operation. It changes either one shard's replication, and its leader carries
 /// it out, or the whole cluster ([ClusterAdminOperation]), and the node that receives the request
@@ -50,6 +52,38 @@ public sealed interface AdminOperation extends Operation {
     /// Drops a table by deleting its row and those of its shards. Every node then closes its
     /// replicas and frees their storage. The answer is [Result.Rows] with the deleted row.
     record DropTable(String name) implements ClusterAdminOperation {}
+
+    /// Asks for sizes and loads. The node that receives the request asks the other live nodes, and
+    /// leaves out those that do not answer in time. It changes nothing, and needs no majority.
+    ///
+    /// A node that does not support [io.capstan.core.format.Feature#SHARD_STATISTICS] does not
+    /// answer at all, so clients look at the cluster's version first.
+    @Internal
+    sealed interface StatisticsRequest extends ClusterAdminOperation {
+
+        /// The answer is [Result.Rows], with a [io.capstan.core.statistics.NodeStatistics] for each
+        /// node whose id is greater than `after`. Its continuation is the next `after`.
+        ///
+        /// With a `table`, the reports have only its replicas, and nothing about disks. Without
+        /// `withKeys` they have no [io.capstan.core.statistics.SplitKeys].
+        @Internal
+        record ReadStatistics(Optional<TableId> table, boolean withKeys, NodeId after)
+                implements StatisticsRequest {}
+
+        /// The answer is [Result.Rows] with one row, whose value is the estimated number of bytes
+        /// of one copy of these routing keys. It has no row if no replica of some shard has
+        /// answered.
+        @Internal
+        record ReadSize(TableId table, List<KeyRange> ranges) implements StatisticsRequest {
+
+            /// More are refused with `CAP-1404`.
+            public static final int MAX_RANGES = 256;
+
+            public ReadSize {
+                ranges = List.copyOf(ranges);
+            }
+        }
+    }
 
     /// Like [DropTable], if the name still belongs to this id.
     @Internal

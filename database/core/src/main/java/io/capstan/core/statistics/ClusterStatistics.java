@@ -2,6 +2,8 @@ package io.capstan.core.statistics;
 
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
+import io.capstan.core.shard.Member;
+import io.capstan.core.shard.ShardDescriptor;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -26,11 +28,22 @@ public record ClusterStatistics(List<NodeStatistics> nodes) {
                     .thenComparingLong(report -> report.replica.bytes());
 
     public ClusterStatistics {
-        nodes = List.copyOf(nodes);
+        nodes = SortedLists.sorted(nodes, NodeStatistics::node);
     }
 
     public Optional<NodeStatistics> node(NodeId id) {
-        return nodes.stream().filter(each -> each.node().equals(id)).findFirst();
+        return SortedLists.find(nodes, NodeStatistics::node, id);
+    }
+
+    /// Unites the reports of the shard's members.
+    public Optional<ShardStatistics> shard(ShardDescriptor shard) {
+        List<Report> reports = new ArrayList<>(shard.members().size());
+        for (Member member : shard.members())
+            node(member.node())
+                    .ifPresent(node ->
+                            node.replica(shard.shard())
+                                    .ifPresent(its -> reports.add(new Report(node, its))));
+        return reports.isEmpty() ? Optional.empty() : Optional.of(unite(reports));
     }
 
     /// Unites the reports of each shard's replicas; every call does that again.

@@ -1,9 +1,11 @@
 package io.capstan.core.statistics;
 
 import io.capstan.core.id.NodeId;
+import io.capstan.core.id.ShardId;
 import java.util.List;
+import java.util.Optional;
 
-/// One node's report about its disk and its replicas.
+/// One node's report about its disk and its replicas, which are ascending by shard.
 ///
 /// `ageMillis`: how long ago the report was asked for. `freeBytes` and `totalBytes` are
 /// [Long#MAX_VALUE] if the disk has no known limit.
@@ -15,7 +17,11 @@ public record NodeStatistics(
         List<ReplicaStatistics> replicas) {
 
     public NodeStatistics {
-        replicas = List.copyOf(replicas);
+        replicas = SortedLists.sorted(replicas, ReplicaStatistics::shard);
+    }
+
+    public Optional<ReplicaStatistics> replica(ShardId shard) {
+        return SortedLists.find(replicas, ReplicaStatistics::shard, shard);
     }
 
     public NodeStatistics withAge(long millis) {

@@ -16,6 +16,7 @@ public enum AdminOperationCodec implements Codec<AdminOperation> {
     private static final int TRANSFER_LEADERSHIP = 2;
     private static final int CREATE_TABLE = 3;
     private static final int DROP_TABLE = 4;
+    private static final int STATISTICS = 30;
     private static final int REPLACE_NODE = 5;
     private static final int REMOVE_NODE = 6;
     private static final int RAISE_VERSION = 7;
@@ -45,6 +46,8 @@ public enum AdminOperationCodec implements Codec<AdminOperation> {
                 TablePolicyCodec.INSTANCE.write(to, out);
             }
             case AdminOperation.DropTable(String name) -> out.u8(DROP_TABLE).text(name);
+            case AdminOperation.StatisticsRequest request ->
+                    StatisticsRequestCodec.INSTANCE.write(request, out.u8(STATISTICS));
             case AdminOperation.DropTableWithId(TableId id, String name) ->
                     out.u8(DROP_TABLE_WITH_ID).i64(id.value()).text(name);
             case RenameTables rename ->
@@ -77,6 +80,7 @@ public enum AdminOperationCodec implements Codec<AdminOperation> {
                             TablePolicyCodec.INSTANCE.read(in),
                             TablePolicyCodec.INSTANCE.read(in));
             case DROP_TABLE -> new AdminOperation.DropTable(in.text());
+            case STATISTICS -> StatisticsRequestCodec.INSTANCE.read(in);
             case DROP_TABLE_WITH_ID ->
                     new AdminOperation.DropTableWithId(new TableId(in.i64()), in.text());
             case RENAME_TABLES -> new RenameTables(ListCodec.read(in, RenameCodec.INSTANCE));

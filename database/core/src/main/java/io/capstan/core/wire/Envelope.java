@@ -75,6 +75,9 @@ public record Envelope(
     /// A node asks where the system group is, or answers that. It is alone in its frame.
     public static final int SYSTEM_GROUP = 13;
 
+    /// A node asks another for the sizes and loads of its replicas, or answers that.
+    public static final int STATISTICS = 14;
+
     /// A message that concerns no shard and no request.
     public static Envelope ofNode(int kind, Bytes body) {
         return new Envelope(

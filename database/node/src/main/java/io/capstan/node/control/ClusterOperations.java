@@ -1,6 +1,7 @@
 package io.capstan.node.control;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.Invariant;
 import io.capstan.core.actor.ActorStatus;
 import io.capstan.core.actor.Liveness;
 import io.capstan.core.actor.Outbox;
@@ -130,6 +131,8 @@ public final class ClusterOperations implements CatalogActor {
                     case AdminOperation.AlterTable alter ->
                             TableAlteration.of(catalog, alter, placementTargets().size(), alive);
                     case AdminOperation.DropTable(String name) -> TableRemoval.of(catalog, name);
+                    case AdminOperation.StatisticsRequest _ ->
+                            throw Invariant.violation("%s changes nothing", requested);
                     case AdminOperation.DropTableWithId drop ->
                             TableRemoval.of(catalog, drop.name());
                     case AdminOperation.RenameTables rename -> TableRenaming.of(catalog, rename);
@@ -164,6 +167,7 @@ public final class ClusterOperations implements CatalogActor {
                             catalog.versionRefusal(Feature.POLICY_CHANGES, "altering a table");
                     case AdminOperation.DropTable(String name) ->
                             TableRemoval.refusal(catalog, name);
+                    case AdminOperation.StatisticsRequest _ -> Optional.empty();
                     case AdminOperation.DropTableWithId drop ->
                             TableRenaming.refusalUnlessNamed(catalog, drop.id(), drop.name())
                                     .or(() -> TableRemoval.refusal(catalog, drop.name()));

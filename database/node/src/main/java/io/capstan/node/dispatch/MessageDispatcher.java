@@ -193,6 +193,9 @@ public final class MessageDispatcher implements IncomingFrames.Receiver {
                     RemovedNodeNotice.record(
                             NodeEntryCodec.INSTANCE.decode(envelope.body()), self, catalog);
             }
+            case Envelope.STATISTICS -> {
+                if (ofNode) requests.statisticsReceived(from, envelope);
+            }
             case Envelope.SYSTEM_GROUP -> lookup.received(from, envelope.body());
             default -> observer.frameRefused(from, "unknown message kind " + envelope.kind());
         }

@@ -14,6 +14,7 @@ import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Request;
 import io.capstan.core.shard.Member;
 import io.capstan.core.time.CurrentTime;
+import io.capstan.core.wire.Envelope;
 import io.capstan.node.actor.ActorOutbox;
 import io.capstan.node.actor.ActorSlot;
 import io.capstan.node.actor.HostObserver;
@@ -31,6 +32,7 @@ import io.capstan.node.router.RequestValidator;
 import io.capstan.node.router.Router;
 import io.capstan.node.router.RouterContext;
 import io.capstan.node.router.TransactionValidator;
+import io.capstan.node.statistics.StatisticsCollector;
 import io.capstan.transaction.coordinator.TransactionCoordinator;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -54,6 +56,7 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
     private final HostObserver observer;
     private final RequestTracer tracer;
     private final Router router;
+    private final StatisticsCollector statistics;
     private final Participants participants;
     private final Map<RequestId, ActorSlot<?>> callers = new LinkedHashMap<>();
     private final FullDisks fullDisks = new FullDisks();
@@ -72,6 +75,7 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
             Randomness random,
             HostObserver observer,
             RequestTracer tracer,
+            StatisticsCollector statistics,
             CurrentTime now) {
         this.self = self;
         this.replicas = replicas;
@@ -84,6 +88,7 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
                         catalog, node -> actors.liveness.liveness(node) == Liveness.ALIVE);
         this.observer = observer;
         this.tracer = tracer;
+        this.statistics = statistics;
         this.now = now;
         router = new Router(this, catalog, random);
         participants =
@@ -129,6 +134,8 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
         Optional<Outcome.Refused> denied = admissionRefusal(request);
         if (denied.isPresent()) {
             refuse(request, denied.get());
+        } else if (request.operation() instanceof AdminOperation.StatisticsRequest wanted) {
+            statistics.answer(wanted, now, outcome -> answer(request, outcome));
         } else if (request.operation() instanceof AdminOperation.ClusterAdminOperation) {
             if (actorRequests.add(request, now.monotonicNanos(), Long.MAX_VALUE))
                 actors.operationsSlot.offer(new ActorInput.RequestReceived<>(request));
@@ -211,8 +218,14 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
         }
         long remaining = (request.tag().expiry().millis() - now.hybrid().millis()) * 1_000_000L;
         tracer.replicaReceived(request, slot.actor.address);
-        if (slot.waiting.add(request, now.monotonicNanos(), remaining))
+        if (slot.waiting.add(request, now.monotonicNanos(), remaining)) {
+            statistics.count(slot, request.operation(), now);
             slot.participant().requested(request);
+        }
+    }
+
+    void statisticsReceived(NodeId from, Envelope envelope) {
+        statistics.received(from, envelope.body(), now);
     }
 
     /// A replica's message says whether its node's disk is full.

@@ -1,6 +1,7 @@
 package io.capstan.node.host;
 
 import io.capstan.core.Invariant;
+import io.capstan.core.actor.Liveness;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.format.ClusterVersion;
 import io.capstan.core.id.ClientId;
@@ -49,6 +50,8 @@ import io.capstan.node.replica.RequestTracer;
 import io.capstan.node.replica.SnapshotTransfers;
 import io.capstan.node.replica.StoreWriter;
 import io.capstan.node.replica.VersionGc;
+import io.capstan.node.statistics.LocalStatistics;
+import io.capstan.node.statistics.StatisticsCollector;
 import io.capstan.node.version.ClusterVersionTracker;
 import io.capstan.node.version.ProgramVersions;
 import io.capstan.storage.log.NodeLog;
@@ -83,6 +86,7 @@ final class HostWiring {
     private final SnapshotTransfers snapshots;
     private final VersionGc versionGc;
     private final Replicas replicas;
+    private final StatisticsCollector statistics;
     private final NodeActors actors;
     private final RequestDispatcher requests;
     private final ReplicaEvents events;
@@ -172,6 +176,13 @@ final class HostWiring {
                         snapshots,
                         outdated,
                         observer);
+        statistics =
+                new StatisticsCollector(
+                        new LocalStatistics(self, replicas, ports.disk()),
+                        catalog,
+                        versions,
+                        this::liveness,
+                        sender);
         actors = nodeActors(ownEntry, program, members, random);
         requests =
                 new RequestDispatcher(
@@ -184,6 +195,7 @@ final class HostWiring {
                         random.stream("router"),
                         observer,
                         tracer,
+                        statistics,
                         clock.now());
         events =
                 new ReplicaEvents(
@@ -307,6 +319,7 @@ final class HostWiring {
                 runner::runCoordinator,
                 runner,
                 catalogSync::catchUp,
+                statistics,
                 // 4. Carry out their effects, the log first; OutboxExecutor says why.
                 runner::carryOut,
                 // 5. Fill the store's batch. The applier writes it, so it comes last.
@@ -438,6 +451,11 @@ final class HostWiring {
     /// For the actors, which are created before [#requests].
     private void fetchCatalog() {
         requests.catalogIsStale();
+    }
+
+    /// For the objects that are created before [#actors].
+    private Liveness liveness(NodeId node) {
+        return actors.liveness.liveness(node);
     }
 
     /// For the objects that are created before [#versions].

@@ -78,6 +78,10 @@ public final class MessageSender {
         send(to, Envelope.BOOTSTRAP, ShardId.NONE, 0, TraceContext.NONE, 0, body);
     }
 
+    public void sendStatistics(NodeId to, Bytes body) {
+        outgoing.add(to, Priority.DATA, Envelope.ofNode(Envelope.STATISTICS, body));
+    }
+
     /// Tells a node that it was removed from the cluster.
     public void sendRemoved(NodeEntry node) {
         Bytes body = NodeEntryCodec.INSTANCE.encode(node);

@@ -1,0 +1,67 @@
+package io.capstan.core.wire;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.id.NodeId;
+import io.capstan.core.id.ShardId;
+import io.capstan.core.id.TableId;
+import io.capstan.core.statistics.Load;
+import io.capstan.core.statistics.NodeStatistics;
+import io.capstan.core.statistics.ReplicaStatistics;
+import io.capstan.core.statistics.SplitKeys;
+import java.util.Optional;
+
+/// Encodes a node's report for other nodes and for clients. Rates are rounded to thousandths.
+public enum NodeStatisticsCodec implements Codec<NodeStatistics> {
+    INSTANCE;
+
+    private static final double THOUSAND = 1000;
+
+    private static final Codec<Optional<Bytes>> KEY =
+            TransactionCodecs.optional(BytesCodec.INSTANCE);
+
+    private static final Codec<ReplicaStatistics> REPLICA =
+            TransactionCodecs.of(
+                    NodeStatisticsCodec::writeReplica, NodeStatisticsCodec::readReplica);
+
+    @Override
+    public void write(NodeStatistics value, WireWriter out) {
+        out.i64(value.node().value()).varint(value.ageMillis());
+        out.varint(value.freeBytes()).varint(value.totalBytes());
+        ListCodec.write(value.replicas(), REPLICA, out);
+    }
+
+    @Override
+    public NodeStatistics read(WireReader in) {
+        return new NodeStatistics(
+                new NodeId(in.i64()),
+                in.varint(),
+                in.varint(),
+                in.varint(),
+                ListCodec.read(in, REPLICA));
+    }
+
+    private static void writeReplica(ReplicaStatistics value, WireWriter out) {
+        out.varint(value.shard().value()).varint(value.table().value()).varint(value.epoch());
+        out.bool(value.leads()).varint(value.bytes());
+        out.varint(Math.round(value.load().readsPerSecond() * THOUSAND));
+        out.varint(Math.round(value.load().writesPerSecond() * THOUSAND));
+        out.varint(value.load().measuredMillis());
+        KEY.write(value.keys().bySize(), out);
+        KEY.write(value.keys().byLoad(), out);
+        KEY.write(value.keys().hotRow(), out);
+    }
+
+    private static ReplicaStatistics readReplica(WireReader in) {
+        return new ReplicaStatistics(
+                new ShardId(in.varint()),
+                new TableId(in.varint()),
+                in.varint(),
+                in.bool(),
+                in.varint(),
+                new Load(
+                        (double) in.varint() / THOUSAND,
+                        (double) in.varint() / THOUSAND,
+                        in.varint()),
+                new SplitKeys(KEY.read(in), KEY.read(in), KEY.read(in)));
+    }
+}

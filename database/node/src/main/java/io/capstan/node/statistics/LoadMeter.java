@@ -1,0 +1,98 @@
+package io.capstan.node.statistics;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.request.Command;
+import io.capstan.core.request.Operation;
+import io.capstan.core.request.Query;
+import io.capstan.core.request.TransactionCommand;
+import io.capstan.core.request.TransactionQuery;
+import io.capstan.core.shard.Partitioning;
+import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.core.statistics.Load;
+import io.capstan.core.statistics.SplitKeys;
+import io.capstan.core.transaction.RowsToRead;
+import java.util.List;
+import java.util.Optional;
+
+/// Counts the requests for rows that arrive at one replica, and samples their keys. Locks and the
+/// steps that finish a commit do not count.
+final class LoadMeter {
+    /// So the sample covers about four seconds, and its cost does not grow with the load.
+    private static final int SAMPLES_PER_SECOND = 16;
+
+    /// Below this many requests per second the sample is too old to say anything.
+    private static final double IDLE = 0.5;
+
+    private final RequestRates rates;
+    private final KeySample sample = new KeySample();
+    private long untilNextSample;
+    private long scrambled = 1;
+
+    LoadMeter(long nowNanos) {
+        rates = new RequestRates(nowNanos);
+    }
+
+    void count(Operation operation, ShardDescriptor shard, long nowNanos) {
+        if (!namesRows(operation)) return;
+        rates.count(operation instanceof Command command && !command.writes().isEmpty(), nowNanos);
+        if (--untilNextSample > 0) return;
+        untilNextSample = 1 + below(1 + 2 * (long) (rates.perSecond() / SAMPLES_PER_SECOND));
+        sample(operation, shard);
+    }
+
+    Load load(long nowNanos) {
+        Load load = rates.load(nowNanos);
+        if (rates.perSecond() < IDLE) sample.clear();
+        return load;
+    }
+
+    SplitKeys keys(Optional<Bytes> bySize) {
+        return new SplitKeys(bySize, sample.halvingKey(), sample.hotRow());
+    }
+
+    private static boolean namesRows(Operation operation) {
+        return operation instanceof Query.Get
+                || operation instanceof Query.Scan
+                || operation instanceof TransactionQuery.Read
+                || operation instanceof Command.ConditionalWrite
+                || operation instanceof Command.EvaluatedWrite
+                || operation instanceof TransactionCommand.Prepare
+                || operation instanceof TransactionCommand.Commit;
+    }
+
+    private void sample(Operation operation, ShardDescriptor shard) {
+        if (operation instanceof Command command) sampleRow(command.keys(), shard);
+        else if (operation instanceof Query.Get get) sampleRow(get.keys(), shard);
+        else if (operation instanceof Query.Scan scan) sampleScan(scan.from(), scan.after(), shard);
+        else if (operation instanceof TransactionQuery.Read read) {
+            switch (read.target()) {
+                case RowsToRead.Keys keys -> sampleRow(keys.keys(), shard);
+                case RowsToRead.Page page -> sampleScan(page.keys().from(), page.start(), shard);
+                case RowsToRead.Recheck _ -> {}
+            }
+        }
+    }
+
+    private void sampleRow(List<Bytes> keys, ShardDescriptor shard) {
+        if (keys.isEmpty()) return;
+        Bytes routingKey = shard.partitioning().routingKey(keys.get((int) below(keys.size())));
+        if (shard.range().contains(routingKey)) sample.add(routingKey, true);
+    }
+
+    /// A scan of a hash table reads all its shards, so a split would not divide that load.
+    private void sampleScan(Bytes from, Bytes position, ShardDescriptor shard) {
+        if (shard.partitioning() != Partitioning.RANGE) return;
+        Bytes start = position.compareTo(from) > 0 ? position : from;
+        if (shard.range().contains(start)) sample.add(start, false);
+    }
+
+    /// An irregular number below `bound`: at fixed distances, the sample would see only one
+    /// statement of a program that repeats itself. This is Marsaglia's xorshift; it leaves the
+    /// node's random streams alone.
+    private long below(long bound) {
+        scrambled ^= scrambled << 13;
+        scrambled ^= scrambled >>> 7;
+        scrambled ^= scrambled << 17;
+        return (scrambled >>> 1) % bound;
+    }
+}

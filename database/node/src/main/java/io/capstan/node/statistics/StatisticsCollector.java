@@ -1,0 +1,220 @@
+package io.capstan.node.statistics;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.actor.Liveness;
+import io.capstan.core.catalog.NodeEntry;
+import io.capstan.core.consistency.ReadPosition;
+import io.capstan.core.format.ClusterVersion;
+import io.capstan.core.format.Feature;
+import io.capstan.core.id.NodeId;
+import io.capstan.core.id.ShardId;
+import io.capstan.core.request.AdminOperation.StatisticsRequest;
+import io.capstan.core.request.AdminOperation.StatisticsRequest.ReadSize;
+import io.capstan.core.request.AdminOperation.StatisticsRequest.ReadStatistics;
+import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Operation;
+import io.capstan.core.request.Outcome;
+import io.capstan.core.statistics.ClusterStatistics;
+import io.capstan.core.statistics.NodeStatistics;
+import io.capstan.core.time.CurrentTime;
+import io.capstan.core.time.HybridTime;
+import io.capstan.node.actor.HostPart;
+import io.capstan.node.catalog.Catalog;
+import io.capstan.node.message.MessageSender;
+import io.capstan.node.replica.ReplicaSlot;
+import io.capstan.node.statistics.StatisticsMessage.Question;
+import io.capstan.node.statistics.StatisticsMessage.Report;
+import java.util.Collection;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/// Asks the live nodes for their reports, for clients and for this node's balancer, and answers the
+/// questions of other nodes. Nothing is repeated: a node whose report is lost is unknown this time.
+public final class StatisticsCollector implements HostPart {
+    /// The most requests of clients in progress; a further one is refused with `CAP-1103`.
+    static final int MAX_SURVEYS = 64;
+
+    /// After this time a client gets the reports that have arrived.
+    private static final long SURVEY_NANOS = 1_000_000_000L;
+
+    /// The shortest time between two rounds of questions for [#poll].
+    private static final long POLL_NANOS = 900_000_000L;
+
+    /// A report that is later by this many polls is ignored.
+    private static final int MAX_OPEN_POLLS = 8;
+
+    /// [#poll] forgets older reports.
+    private static final long MAX_AGE_NANOS = 60_000_000_000L;
+
+    private static final StatisticsRequest EVERYTHING =
+            new ReadStatistics(Optional.empty(), true, NodeId.NONE);
+
+    private record OpenSurvey(Survey survey, long deadlineNanos, Consumer<Outcome> client) {}
+
+    private record PolledReport(NodeStatistics report, long askedNanos) {}
+
+    private final LocalStatistics local;
+    private final Catalog catalog;
+    private final ClusterVersion version;
+    private final Function<NodeId, Liveness> liveness;
+    private final MessageSender messages;
+    private final SortedMap<Long, OpenSurvey> surveys = new TreeMap<>();
+    private final SortedMap<NodeId, PolledReport> polled = new TreeMap<>();
+
+    /// When the latest polls began, by their numbers.
+    private final SortedMap<Long, Long> polls = new TreeMap<>();
+
+    private long lastNumber;
+    private boolean pollDue;
+
+    public StatisticsCollector(
+            LocalStatistics local,
+            Catalog catalog,
+            ClusterVersion version,
+            Function<NodeId, Liveness> liveness,
+            MessageSender messages) {
+        this.local = local;
+        this.catalog = catalog;
+        this.version = version;
+        this.liveness = liveness;
+        this.messages = messages;
+    }
+
+    public LocalStatistics local() {
+        return local;
+    }
+
+    /// A request has arrived at a replica of this node.
+    public void count(ReplicaSlot<?> slot, Operation operation, CurrentTime now) {
+        local.count(slot, operation, now.monotonicNanos());
+    }
+
+    /// The latest reports of the live nodes. They are asked again in this turn, so a caller that
+    /// polls regularly sees reports as old as its period.
+    public ClusterStatistics poll(CurrentTime now) {
+        pollDue =
+                polls.isEmpty()
+                        || now.monotonicNanos() - polls.lastEntry().getValue() >= POLL_NANOS;
+        return latest(now.monotonicNanos());
+    }
+
+    /// What [#poll] would return, without asking anybody.
+    public ClusterStatistics latest(long nanos) {
+        polled.values()
+                .removeIf(each ->
+                        nanos - each.askedNanos > MAX_AGE_NANOS
+                                || !isReachable(each.report.node()));
+        return new ClusterStatistics(
+                polled.values().stream()
+                        .map(each -> each.report.withAge((nanos - each.askedNanos) / 1_000_000))
+                        .toList());
+    }
+
+    /// Calls `client` once, in this turn or a later one.
+    public void answer(StatisticsRequest request, CurrentTime now, Consumer<Outcome> client) {
+        Optional<Outcome.Refused> refusal = refusal(request);
+        if (refusal.isPresent()) {
+            client.accept(refusal.get());
+            return;
+        }
+        Survey survey = new Survey(request, catalog, this::isReachable);
+        long number = nextNumber(now);
+        surveys.put(number, new OpenSurvey(survey, now.monotonicNanos() + SURVEY_NANOS, client));
+        ask(survey.awaited(), new Question(number, request), now);
+        if (survey.isComplete()) finish(number);
+    }
+
+    private Optional<Outcome.Refused> refusal(StatisticsRequest request) {
+        if (catalog.version() == 0)
+            return refused(ErrorCode.NOT_READY, "this node has not read the catalog yet; retry");
+        if (surveys.size() >= MAX_SURVEYS)
+            return refused(
+                    ErrorCode.OVERLOADED,
+                    MAX_SURVEYS + " requests for statistics are running; try again later");
+        if (request instanceof ReadSize size && size.ranges().size() > ReadSize.MAX_RANGES)
+            return refused(
+                    ErrorCode.TOO_MANY_PARTS,
+                    "a request for a size may name " + ReadSize.MAX_RANGES + " ranges; split it");
+        return Optional.empty();
+    }
+
+    private static Optional<Outcome.Refused> refused(ErrorCode code, String message) {
+        return Optional.of(new Outcome.Refused(code, message));
+    }
+
+    /// Numbers follow the clock, so that a late report for an earlier process fits no survey.
+    private long nextNumber(CurrentTime now) {
+        lastNumber = Math.max(lastNumber + 1, now.hybrid().millis() << 16);
+        return lastNumber;
+    }
+
+    private boolean isReachable(NodeId node) {
+        return node.equals(local.self())
+                || (version.allows(Feature.SHARD_STATISTICS)
+                        && catalog.node(node).isPresent()
+                        && liveness.apply(node) == Liveness.ALIVE);
+    }
+
+    private void ask(Collection<NodeId> nodes, Question question, CurrentTime now) {
+        Bytes body = question.encode();
+        for (NodeId node : nodes) {
+            if (!node.equals(local.self())) messages.sendStatistics(node, body);
+            else
+                reported(question.survey(), local.report(question.request(), now.monotonicNanos()));
+        }
+    }
+
+    /// A message of another node has arrived.
+    public void received(NodeId from, Bytes body, CurrentTime now) {
+        switch (StatisticsMessage.decode(body)) {
+            case Question(long survey, StatisticsRequest request) -> {
+                NodeStatistics report = local.report(request, now.monotonicNanos());
+                messages.sendStatistics(from, new Report(survey, report).encode());
+            }
+            case Report(long survey, NodeStatistics report) -> reported(survey, report);
+        }
+    }
+
+    private void reported(long number, NodeStatistics report) {
+        Long askedNanos = polls.get(number);
+        if (askedNanos != null) polled.put(report.node(), new PolledReport(report, askedNanos));
+        OpenSurvey open = surveys.get(number);
+        if (open == null) return;
+        open.survey.add(report);
+        if (open.survey.isComplete()) finish(number);
+    }
+
+    private void finish(long number) {
+        OpenSurvey open = surveys.remove(number);
+        if (open == null) return;
+        ReadPosition position = ReadPosition.atIndex(catalog.version(), HybridTime.ZERO);
+        open.client.accept(
+                new Outcome.Done(open.survey.answer(), ShardId.SYSTEM, position, HybridTime.ZERO));
+    }
+
+    @Override
+    public void run(CurrentTime now) {
+        while (nextTimerNanos() <= now.monotonicNanos()) finish(surveys.firstKey());
+        if (!pollDue) return;
+        pollDue = false;
+        polls.put(nextNumber(now), now.monotonicNanos());
+        if (polls.size() > MAX_OPEN_POLLS) polls.pollFirstEntry();
+        ask(
+                catalog.nodes().stream().map(NodeEntry::id).filter(this::isReachable).toList(),
+                new Question(polls.lastKey(), EVERYTHING),
+                now);
+    }
+
+    @Override
+    public boolean hasWork() {
+        return pollDue;
+    }
+
+    @Override
+    public long nextTimerNanos() {
+        return surveys.isEmpty() ? Long.MAX_VALUE : surveys.firstEntry().getValue().deadlineNanos;
+    }
+}

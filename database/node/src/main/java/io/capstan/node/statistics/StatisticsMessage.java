@@ -1,0 +1,46 @@
+package io.capstan.node.statistics;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.request.AdminOperation.StatisticsRequest;
+import io.capstan.core.statistics.NodeStatistics;
+import io.capstan.core.wire.MalformedDataException;
+import io.capstan.core.wire.NodeStatisticsCodec;
+import io.capstan.core.wire.StatisticsRequestCodec;
+import io.capstan.core.wire.WireReader;
+import io.capstan.core.wire.WireWriter;
+
+/// What nodes send each other in an envelope of the kind `STATISTICS`. A report repeats the number
+/// of the survey whose question it answers.
+sealed interface StatisticsMessage {
+    int QUESTION = 1;
+    int REPORT = 2;
+
+    record Question(long survey, StatisticsRequest request) implements StatisticsMessage {}
+
+    record Report(long survey, NodeStatistics statistics) implements StatisticsMessage {}
+
+    default Bytes encode() {
+        WireWriter out = new WireWriter();
+        switch (this) {
+            case Question(long survey, StatisticsRequest request) ->
+                    StatisticsRequestCodec.INSTANCE.write(request, out.u8(QUESTION).i64(survey));
+            case Report(long survey, NodeStatistics statistics) ->
+                    NodeStatisticsCodec.INSTANCE.write(statistics, out.u8(REPORT).i64(survey));
+        }
+        return out.take();
+    }
+
+    static StatisticsMessage decode(Bytes body) {
+        // A report is kept for a while, and its keys would hold on to the whole frame.
+        WireReader in = new WireReader(body.compact());
+        StatisticsMessage message =
+                switch (in.u8()) {
+                    case QUESTION ->
+                            new Question(in.i64(), StatisticsRequestCodec.INSTANCE.read(in));
+                    case REPORT -> new Report(in.i64(), NodeStatisticsCodec.INSTANCE.read(in));
+                    default -> throw new MalformedDataException("unknown message about statistics");
+                };
+        in.requireEnd();
+        return message;
+    }
+}

@@ -1,0 +1,89 @@
+package io.capstan.node.statistics;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.id.NodeId;
+import io.capstan.core.id.ReplicaId;
+import io.capstan.core.id.ShardId;
+import io.capstan.core.id.TableId;
+import io.capstan.core.request.Query;
+import io.capstan.core.shard.Configuration;
+import io.capstan.core.shard.KeyRange;
+import io.capstan.core.shard.Member;
+import io.capstan.core.shard.Partitioning;
+import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.core.statistics.SplitKeys;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.IntFunction;
+import java.util.function.IntUnaryOperator;
+import org.junit.jupiter.api.Test;
+
+/// The rates and split keys of a replica that gets 1,000 reads per second.
+class LoadMeterTest {
+    private static final long SECOND = 1_000_000_000L;
+    private static final ReplicaId REPLICA = new ReplicaId(1);
+    private static final ShardDescriptor SHARD =
+            new ShardDescriptor(
+                    new ShardId(2),
+                    new TableId(2),
+                    Partitioning.RANGE,
+                    KeyRange.ALL,
+                    1,
+                    List.of(new Member(REPLICA, new NodeId(1))),
+                    Configuration.ofVoters(List.of(REPLICA)));
+
+    private final LoadMeter meter = new LoadMeter(0);
+
+    private SplitKeys read(int seconds, IntUnaryOperator row) {
+        return query(seconds, i -> new Query.Get(List.of(Bytes.ofLong(row.applyAsInt(i)))));
+    }
+
+    private SplitKeys query(int seconds, IntFunction<Query> query) {
+        for (int i = 0; i < seconds * 1000; i++)
+            meter.count(query.apply(i), SHARD, i * SECOND / 1000);
+        return meter.keys(Optional.empty());
+    }
+
+    @Test
+    void theRateIsRightFromTheFirstSecondOnAndFadesWhenRequestsEnd() {
+        read(1, i -> i);
+        assertThat(meter.load(SECOND).readsPerSecond()).isCloseTo(1000, within(1.0));
+        assertThat(meter.load(SECOND).writesPerSecond()).isZero();
+        assertThat(meter.load(60 * SECOND).perSecond()).isLessThan(1);
+    }
+
+    @Test
+    void theSplitKeyHalvesTheRequestsNotTheRows() {
+        SplitKeys keys = read(10, i -> i % 10 == 0 ? i * 7919 % 100_000 : i * 7919 % 1000);
+        assertThat(keys.byLoad().orElseThrow().longAt(0)).isBetween(400L, 700L);
+        assertThat(keys.hotRow()).isEmpty();
+    }
+
+    @Test
+    void aHotRowIsReportedInsteadOfASplitKey() {
+        SplitKeys keys = read(10, i -> i % 4 == 0 ? i * 7919 % 1000 : 500);
+        assertThat(keys.hotRow()).contains(Bytes.ofLong(500));
+        assertThat(keys.byLoad()).isEmpty();
+    }
+
+    @Test
+    void risingKeysGiveNoSplitKey() {
+        assertThat(read(10, i -> i)).isEqualTo(SplitKeys.NONE);
+    }
+
+    @Test
+    void scansFromOneKeyAreNoHotRow() {
+        Query scan = new Query.Scan(Bytes.utf8("a"), Bytes.EMPTY, 10, Bytes.EMPTY);
+        assertThat(query(10, _ -> scan)).isEqualTo(SplitKeys.NONE);
+    }
+
+    @Test
+    void anIdleReplicaForgetsItsHotRow() {
+        read(10, _ -> 7);
+        meter.load(200 * SECOND);
+        assertThat(meter.keys(Optional.empty())).isEqualTo(SplitKeys.NONE);
+    }
+}

@@ -1,0 +1,93 @@
+package io.capstan.node.statistics;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.id.NodeId;
+import io.capstan.core.id.ShardId;
+import io.capstan.core.id.TableId;
+import io.capstan.core.request.AdminOperation.StatisticsRequest;
+import io.capstan.core.request.AdminOperation.StatisticsRequest.ReadSize;
+import io.capstan.core.request.AdminOperation.StatisticsRequest.ReadStatistics;
+import io.capstan.core.request.Row;
+import io.capstan.core.shard.KeyRange;
+import io.capstan.core.shard.Partitioning;
+import io.capstan.core.statistics.ClusterStatistics;
+import io.capstan.core.statistics.NodeStatistics;
+import io.capstan.core.statistics.ShardStatistics;
+import io.capstan.core.statistics.SplitKeys;
+import io.capstan.core.wire.NodeStatisticsCodec;
+import io.capstan.node.harness.TestClient;
+import io.capstan.node.harness.TestCluster;
+import io.capstan.node.harness.TestNode;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/// What a client learns about the sizes and loads of a table with one shard.
+class StatisticsTest {
+    private final TestCluster world = TestCluster.atNewestVersion(3);
+    private final TestClient client = world.client();
+    private final TestNode n1 = world.node("n1");
+    private final TableId table;
+
+    StatisticsTest() {
+        world.awaitCatalog();
+        table = client.createTable(n1, "t", TestCluster.policy(1));
+        client.put(n1, table, "hot", "v");
+    }
+
+    private List<Row> ask(StatisticsRequest request) {
+        return TestClient.rows(client.administer(n1, ShardId.NONE, request));
+    }
+
+    private ClusterStatistics statistics(boolean withKeys) {
+        return new ClusterStatistics(
+                ask(new ReadStatistics(Optional.of(table), withKeys, NodeId.NONE)).stream()
+                        .map(row -> NodeStatisticsCodec.INSTANCE.decode(row.value()))
+                        .toList());
+    }
+
+    private ShardStatistics shard(boolean withKeys) {
+        return statistics(withKeys).shards().firstEntry().getValue();
+    }
+
+    @Test
+    void aShardHasItsLeaderAndLoadAndShowsKeysOnlyOnRequest() {
+        for (int i = 0; i < 90; i++) client.get(n1, table, "hot");
+        world.run(Duration.ofSeconds(1));
+        ShardStatistics shard = shard(true);
+        assertThat(shard.leader()).contains(world.node(world.leaderOf(shard.shard())).id());
+        assertThat(shard.load().readsPerSecond())
+                .isGreaterThan(10 * shard.load().writesPerSecond());
+        assertThat(shard.load().writesPerSecond()).isPositive();
+        assertThat(shard(false).keys()).isEqualTo(SplitKeys.NONE);
+    }
+
+    @Test
+    void aRowThatGetsAllReadsIsReported() {
+        for (int i = 0; i < 90; i++) {
+            client.get(n1, table, "hot");
+            world.run(Duration.ofMillis(100));
+        }
+        assertThat(shard(true).keys().hotRow())
+                .contains(Partitioning.HASH.routingKey(Bytes.utf8("hot")));
+    }
+
+    @Test
+    void aNodeThatHasJustDiedIsLeftOut() {
+        world.kill("n3");
+        assertThat(statistics(false).nodes())
+                .extracting(NodeStatistics::node)
+                .containsExactlyInAnyOrder(n1.id(), world.node("n2").id());
+    }
+
+    @Test
+    void aSizeNeedsNoMajority() {
+        world.run(Duration.ofSeconds(1));
+        world.kill("n2");
+        world.kill("n3");
+        assertThat(ask(new ReadSize(table, List.of(KeyRange.ALL)))).hasSize(1);
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.capstan.node.statistics;
+
+import org.jspecify.annotations.NullMarked;
