@@ -142,3 +142,25 @@ tests:
         exp_samples:
           - {labels: '{alertname="CapstanNotScraped"}', value: 1}
           - {labels: '{alertname="CapstanSeveralClusters"}', value: 1}
+
+  - name: disks, clocks and certificates warn before requests fail
+    interval: 1m
+    input_series:
+      - {series: 'up{job="capstan", instance="a"}', values: 1x20}
+      - {series: 'capstan_disk_size_bytes{job="capstan", instance="a"}', values: 1000x20}
+      - {series: 'capstan_disk_free_bytes{job="capstan", instance="a"}', values: 100x20}
+      - {series: 'capstan_disk_size_bytes{job="capstan", instance="b"}', values: 1000x20}
+      - {series: 'capstan_disk_free_bytes{job="capstan", instance="b"}', values: 390-5x20}
+      - {series: 'capstan_disk_size_bytes{job="capstan", instance="c"}', values: 1000x20}
+      - {series: 'capstan_disk_free_bytes{job="capstan", instance="c"}', values: 300x20}
+      - {series: 'capstan_clock_uncertainty_seconds{job="capstan", instance="a"}', values: 0.25x20}
+      - {series: 'capstan_clock_behind_seconds{job="capstan", instance="a"}', values: 0.3x20}
+      - {series: 'capstan_certificate_remaining_seconds{job="capstan", instance="a"}', values: 86400-60x20}
+      - {series: 'capstan_certificate_remaining_seconds{job="capstan", instance="b"}', values: 9000000-60x20}
+    promql_expr_test:
+      - eval_time: 20m
+        expr: *firing
+        exp_samples:
+          - {labels: '{alertname="CapstanDiskFillsUp"}', value: 2}
+          - {labels: '{alertname="CapstanClocksDiffer"}', value: 1}
+          - {labels: '{alertname="CapstanCertificateExpires"}', value: 1}

@@ -76,6 +76,33 @@ groups:
           summary: The nodes of {{ $labels.job }} have different values of clock.max_error.
           description: Guarantees rely on one value. Set the same on all nodes, and restart them one by one.
 
+      # Two clocks may differ by twice clock.max_error before a guarantee is at risk.
+      - alert: CapstanClocksDiffer
+        expr: capstan_clock_behind_seconds > capstan_clock_uncertainty_seconds
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: The clock of {{ $labels.instance }} is at least {{ $value | humanizeDuration }} behind another node's.
+          description: >-
+            If all nodes but one report this, that one is ahead. `capstan doctor` compares the clocks. Repair the
+            machine's time service.
+
+      - alert: CapstanUpgradeUnfinished
+        expr: min by (job) (capstan_cluster_version) < max by (job) (capstan_cluster_version_supported)
+        for: 7d
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }} has been at cluster version {{ $value }} for a week, although it runs a newer program."
+          description: "`capstan upgrade status` shows what is left to do."
+
+      - alert: CapstanCertificateExpires
+        expr: capstan_certificate_remaining_seconds < 14 * 86400
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: A certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}.
+          description: "`capstan cert show` names it. Renew it; the node loads the new files without a restart."
+
       - alert: CapstanTlsFails
         expr: rate(capstan_network_connections_refused_total{reason="tls"}[5m]) > 0.1
         for: 10m
@@ -159,6 +186,16 @@ groups:
 
   - name: capstan-disks
     rules:
+      - alert: CapstanDiskFillsUp
+        expr: |
+          capstan_disk_free_bytes / capstan_disk_size_bytes < 0.15
+          or (capstan_disk_free_bytes / capstan_disk_size_bytes < 0.4 and predict_linear(capstan_disk_free_bytes[1h], 6 * 3600) < 0)
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: Only {{ $value | humanizePercentage }} of the disk of {{ $labels.instance }} is free, or it will be full in six hours.
+          description: "`capstan top --sort size` shows the largest tables. Enlarge the disk, add a node, or delete rows."
+
       - alert: CapstanDiskFull
         expr: sum by (job) (rate(capstan_request_rejected_total{reason="disk_full"}[5m])) > 0
         labels: {severity: critical}

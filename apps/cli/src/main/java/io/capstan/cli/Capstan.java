@@ -20,6 +20,7 @@ import io.capstan.cli.security.GrantCommand;
 import io.capstan.cli.security.RoleCommand;
 import io.capstan.cli.security.UserCommand;
 import io.capstan.cli.shard.ShardCommand;
+import io.capstan.cli.shard.TopCommand;
 import io.capstan.cli.sim.SimCommand;
 import io.capstan.cli.sql.SqlCommand;
 import io.capstan.cli.start.DemoCommand;
@@ -140,6 +141,7 @@ public final class Capstan {
         verbs.put("config", () -> ConfigCommand.with(terminal, System.getenv()));
         verbs.put("doctor", () -> DoctorCommand.with(terminal, System.getenv()));
         verbs.put("status", () -> new StatusCommand(terminal));
+        verbs.put("top", () -> new TopCommand(terminal));
         verbs.put("sql", () -> new SqlCommand(terminal));
         verbs.put(
                 "table",

@@ -45,6 +45,7 @@ public final class ServerOptions {
                     "restore",
                     "table alter",
                     "shard verify",
+                    "capstan top",
                     "bench kv",
                     "kv txn",
                     "txn list",

@@ -5,10 +5,13 @@ import io.capstan.cli.common.ServerOptions;
 import io.capstan.cli.common.Terminal;
 import io.capstan.cli.status.StatusQuery;
 import io.capstan.client.net.CapstanClient;
+import io.capstan.client.net.CapstanException;
 import io.capstan.client.net.ClusterCatalog;
+import io.capstan.client.net.StatisticsReader;
 import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.id.TableId;
 import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.core.statistics.ClusterStatistics;
 import io.capstan.server.health.ClusterReport;
 import java.time.Duration;
 import java.util.List;
@@ -53,7 +56,7 @@ public final class ShardCommand implements Runnable {
 
     @Command(
             name = "list",
-            description = "Lists shards with key range, leader, epoch and replicas.",
+            description = "Lists shards with key range, leader, epoch, replicas, size and load.",
             mixinStandardHelpOptions = true)
     int list(
             @Mixin ServerOptions server,
@@ -69,7 +72,11 @@ public final class ShardCommand implements Runnable {
                 (client, catalog, lines) -> {
                     Optional<ClusterReport> report = StatusQuery.of(server);
                     List<ShardDescriptor> shards = shards(catalog, table);
-                    lines.of(shards, shard -> leader(report, shard), json)
+                    lines.of(
+                                    shards,
+                                    shard -> leader(report, shard),
+                                    statistics(client, shards),
+                                    json)
                             .forEach(terminal.out()::println);
                     return ExitCode.OK;
                 });
@@ -89,6 +96,20 @@ public final class ShardCommand implements Runnable {
 
     private interface ShardAction {
         int with(CapstanClient client, ClusterCatalog catalog, ShardFormatter lines);
+    }
+
+    /// The list is of use without figures too, as for a user who may not see them.
+    private static ClusterStatistics statistics(
+            CapstanClient client, List<ShardDescriptor> shards) {
+        List<TableId> tables = shards.stream().map(ShardDescriptor::table).distinct().toList();
+        StatisticsReader reader = StatisticsReader.of(client);
+        try {
+            return tables.size() == 1
+                    ? reader.table(tables.getFirst(), false)
+                    : reader.cluster(false);
+        } catch (CapstanException _) {
+            return ClusterStatistics.UNKNOWN;
+        }
     }
 
     private static String leader(Optional<ClusterReport> report, ShardDescriptor shard) {

@@ -11,6 +11,7 @@ import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.Member;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.core.statistics.ClusterStatistics;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -46,21 +47,45 @@ public final class ShardFormatter {
     /// One aligned line per shard below a header, or one JSON object per line. `leader` is asked
     /// only about shards that have leaders.
     public List<String> of(
-            List<ShardDescriptor> shards, Function<ShardDescriptor, String> leader, boolean json) {
-        if (json) return shards.stream().map(s -> json(s, leaderText(s, leader))).toList();
-        TextTable rows = new TextTable("SHARD", "TABLE", "RANGE", "LEADER", "EPOCH", "REPLICAS");
-        for (ShardDescriptor shard : shards)
+            List<ShardDescriptor> shards,
+            Function<ShardDescriptor, String> leader,
+            ClusterStatistics statistics,
+            boolean json) {
+        if (json)
+            return shards.stream()
+                    .map(s ->
+                            Usage.of(statistics.shard(s))
+                                    .addTo(json(s, leaderText(s, leader)))
+                                    .toString())
+                    .toList();
+        TextTable rows =
+                new TextTable(
+                        "SHARD",
+                        "TABLE",
+                        "RANGE",
+                        "LEADER",
+                        "EPOCH",
+                        "REPLICAS",
+                        "SIZE",
+                        "READS/S",
+                        "WRITES/S");
+        for (ShardDescriptor shard : shards) {
+            Usage usage = Usage.of(statistics.shard(shard));
             rows.row(
                     shard.shard().toString(),
                     table(shard),
                     range(shard),
                     leaderText(shard, leader),
                     Long.toString(shard.epoch()),
-                    replicas(shard));
+                    replicas(shard),
+                    usage.size(),
+                    usage.reads(),
+                    usage.writes());
+        }
         return rows.lines();
     }
 
-    private String leaderText(ShardDescriptor shard, Function<ShardDescriptor, String> leader) {
+    String leaderText(ShardDescriptor shard, Function<ShardDescriptor, String> leader) {
         return leaderlessTables.contains(shard.table()) ? "-" : leader.apply(shard);
     }
 
@@ -72,7 +97,7 @@ public final class ShardFormatter {
 
     private static String bound(ShardDescriptor shard, Bytes bound) {
         if (bound.isEmpty()) return "";
-        return shard.partitioning() == Partitioning.HASH ? bound.hex() : bound.utf8();
+        return shard.partitioning() == Partitioning.HASH ? bound.hex() : KeyText.of(bound);
     }
 
     private String replicas(ShardDescriptor shard) {
@@ -94,7 +119,7 @@ public final class ShardFormatter {
                 : Optional.of("leaving");
     }
 
-    private String json(ShardDescriptor shard, String leader) {
+    private JsonObject json(ShardDescriptor shard, String leader) {
         return new JsonObject()
                 .put("shard", shard.shard())
                 .put("table", table(shard))
@@ -104,8 +129,7 @@ public final class ShardFormatter {
                 .put("epoch", shard.epoch())
                 .put(
                         "replicas",
-                        shard.members().stream().map(member -> json(shard, member)).toList())
-                .toString();
+                        shard.members().stream().map(member -> json(shard, member)).toList());
     }
 
     private JsonObject json(ShardDescriptor shard, Member member) {

@@ -13,6 +13,7 @@ import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.Member;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.core.statistics.ClusterStatistics;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -37,20 +38,20 @@ class ShardFormatterTest {
                 new TableEntry(
                         TABLE, "carts", PolicyOptions.parse(new TreeMap<>(policy)).orElseThrow());
         return new ShardFormatter(List.of(table), List.of())
-                .of(List.of(SHARD), _ -> "none", json)
+                .of(List.of(SHARD), _ -> "none", ClusterStatistics.UNKNOWN, json)
                 .getLast();
     }
 
     @Test
     void aQuorumShardNeedsNoLeader() {
         Map<String, String> quorum = Map.of("replication", "quorum", "conflict", "lww");
-        assertThat(line(quorum, false)).matches("s2 +carts +\\.\\. +- +1 +n1");
+        assertThat(line(quorum, false)).matches("s2 +carts +\\.\\. +- +1 +n1 +\\? +\\? +\\?");
         assertThat(line(quorum, true)).contains("\"leader\":\"-\"");
     }
 
     @Test
     void aRaftShardLacksItsLeader() {
         assertThat(line(Map.of("replication", "raft"), false))
-                .matches("s2 +carts +\\.\\. +none +1 +n1");
+                .matches("s2 +carts +\\.\\. +none +1 +n1 +\\? +\\? +\\?");
     }
 }

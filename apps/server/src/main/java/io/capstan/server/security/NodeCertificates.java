@@ -55,6 +55,7 @@ final class NodeCertificates implements AutoCloseable {
             if (!problem.equals(lastProblem)) telemetry.logCertificateProblem(problem);
             lastProblem = problem;
         }
+        telemetry.certificateExpires(Certificates.expiry(current.firstToExpire()));
         if (Instant.now().isBefore(nextWarning)) return;
         nextWarning = Instant.now().plus(WARNING_INTERVAL);
         current.warnings().forEach(telemetry::logCertificateProblem);

@@ -1,5 +1,6 @@
 package io.capstan.server.telemetry;
 
+import io.capstan.core.statistics.NodeStatistics;
 import io.capstan.node.host.Host;
 import io.capstan.node.host.HostMetrics;
 import io.capstan.node.host.NodeStatus;
@@ -13,19 +14,36 @@ import java.util.Optional;
 public final class LatestStatus {
     static final long INTERVAL_NANOS = 1_000_000_000L;
 
+    /// The same for sizes and loads, which cost more and change slowly.
+    private static final long STATISTICS_INTERVAL_NANOS = 5_000_000_000L;
+
     /// A node's status and its counters at one moment.
     public record Snapshot(NodeStatus status, HostMetrics figures) {}
 
     private volatile Optional<Snapshot> latest = Optional.empty();
+    private volatile Optional<NodeStatistics> statistics = Optional.empty();
 
     /// Used only by the host's thread.
     private long nextPublishNanos = Long.MIN_VALUE;
+
+    private long nextStatisticsNanos = Long.MIN_VALUE;
 
     /// Called after each turn, on the host's thread.
     public void publishAfterTurn(Host host, long nowNanos) {
         if (nowNanos < nextPublishNanos) return;
         publish(new Snapshot(host.status(), host.metrics()));
         nextPublishNanos = nowNanos + INTERVAL_NANOS;
+        if (nowNanos < nextStatisticsNanos) return;
+        publish(host.statistics(nowNanos));
+        nextStatisticsNanos = nowNanos + STATISTICS_INTERVAL_NANOS;
+    }
+
+    void publish(NodeStatistics now) {
+        statistics = Optional.of(now);
+    }
+
+    Optional<NodeStatistics> statistics() {
+        return statistics;
     }
 
     void publish(Snapshot now) {

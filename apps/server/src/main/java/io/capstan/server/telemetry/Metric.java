@@ -23,6 +23,42 @@ enum Metric {
             "always 1; gives the name for the id in the label `table` of other metrics",
             "table",
             "table_name"),
+    TABLE_SIZE(
+            Kind.GAUGE,
+            "capstan.table.size",
+            "capstan_table_size_bytes",
+            "estimated size of the table's replicas on this node",
+            "table",
+            "table_name"),
+    TABLE_READS(
+            Kind.GAUGE,
+            "capstan.table.reads.per.second",
+            "capstan_table_reads_per_second",
+            "reads that arrive at the table's replicas on this node, averaged over about 10 s",
+            "table",
+            "table_name"),
+    TABLE_WRITES(
+            Kind.GAUGE,
+            "capstan.table.writes.per.second",
+            "capstan_table_writes_per_second",
+            "the same for writes; followers do not count those that they copy",
+            "table",
+            "table_name"),
+    CLUSTER_VERSION(
+            Kind.GAUGE,
+            "capstan.cluster.version",
+            "capstan_cluster_version",
+            "the cluster version that this node uses"),
+    PROGRAM_VERSION(
+            Kind.GAUGE,
+            "capstan.cluster.version.supported",
+            "capstan_cluster_version_supported",
+            "the newest cluster version that this node's program supports"),
+    CERTIFICATE_EXPIRY(
+            Kind.GAUGE,
+            "capstan.certificate.remaining",
+            "capstan_certificate_remaining_seconds",
+            "time until the first of this node's certificates expires; +Inf without certificates"),
     REQUEST_DURATION(
             Kind.HISTOGRAM,
             "capstan.request.duration",
@@ -121,6 +157,13 @@ enum Metric {
             "capstan.storage.unflushed",
             "capstan_storage_unflushed_bytes",
             "bytes written to the store but not flushed yet; the log still holds them"),
+    DISK_FREE(
+            Kind.GAUGE,
+            "capstan.disk.free",
+            "capstan_disk_free_bytes",
+            "free space of the file system that holds the data folder"),
+    DISK_SIZE(
+            Kind.GAUGE, "capstan.disk.size", "capstan_disk_size_bytes", "size of that file system"),
     ROW_CACHE(
             Kind.GAUGE,
             "capstan.storage.row.cache",
@@ -137,6 +180,11 @@ enum Metric {
             "capstan.clock.uncertainty",
             "capstan_clock_uncertainty_seconds",
             "assumed maximum error of the wall clock (clock.max_error)"),
+    CLOCK_BEHIND(
+            Kind.GAUGE,
+            "capstan.clock.behind",
+            "capstan_clock_behind_seconds",
+            "how far this node's wall clock is at least behind the fastest one in the cluster"),
     MEMBER_STATE(
             Kind.GAUGE,
             "capstan.member.state",
@@ -164,6 +212,16 @@ enum Metric {
             "capstan.shard.failed",
             "capstan_shard_failed",
             "replicas on this node that have stopped permanently"),
+    LARGEST_SHARD(
+            Kind.GAUGE,
+            "capstan.shard.largest",
+            "capstan_shard_largest_bytes",
+            "estimated size of the largest replica on this node"),
+    BUSIEST_SHARD(
+            Kind.GAUGE,
+            "capstan.shard.busiest.requests.per.second",
+            "capstan_shard_busiest_requests_per_second",
+            "reads and writes at the busiest replica on this node"),
     SHARDS_UNTOLD(
             Kind.GAUGE,
             "capstan.shard.untold",

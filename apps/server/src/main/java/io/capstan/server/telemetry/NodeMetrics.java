@@ -20,10 +20,13 @@ import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
 import io.micrometer.core.instrument.binder.system.UptimeMetrics;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -35,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 /// come from the latest status in [LatestStatus], so that scrapes cost the host nothing.
 ///
 /// The number of series is bounded: [ShardMetrics] limits the series per shard, and of the texts
-/// that clients choose only the names of those shards' tables become labels.
+/// that clients choose only the names of some tables become labels.
 public final class NodeMetrics implements AutoCloseable {
     private static final double MILLIS_A_SECOND = 1_000;
     private static final List<String> PORTS = List.of("admin", "native", "sql");
@@ -46,6 +49,8 @@ public final class NodeMetrics implements AutoCloseable {
     private final JvmGcMetrics gcMetrics = new JvmGcMetrics();
     private final RequestMetrics requestMetrics = new RequestMetrics(registry);
     private final ShardMetrics shardMetrics;
+    private final StatisticsMetrics statisticsMetrics;
+    private volatile Optional<Instant> certificateExpiry = Optional.empty();
     private final Timer fsync;
     private final Map<ShardId, Counter> elections = new TreeMap<>();
     private final Counter leaderChanges = counter(Metric.LEADER_CHANGES);
@@ -59,6 +64,7 @@ public final class NodeMetrics implements AutoCloseable {
     NodeMetrics(LatestStatus latestStatus, DisplayNames names) {
         this.latestStatus = latestStatus;
         shardMetrics = new ShardMetrics(registry, names);
+        statisticsMetrics = new StatisticsMetrics(registry, latestStatus, names);
         fsync =
                 Timer.builder(Metric.FSYNC.key())
                         .description(Metric.FSYNC.doc())
@@ -94,6 +100,25 @@ public final class NodeMetrics implements AutoCloseable {
         hostCounter(Metric.ROW_LOOKUPS, "result", "hit", HostMetrics::rowCacheHits);
         hostCounter(Metric.ROW_LOOKUPS, "result", "miss", HostMetrics::rowCacheMisses);
         hostGauge(Metric.CLOCK_UNCERTAINTY, NodeMetrics::uncertainty);
+        hostGauge(
+                Metric.CLOCK_BEHIND,
+                figures -> (double) figures.clockBehindMillis() / MILLIS_A_SECOND);
+        statusGauge(Metric.CLUSTER_VERSION, status -> status.version().active());
+        statusGauge(Metric.PROGRAM_VERSION, status -> status.version().program().newest());
+        Gauge.builder(Metric.CERTIFICATE_EXPIRY.key(), this::certificateSeconds)
+                .description(Metric.CERTIFICATE_EXPIRY.doc())
+                .baseUnit("seconds")
+                .register(registry);
+    }
+
+    private double certificateSeconds() {
+        return certificateExpiry
+                .map(expiry -> (double) Duration.between(Instant.now(), expiry).toSeconds())
+                .orElse(Double.POSITIVE_INFINITY);
+    }
+
+    void certificateExpires(Instant expiry) {
+        certificateExpiry = Optional.of(expiry);
     }
 
     private void registerShardMetrics() {
@@ -159,7 +184,7 @@ public final class NodeMetrics implements AutoCloseable {
     }
 
     /// The unit at the end of the Prometheus name.
-    private static @Nullable String unit(Metric metric) {
+    static @Nullable String unit(Metric metric) {
         String name = metric.exposed();
         if (name.endsWith("_bytes")) return "bytes";
         return name.endsWith("_seconds") ? "seconds" : null;
@@ -290,6 +315,7 @@ public final class NodeMetrics implements AutoCloseable {
     /// All metrics in Prometheus' text format.
     public synchronized String scrape() {
         latestStatus.latest().ifPresent(now -> shardMetrics.refresh(now.status()));
+        statisticsMetrics.refresh();
         return registry.scrape();
     }
 

@@ -13,6 +13,7 @@ import io.capstan.sql.table.transaction.StoredTableNames;
 import java.io.IOException;
 import java.net.SocketAddress;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -184,6 +185,11 @@ public final class Telemetry implements RefusalListener, AutoCloseable {
                         "--join names "
                                 + stranger
                                 + ", which is not this node's cluster; remove it from the list"));
+    }
+
+    /// When the first of the certificates in use expires.
+    public void certificateExpires(Instant expiry) {
+        metrics().certificateExpires(expiry);
     }
 
     public void logCertificateLoaded(String message) {

@@ -7,9 +7,11 @@ import io.capstan.core.actor.ActorAddress;
 import io.capstan.core.actor.ActorStatus;
 import io.capstan.core.actor.Liveness;
 import io.capstan.core.actor.ReplicaRole;
+import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.ReadPosition;
 import io.capstan.core.consistency.SessionToken;
+import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.id.ClientId;
 import io.capstan.core.id.ClusterId;
 import io.capstan.core.id.NodeId;
@@ -32,12 +34,17 @@ import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.Member;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.core.statistics.Load;
+import io.capstan.core.statistics.NodeStatistics;
+import io.capstan.core.statistics.ReplicaStatistics;
+import io.capstan.core.statistics.SplitKeys;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.time.TimeInterval;
 import io.capstan.core.trace.TraceContext;
 import io.capstan.node.host.HostMetrics;
 import io.capstan.node.host.NodeStatus;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -51,7 +58,8 @@ class NodeMetricsTest {
             new RequestTag(new RequestId(new ClientId(1), 1), 1, HybridTime.ZERO);
 
     private final LatestStatus latestStatus = new LatestStatus();
-    private final NodeMetrics metrics = new NodeMetrics(latestStatus, new DisplayNames());
+    private final DisplayNames names = new DisplayNames();
+    private final NodeMetrics metrics = new NodeMetrics(latestStatus, names);
 
     private static Request request(Operation ask, Consistency level) {
         return new Request(
@@ -158,7 +166,24 @@ class NodeMetricsTest {
                         21,
                         22,
                         23,
-                        new TimeInterval(0, 500)));
+                        new TimeInterval(0, 500),
+                        40));
+    }
+
+    /// Each table has one replica: the higher its id, the larger and the less busy it is.
+    private static NodeStatistics tables(int count) {
+        List<ReplicaStatistics> replicas = new ArrayList<>();
+        for (int i = 1; i <= count; i++)
+            replicas.add(
+                    new ReplicaStatistics(
+                            new ShardId(i),
+                            new TableId(i),
+                            1,
+                            true,
+                            i,
+                            new Load(count - i, 1, 0),
+                            SplitKeys.NONE));
+        return new NodeStatistics(SELF, 0, 30, 100, replicas);
     }
 
     private List<String> series() {
@@ -173,6 +198,7 @@ class NodeMetricsTest {
                     metrics.answered(request(ask, level), outcome, 1_000);
         for (int i = 1; i <= 1_000; i++) metrics.elected(new ShardId(i));
         latestStatus.publish(standing(status(1_000, 100)));
+        latestStatus.publish(tables(1_000));
 
         assertThat(series()).hasSizeLessThan(SERIES_AT_MOST);
         assertThat(series())
@@ -203,12 +229,38 @@ class NodeMetricsTest {
                         "capstan_storage_row_lookups_total{result=\"miss\"} 22.0",
                         "capstan_storage_row_cache_bytes 23.0",
                         "capstan_clock_uncertainty_seconds 0.25",
+                        "capstan_clock_behind_seconds 0.04",
                         "capstan_member_state{member=\"n2\"} 1.0",
                         "capstan_replication_is_leader{shard=\"s1\",table=\"t2\"} 1.0",
                         "capstan_replication_term{shard=\"s1\",table=\"t2\"} 7.0",
                         "capstan_replication_commit_index{shard=\"s1\",table=\"t2\"} 40.0",
                         "capstan_replication_applied_index{shard=\"s1\",table=\"t2\"} 39.0",
                         "capstan_replication_follower_lag{follower=\"n2\",shard=\"s1\",table=\"t2\"} 9.0");
+    }
+
+    @Test
+    void theLargestAndBusiestTablesHaveSeriesAndTheRestOneSum() {
+        names.tablesChanged(
+                List.of(new TableEntry(new TableId(100), "orders", TablePolicy.DEFAULT)),
+                List.of());
+        latestStatus.publish(tables(100));
+        assertThat(series())
+                .contains(
+                        "capstan_table_size_bytes{table=\"t100\",table_name=\"orders\"} 100.0",
+                        "capstan_table_reads_per_second{table=\"t2\",table_name=\"\"} 98.0",
+                        "capstan_table_writes_per_second{table=\"other\",table_name=\"\"} 68.0",
+                        "capstan_shard_largest_bytes 100.0",
+                        "capstan_shard_busiest_requests_per_second 100.0",
+                        "capstan_disk_free_bytes 30.0",
+                        "capstan_disk_size_bytes 100.0");
+    }
+
+    @Test
+    void anExpiredCertificateHasANegativeRemainder() {
+        assertThat(series()).contains("capstan_certificate_remaining_seconds +Inf");
+        metrics.certificateExpires(Instant.EPOCH);
+        assertThat(series())
+                .anyMatch(line -> line.startsWith("capstan_certificate_remaining_seconds -"));
     }
 
     @Test

@@ -50,6 +50,7 @@ class OperationsPageTest {
                         "the first " + ShardMetrics.MAX_SHARDS + " replicas",
                         "the first " + ShardMetrics.MAX_FOLLOWERS + " pairs",
                         "the first " + ShardMetrics.MAX_MEMBERS + " nodes",
+                        "the " + StatisticsMetrics.MAX_TABLES + " largest",
                         String.format(Locale.ROOT, "%,d", TraceBuffer.CAPACITY) + " stages",
                         String.format(
                                 Locale.ROOT,

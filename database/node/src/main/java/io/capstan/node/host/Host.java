@@ -3,6 +3,7 @@ package io.capstan.node.host;
 import io.capstan.core.Bytes;
 import io.capstan.core.format.ClusterVersion;
 import io.capstan.core.id.NodeId;
+import io.capstan.core.statistics.NodeStatistics;
 import io.capstan.core.time.CurrentTime;
 import io.capstan.node.actor.HostObserver;
 import io.capstan.node.actor.HostPart;
@@ -11,6 +12,7 @@ import io.capstan.node.dispatch.RequestDispatcher;
 import io.capstan.node.handshake.StartOptions;
 import io.capstan.node.identity.InitialCluster;
 import io.capstan.node.message.IncomingFrames;
+import io.capstan.node.statistics.LocalStatistics;
 import io.capstan.node.version.ProgramVersions;
 import java.util.Optional;
 
@@ -40,6 +42,7 @@ public final class Host {
     private final Draining draining;
     private final StatusBuilder status;
     private final MetricsBuilder metrics;
+    private final LocalStatistics statistics;
     private long turns;
 
     /// Recovers everything from disk and store before it returns. Throws
@@ -81,6 +84,7 @@ public final class Host {
         draining = wiring.draining();
         status = wiring.status();
         metrics = wiring.metrics();
+        statistics = wiring.statistics();
         wiring.recover();
     }
 
@@ -182,6 +186,11 @@ public final class Host {
     /// The host's metrics; call it between turns.
     public HostMetrics metrics() {
         return metrics.build(turns);
+    }
+
+    /// The sizes and loads of the node's replicas, without keys; call it between turns.
+    public NodeStatistics statistics(long nowNanos) {
+        return statistics.report(nowNanos);
     }
 
     /// Makes the node secure. Call it before the first turn.

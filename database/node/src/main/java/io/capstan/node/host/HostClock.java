@@ -3,6 +3,7 @@ package io.capstan.node.host;
 import io.capstan.core.port.Clock;
 import io.capstan.core.time.CurrentTime;
 import io.capstan.core.time.HybridClock;
+import io.capstan.core.time.HybridTime;
 import io.capstan.core.time.TimeInterval;
 
 /// The node's clocks: the two clocks of the machine, and the hybrid clock.
@@ -11,6 +12,7 @@ final class HostClock {
     private final HybridClock hybrid;
     private long monotonicNanos;
     private TimeInterval wall;
+    private long behindMillis;
 
     /// `maxErrorMillis`: how far a wall clock may be off. Two clocks can then differ by twice that,
     /// and new leaders and commit wait add it once more. A time further ahead is refused.
@@ -47,6 +49,16 @@ final class HostClock {
 
     /// The turn's time, later than every hybrid time observed so far.
     CurrentTime now() {
-        return new CurrentTime(monotonicNanos, wall, hybrid.tick(wall.millis()));
+        HybridTime time = hybrid.tick(wall.millis());
+        behindMillis = Math.max(behindMillis, time.millis() - wall.millis());
+        return new CurrentTime(monotonicNanos, wall, time);
+    }
+
+    /// The most that the hybrid clock was ahead of the wall clock since the last call. It follows
+    /// the fastest clock of the cluster, less the time that a frame travels.
+    long takeBehindMillis() {
+        long most = behindMillis;
+        behindMillis = 0;
+        return most;
     }
 }

@@ -12,6 +12,8 @@ import io.capstan.core.time.TimeInterval;
 /// - `logBytes`, `logSegments`: the size of the node's log on disk.
 /// - `unflushedBytes`: written into the store and not yet durable there.
 /// - `wall`: the interval that contains the true time, according to the node's clock.
+/// - `clockBehindMillis`: how far that clock was at least behind another node's, since the metrics
+///   before these.
 public record HostMetrics(
         long turns,
         long framesIn,
@@ -26,4 +28,5 @@ public record HostMetrics(
         long rowCacheHits,
         long rowCacheMisses,
         long rowCacheBytes,
-        TimeInterval wall) {}
+        TimeInterval wall,
+        long clockBehindMillis) {}

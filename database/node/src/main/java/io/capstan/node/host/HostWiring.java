@@ -428,6 +428,10 @@ final class HostWiring {
                 incoming, outgoing, requests.router(), replicas, log.log(), store, rows, clock);
     }
 
+    LocalStatistics statistics() {
+        return statistics.local();
+    }
+
     NodeId id() {
         return identity.id();
     }

@@ -36,6 +36,7 @@ record MetricsBuilder(
                 rows.hits(),
                 rows.misses(),
                 rows.bytes(),
-                clock.wall());
+                clock.wall(),
+                clock.takeBehindMillis());
     }
 }

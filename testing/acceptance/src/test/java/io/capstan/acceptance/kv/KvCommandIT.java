@@ -376,7 +376,8 @@ class KvCommandIT {
                 "--shards",
                 "1");
         assertThat(output("shard", "list", "equals").lines().toList().getLast())
-                .matches("s\\d+ +equals +\\.\\. +- +1 +n\\d n\\d n\\d");
+                .matches("s\\d+ +equals +\\.\\. +- +1 +n\\d n\\d n\\d +\\S+B +[\\d.]+ +[\\d.]+");
+        assertThat(output("top", "--limit", "1000")).containsPattern("(?m)^equals +1 +\\S+B ");
     }
 
     @Test
