@@ -10,6 +10,7 @@ import io.capstan.core.request.AdminOperation.MemberChange;
 import io.capstan.core.shard.Member;
 import io.capstan.node.catalog.Catalog;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 
@@ -26,6 +27,8 @@ record ChangeDescriptions(Catalog catalog, ShardId shard) {
                     members.changes().stream().map(this::of).toList();
             case AdminOperation.CreateTable create ->
                     List.of("create table " + create.name() + " with " + options(create.policy()));
+            case AdminOperation.CreateGrowingTable create -> of(create.table());
+            case AdminOperation.JobOperation job -> List.of(describe(job));
             case AdminOperation.AlterTable alter ->
                     List.of("alter table " + alter.name() + " to " + options(alter.to()));
             case AdminOperation.DropTable drop -> List.of("drop table " + drop.name());
@@ -51,6 +54,31 @@ record ChangeDescriptions(Catalog catalog, ShardId shard) {
                     List.of("remove node " + catalog.nameOf(remove.node()));
             case AdminOperation.RaiseVersion raise ->
                     List.of("raise the cluster version to " + raise.version());
+        };
+    }
+
+    private String describe(AdminOperation.JobOperation operation) {
+        return switch (operation) {
+            case AdminOperation.ControlJob control ->
+                    control.action().name().toLowerCase(Locale.ROOT) + " job " + control.id();
+            case AdminOperation.MoveReplica move ->
+                    "move "
+                            + shardName(move.shard())
+                            + " from "
+                            + catalog.nameOf(move.from())
+                            + " to "
+                            + catalog.nameOf(move.to());
+            case AdminOperation.MoveLeader move ->
+                    "transfer the leadership of "
+                            + shardName(move.shard())
+                            + " to "
+                            + catalog.nameOf(move.to());
+            case AdminOperation.DrainNode drain -> "drain node " + catalog.nameOf(drain.node());
+            case AdminOperation.UndrainNode drain -> "undrain node " + catalog.nameOf(drain.node());
+            case AdminOperation.ChangeSettings change ->
+                    change.values().entrySet().stream()
+                            .map(Map.Entry::toString)
+                            .collect(Collectors.joining(", ", "set ", ""));
         };
     }
 
@@ -94,6 +122,10 @@ record ChangeDescriptions(Catalog catalog, ShardId shard) {
     }
 
     private String shardName() {
+        return shardName(shard);
+    }
+
+    private String shardName(ShardId shard) {
         return "shard "
                 + shard
                 + catalog.shard(shard)

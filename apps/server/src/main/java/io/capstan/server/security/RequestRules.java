@@ -198,6 +198,7 @@ final class RequestRules {
     private void administer(AdminOperation operation) {
         switch (operation) {
             case AdminOperation.CreateTable create -> require(Grant.on(CREATE, create.name()));
+            case AdminOperation.CreateGrowingTable create -> administer(create.table());
             case AdminOperation.AlterTable alter -> require(Grant.on(ADMINISTER, alter.name()));
             case AdminOperation.DropTable drop -> require(Grant.on(ADMINISTER, drop.name()));
             case ReadStatistics read -> statistics(read);
@@ -205,6 +206,7 @@ final class RequestRules {
             case AdminOperation.ChangeRoles roles when setsOwnPassword(roles.changes()) -> {}
             case AdminOperation.ChangeRoles _,
                     AdminOperation.ChangeMembers _,
+                    AdminOperation.JobOperation _,
                     AdminOperation.DropTableWithId _,
                     AdminOperation.RenameTables _,
                     AdminOperation.TransferLeadership _,

@@ -22,6 +22,8 @@ import io.capstan.core.id.TableId;
 /// | `cluster/version` | the format version that all nodes may use, eight bytes |
 /// | `cluster/wanted-version` | the version to which the cluster is being raised, eight bytes |
 /// | `access/roles` | every [io.capstan.core.access.Role]; only administrators may read it |
+///
+/// [JobKeys] has further ones.
 public final class CatalogKeys {
     /// The prefix of table keys.
     public static final Bytes TABLES = Bytes.utf8("table/");

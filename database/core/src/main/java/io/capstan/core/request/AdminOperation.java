@@ -5,11 +5,15 @@ import io.capstan.core.access.RoleChange;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
+import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.Member;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /// An administrative operation. It changes either one shard's replication, and its leader carries
 /// it out, or the whole cluster ([ClusterAdminOperation]), and the node that receives the request
@@ -122,6 +126,49 @@ public sealed interface AdminOperation extends Operation {
     record ChangeRoles(List<RoleChange> changes) implements ClusterAdminOperation {
         public ChangeRoles {
             changes = List.copyOf(changes);
+        }
+    }
+
+    /// Like `table`, for a cluster that has too few nodes for three replicas: the table gets them
+    /// when the system group does, unless somebody has altered its replicas by then.
+    @Internal
+    record CreateGrowingTable(CreateTable table) implements ClusterAdminOperation {}
+
+    /// Starts or controls a job, or changes the settings by which the cluster starts jobs itself.
+    /// If it concerns a job, the answer is [Result.Rows] with the row `task/<id>`.
+    @Internal
+    sealed interface JobOperation extends ClusterAdminOperation {}
+
+    @Internal
+    record ControlJob(long id, Action action) implements JobOperation {
+        public enum Action {
+            PAUSE,
+            RESUME,
+            CANCEL
+        }
+    }
+
+    /// Moves the replica of a shard from one node to another.
+    @Internal
+    record MoveReplica(ShardId shard, NodeId from, NodeId to) implements JobOperation {}
+
+    /// Makes the replica on this node the leader of its shard.
+    @Internal
+    record MoveLeader(ShardId shard, NodeId to) implements JobOperation {}
+
+    /// Moves all replicas off the node, which stays a member and gets no new ones.
+    @Internal
+    record DrainNode(NodeId node) implements JobOperation {}
+
+    /// Lets a drained node get replicas again.
+    @Internal
+    record UndrainNode(NodeId node) implements JobOperation {}
+
+    /// Changes settings of the cluster by their names, all or none.
+    @Internal
+    record ChangeSettings(SortedMap<String, String> values) implements JobOperation {
+        public ChangeSettings {
+            values = Collections.unmodifiableSortedMap(new TreeMap<>(values));
         }
     }
 

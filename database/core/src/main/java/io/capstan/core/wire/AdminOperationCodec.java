@@ -24,6 +24,8 @@ public enum AdminOperationCodec implements Codec<AdminOperation> {
     private static final int ALTER_TABLE = 10;
     private static final int DROP_TABLE_WITH_ID = 11;
     private static final int RENAME_TABLES = 12;
+    private static final int JOB_OPERATION = 20;
+    private static final int CREATE_GROWING_TABLE = 21;
 
     @Override
     public void write(AdminOperation value, WireWriter out) {
@@ -45,6 +47,13 @@ public enum AdminOperationCodec implements Codec<AdminOperation> {
                 TablePolicyCodec.INSTANCE.write(from, out.u8(ALTER_TABLE).text(name));
                 TablePolicyCodec.INSTANCE.write(to, out);
             }
+            case AdminOperation.CreateGrowingTable(AdminOperation.CreateTable table) -> {
+                out.u8(CREATE_GROWING_TABLE).text(table.name());
+                TablePolicyCodec.INSTANCE.write(table.policy(), out);
+                out.bool(table.levelExplicit());
+            }
+            case AdminOperation.JobOperation job ->
+                    JobOperationCodec.INSTANCE.write(job, out.u8(JOB_OPERATION));
             case AdminOperation.DropTable(String name) -> out.u8(DROP_TABLE).text(name);
             case AdminOperation.StatisticsRequest request ->
                     StatisticsRequestCodec.INSTANCE.write(request, out.u8(STATISTICS));
@@ -71,9 +80,9 @@ public enum AdminOperationCodec implements Codec<AdminOperation> {
                             in.varint(), ListCodec.read(in, MemberChangeCodec.INSTANCE));
             case TRANSFER_LEADERSHIP ->
                     new AdminOperation.TransferLeadership(new ReplicaId(in.i64()));
-            case CREATE_TABLE ->
-                    new AdminOperation.CreateTable(
-                            in.text(), TablePolicyCodec.INSTANCE.read(in), in.bool());
+            case CREATE_TABLE -> readCreateTable(in);
+            case CREATE_GROWING_TABLE -> new AdminOperation.CreateGrowingTable(readCreateTable(in));
+            case JOB_OPERATION -> JobOperationCodec.INSTANCE.read(in);
             case ALTER_TABLE ->
                     new AdminOperation.AlterTable(
                             in.text(),
@@ -94,6 +103,11 @@ public enum AdminOperationCodec implements Codec<AdminOperation> {
                     throw new MalformedDataException(
                             "unknown kind of administrative operation: " + kind);
         };
+    }
+
+    private static AdminOperation.CreateTable readCreateTable(WireReader in) {
+        return new AdminOperation.CreateTable(
+                in.text(), TablePolicyCodec.INSTANCE.read(in), in.bool());
     }
 
     private enum RenameCodec implements Codec<RenameTables.Table> {

@@ -2,6 +2,8 @@ package io.capstan.core.wire;
 
 import io.capstan.core.access.Role;
 import io.capstan.core.access.RoleChange;
+import io.capstan.core.catalog.Job;
+import io.capstan.core.catalog.JobCodec;
 import io.capstan.core.catalog.JobEntry;
 import io.capstan.core.catalog.JobEntryCodec;
 import io.capstan.core.catalog.NodeEntry;
@@ -70,6 +72,7 @@ final class CodecCases {
                     new CodecCase<>(Frame.class, new FrameCodecAdapter()),
                     new CodecCase<>(TableEntry.class, TableEntryCodec.INSTANCE),
                     new CodecCase<>(NodeEntry.class, NodeEntryCodec.INSTANCE),
+                    new CodecCase<>(Job.class, JobCodec.INSTANCE),
                     new CodecCase<>(JobEntry.class, JobEntryCodec.INSTANCE));
 
     private CodecCases() {}

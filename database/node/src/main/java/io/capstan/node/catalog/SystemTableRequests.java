@@ -80,8 +80,17 @@ public final class SystemTableRequests {
     /// snapshot. If it is not done in time, it is requested again and continues where it was.
     public Request changeMembers(
             CurrentTime now, ShardDescriptor shard, AdminOperation.ChangeMembers change) {
+        return toShard(tag(now, MEMBER_CHANGE_TIMEOUT_MILLIS), shard, change);
+    }
+
+    /// Sends a step of a job to a shard.
+    public Request toShard(CurrentTime now, ShardDescriptor shard, Operation operation) {
+        return toShard(tag(now), shard, operation);
+    }
+
+    private Request toShard(RequestTag tag, ShardDescriptor shard, Operation operation) {
         return new Request(
-                tag(now, MEMBER_CHANGE_TIMEOUT_MILLIS),
+                tag,
                 self,
                 shard.table(),
                 shard.shard(),
@@ -89,7 +98,7 @@ public final class SystemTableRequests {
                 Consistency.LINEARIZABLE,
                 SessionToken.NONE,
                 TraceContext.NONE,
-                change);
+                operation);
     }
 
     /// The call has been answered.

@@ -15,6 +15,8 @@ sealed interface ClusterOperation
                 TableRemoval,
                 TableRenaming,
                 JobCreation,
+                JobStart,
+                JobChange,
                 VersionRaise,
                 RoleUpdate {
     /// What must still hold when the change is applied.

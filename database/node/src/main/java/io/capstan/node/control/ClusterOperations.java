@@ -32,6 +32,7 @@ import io.capstan.node.catalog.CatalogActor;
 import io.capstan.node.catalog.MemberVersions;
 import io.capstan.node.catalog.NoMessage;
 import io.capstan.node.catalog.SystemTableRequests;
+import io.capstan.node.control.job.NodeStates;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -116,18 +117,11 @@ public final class ClusterOperations implements CatalogActor {
         }
         ClusterOperation operation =
                 switch (requested) {
-                    case AdminOperation.CreateTable(
-                                    String name,
-                                    TablePolicy policy,
-                                    boolean levelNamed) ->
-                            TableCreation.of(
-                                    catalog,
-                                    name,
-                                    levelNamed
-                                            ? policy
-                                            : LevelResolver.withClusterDefault(
-                                                    policy, defaultLevel),
-                                    nodesForNewTable(policy.replicas()));
+                    case AdminOperation.CreateTable create -> creation(create);
+                    case AdminOperation.CreateGrowingTable create ->
+                            creation(create.table()).growing();
+                    case AdminOperation.JobOperation job ->
+                            new JobRequests(catalog, now, alive).of(job);
                     case AdminOperation.AlterTable alter ->
                             TableAlteration.of(catalog, alter, placementTargets().size(), alive);
                     case AdminOperation.DropTable(String name) -> TableRemoval.of(catalog, name);
@@ -159,10 +153,11 @@ public final class ClusterOperations implements CatalogActor {
         if (catalog.version() == 0) return Optional.of(catalogNotLoaded());
         Optional<? extends Outcome> atOnce =
                 switch (requested) {
-                    case AdminOperation.CreateTable(String name, TablePolicy policy, boolean _) ->
-                            TableCreation.refusal(
-                                            name, policy, protocols, placementTargets().size())
-                                    .or(() -> versionRefusal(policy));
+                    case AdminOperation.CreateTable create -> creationRefusal(create);
+                    case AdminOperation.CreateGrowingTable create ->
+                            creationRefusal(create.table());
+                    case AdminOperation.JobOperation _ ->
+                            catalog.versionRefusal(Feature.JOBS, "this command");
                     case AdminOperation.AlterTable _ ->
                             catalog.versionRefusal(Feature.POLICY_CHANGES, "altering a table");
                     case AdminOperation.DropTable(String name) ->
@@ -187,6 +182,23 @@ public final class ClusterOperations implements CatalogActor {
                 new Outcome.Refused(
                         ErrorCode.OVERLOADED,
                         "too many cluster operations are running; try again later"));
+    }
+
+    private TableCreation creation(AdminOperation.CreateTable create) {
+        TablePolicy policy = create.policy();
+        return TableCreation.of(
+                catalog,
+                create.name(),
+                create.levelExplicit()
+                        ? policy
+                        : LevelResolver.withClusterDefault(policy, defaultLevel),
+                nodesForNewTable(policy.replicas()));
+    }
+
+    private Optional<Outcome.Refused> creationRefusal(AdminOperation.CreateTable create) {
+        return TableCreation.refusal(
+                        create.name(), create.policy(), protocols, placementTargets().size())
+                .or(() -> versionRefusal(create.policy()));
     }
 
     private Optional<Outcome.Refused> versionRefusal(TablePolicy policy) {
@@ -214,7 +226,7 @@ public final class ClusterOperations implements CatalogActor {
     private List<NodeId> placementTargets() {
         return catalog.nodes().stream()
                 .map(NodeEntry::id)
-                .filter(node -> catalog.jobOn(node).isEmpty())
+                .filter(node -> NodeStates.takesReplicas(catalog, node))
                 .toList();
     }
 

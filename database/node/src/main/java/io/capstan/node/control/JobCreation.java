@@ -16,14 +16,15 @@ import io.capstan.core.request.Outcome;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.catalog.SystemTableRequests;
+import io.capstan.node.control.job.NodeStates;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/// A new job as one conditional change of the system table: the job's row and the job counter,
-/// provided that no other job has started, no table has been created and neither node has changed
-/// since the catalog was read.
+/// A job that removes a node, as one conditional change of the system table: the job's row and the
+/// job counter, provided that no other job has started, no table has been created and neither node
+/// has changed since the catalog was read.
 ///
 /// A job that cannot continue because its replacement node is lost is replaced by a new job for the
 /// same node. If the same job is requested again once its node is down, only that fact is recorded.
@@ -82,7 +83,7 @@ record JobCreation(JobEntry job, List<Condition> conditions, List<Mutation> muta
         return Optional.empty();
     }
 
-    private static boolean involves(JobEntry job, NodeId node) {
+    static boolean involves(JobEntry job, NodeId node) {
         return job.work().node().equals(node) || job.work().target().equals(Optional.of(node));
     }
 
@@ -100,11 +101,14 @@ record JobCreation(JobEntry job, List<Condition> conditions, List<Mutation> muta
         String name = catalog.nameOf(replacement);
         if (node.equals(replacement))
             return unsuitable("node " + name + " cannot replace itself; choose another one");
+        if (NodeStates.isDrained(catalog, replacement))
+            return unsuitable(
+                    "node " + name + " is drained; first run: capstan node undrain " + name);
         if (!alive.test(replacement))
             return unsuitable("node " + name + " is not alive; start it, or choose another one");
         for (ShardDescriptor shard : catalog.shards())
             if (shard.holdsRowsOn(node)
-                    && hasVoter(shard, replacement)
+                    && NodeStates.hasVoter(shard, replacement)
                     && !hasOtherVoters(catalog, shard, node))
                 return unsuitable(
                         "node "
@@ -123,7 +127,7 @@ record JobCreation(JobEntry job, List<Condition> conditions, List<Mutation> muta
     /// obstacle if the group still survives a failure afterwards.
     private static boolean hasOtherVoters(Catalog catalog, ShardDescriptor shard, NodeId leaving) {
         return shard.shard().equals(ShardId.SYSTEM)
-                && SystemGroup.sizeWithout(catalog, leaving) > 1;
+                && NodeStates.systemSizeWithout(catalog, leaving) > 1;
     }
 
     /// Whether the shard gives up its replica on this node without a successor ([SystemGroup]).
@@ -136,10 +140,6 @@ record JobCreation(JobEntry job, List<Condition> conditions, List<Mutation> muta
         return refused(ErrorCode.NODE_UNFIT, why);
     }
 
-    static boolean hasVoter(ShardDescriptor shard, NodeId node) {
-        return shard.replicaOn(node).filter(shard.configuration()::isVoter).isPresent();
-    }
-
     /// Another node must be able to take every replica of this one.
     private static Optional<Outcome.Refused> withoutPlacement(
             Catalog catalog, NodeId node, Predicate<NodeId> alive) {
@@ -150,9 +150,9 @@ record JobCreation(JobEntry job, List<Condition> conditions, List<Mutation> muta
                     ErrorCode.NOT_ENOUGH_NODES,
                     "node " + name + " is the last node of its cluster and cannot be removed");
         for (ShardDescriptor shard : catalog.shards()) {
-            if (!hasVoter(shard, node)) continue;
+            if (!NodeStates.hasVoter(shard, node)) continue;
             if (!places.isEmpty() && isShrinking(catalog, shard, node)) continue;
-            if (places.stream().anyMatch(place -> !hasVoter(shard, place))) continue;
+            if (places.stream().anyMatch(place -> !NodeStates.hasVoter(shard, place))) continue;
             int voters = shard.configuration().voters().size();
             return refused(
                     ErrorCode.NOT_ENOUGH_NODES,
@@ -193,11 +193,7 @@ record JobCreation(JobEntry job, List<Condition> conditions, List<Mutation> muta
     }
 
     private static JobCreation newJob(Catalog catalog, Work work, boolean lost) {
-        long id =
-                catalog.row(CatalogKeys.NEXT_JOB)
-                        .filter(row -> row.length() == Long.BYTES)
-                        .map(row -> row.longAt(0))
-                        .orElse(1L);
+        long id = nextId(catalog);
         JobEntry job = new JobEntry(id, work, lost, State.RUNNING, "");
         List<Condition> conditions = new ArrayList<>();
         conditions.add(new Condition.Exists(CatalogKeys.CLUSTER_VERSION));
@@ -220,6 +216,13 @@ record JobCreation(JobEntry job, List<Condition> conditions, List<Mutation> muta
         expiredJobs(catalog)
                 .forEach(old -> mutations.add(new Mutation.Delete(CatalogKeys.job(old.id()))));
         return new JobCreation(job, conditions, mutations);
+    }
+
+    static long nextId(Catalog catalog) {
+        return catalog.row(CatalogKeys.NEXT_JOB)
+                .filter(row -> row.length() == Long.BYTES)
+                .map(row -> row.longAt(0))
+                .orElse(1L);
     }
 
     private static List<JobEntry> expiredJobs(Catalog catalog) {

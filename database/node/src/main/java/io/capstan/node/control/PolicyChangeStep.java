@@ -69,7 +69,7 @@ record PolicyChangeStep(Catalog catalog, PolicyChange change, ShardResize resize
                 yield shards().flatMap(shard -> resize.ofLeaderless(shard).stream())
                         .limit(
                                 grows()
-                                        ? Math.max(0, NodeJobRunner.MAX_MOVES - filling)
+                                        ? Math.max(0, MemberChanges.MAX_MOVES - filling)
                                         : MAX_SHARDS);
             }
             // A replacement that is still catching up needs the members that leave.

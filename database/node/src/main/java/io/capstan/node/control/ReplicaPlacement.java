@@ -4,6 +4,7 @@ import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.node.catalog.Catalog;
+import io.capstan.node.control.job.NodeStates;
 import io.capstan.placement.ring.HashRing;
 import io.capstan.placement.ring.RingNode;
 import java.util.List;
@@ -33,14 +34,14 @@ record ReplicaPlacement(List<NodeId> candidates, HashRing ring) {
         return catalog.nodes().stream()
                 .map(NodeEntry::id)
                 .filter(node -> !node.equals(leaving) && alive.test(node))
-                .filter(node -> catalog.jobOn(node).isEmpty())
+                .filter(node -> NodeStates.takesReplicas(catalog, node))
                 .toList();
     }
 
     /// Empty if no node can take a replica of the shard.
     Optional<NodeId> of(ShardDescriptor shard) {
         List<NodeId> without =
-                inOrder(shard).stream().filter(node -> !JobCreation.hasVoter(shard, node)).toList();
+                inOrder(shard).stream().filter(node -> !NodeStates.hasVoter(shard, node)).toList();
         return without.stream()
                 .filter(node -> shard.replicaOn(node).isEmpty() || shard.holdsRowsOn(node))
                 .findFirst()

@@ -6,6 +6,7 @@ import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.AdminOperation.MemberChange;
 import io.capstan.core.shard.Member;
 import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.node.control.job.ReplicaMove;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

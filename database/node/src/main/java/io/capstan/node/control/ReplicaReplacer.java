@@ -27,14 +27,14 @@ import java.util.function.Predicate;
 
 /// Asks the groups of this live node to replace those of its replicas that lost their persisted
 /// data: only the node itself knows of the loss. A node that is lost as a whole is replaced by
-/// command only.
+/// command or by healing.
 ///
 /// It keeps no state that matters: what is missing follows from the catalog and from what the disk
 /// holds of the replicas, and every request is conditional on the shard's epoch. While a job
 /// empties the node, the job moves these replicas too.
 ///
 /// Invariant: at most one change per shard is in progress from here, and at most
-/// [NodeJobRunner#MAX_MOVES] in all.
+/// [MemberChanges#MAX_MOVES] in all.
 public final class ReplicaReplacer implements CatalogActor {
     /// Starts a check.
     public static final Timer REPLACE = new Timer("reseat");
@@ -77,7 +77,7 @@ public final class ReplicaReplacer implements CatalogActor {
 
     /// Whether this node is changing the shard.
     private boolean isBusy(ShardId shard) {
-        return changes.containsValue(shard) || changes.size() >= NodeJobRunner.MAX_MOVES;
+        return changes.containsValue(shard) || changes.size() >= MemberChanges.MAX_MOVES;
     }
 
     private void replace(CurrentTime now, ShardDescriptor row, Outbox<NoMessage> out) {
@@ -119,7 +119,7 @@ public final class ReplicaReplacer implements CatalogActor {
     @Override
     public void checkInvariants() {
         Invariant.check(
-                changes.size() <= NodeJobRunner.MAX_MOVES
+                changes.size() <= MemberChanges.MAX_MOVES
                         && changes.values().stream().distinct().count() == changes.size(),
                 "changes under way: %s",
                 changes);

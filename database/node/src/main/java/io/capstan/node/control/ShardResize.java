@@ -6,6 +6,8 @@ import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.AdminOperation.MemberChange;
 import io.capstan.core.shard.Member;
 import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.node.control.job.NodeStates;
+import io.capstan.node.control.job.ReplicaMove;
 import io.capstan.replication.quorum.membership.MembershipTransition;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -66,7 +68,7 @@ record ShardResize(int replicas, ReplicaPlacement placement) {
                                 ? nodes.indexOf(member.node())
                                 : nodes.size()));
         for (NodeId node : nodes)
-            if (voters.size() < replicas && !JobCreation.hasVoter(shard, node))
+            if (voters.size() < replicas && !NodeStates.hasVoter(shard, node))
                 voters.add(newVoter(shard, node, voters));
         return voters.size() < replicas
                 ? Optional.empty()

@@ -5,6 +5,8 @@ import io.capstan.core.request.AdminOperation.MemberChange;
 import io.capstan.core.shard.Member;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.node.catalog.Catalog;
+import io.capstan.node.control.job.NodeStates;
+import io.capstan.node.control.job.ReplicaMove;
 import java.util.List;
 import java.util.Optional;
 
@@ -21,7 +23,8 @@ final class SparePlacement {
         return catalog.hasSpares(shard)
                 && !shard.configuration().isJoint()
                 && shard.spares().size() < shard.holders().size()
-                && shard.members().size() < catalog.nodes().size();
+                && shard.members().size()
+                        < catalog.nodes().size() - NodeStates.drained(catalog).size();
     }
 
     /// Empty if no such node is alive.

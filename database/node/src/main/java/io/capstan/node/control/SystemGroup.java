@@ -15,6 +15,8 @@ import io.capstan.core.shard.Member;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.node.catalog.BootstrapRows;
 import io.capstan.node.catalog.Catalog;
+import io.capstan.node.control.job.NodeStates;
+import io.capstan.node.control.job.ReplicaMove;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -40,7 +42,7 @@ import java.util.stream.Stream;
 /// Invariants
 /// 1. One change leads from size to size, so that the group never rests at two voters, which need
 ///    both nodes.
-/// 2. Silence never shrinks the group; only the removal of a node does.
+/// 2. Silence never shrinks the group; only removing or draining a node does.
 record SystemGroup(
         Catalog catalog,
         NodeId self,
@@ -54,13 +56,8 @@ record SystemGroup(
     /// Whether the group keeps its size without this node, so that another one must take its vote.
     static boolean needsSuccessor(Catalog catalog, NodeId leaving) {
         List<NodeId> voters = voters(shard(catalog));
-        return voters.contains(leaving) && voters.size() <= sizeWithout(catalog, leaving);
-    }
-
-    /// The size for the nodes that stay if this one leaves, too.
-    static int sizeWithout(Catalog catalog, NodeId leaving) {
-        return SystemGroupSize.forNodes(
-                ReplicaPlacement.candidates(catalog, _ -> true, leaving).size());
+        return voters.contains(leaving)
+                && voters.size() <= NodeStates.systemSizeWithout(catalog, leaving);
     }
 
     private static ShardDescriptor shard(Catalog catalog) {
@@ -202,7 +199,7 @@ record SystemGroup(
     }
 
     private int fullSize() {
-        return sizeWithout(catalog, NodeId.NONE);
+        return NodeStates.systemSizeWithout(catalog, NodeId.NONE);
     }
 
     private List<NodeId> voters() {
@@ -217,7 +214,7 @@ record SystemGroup(
     }
 
     private boolean isLeaving(NodeId node) {
-        return catalog.isRemoved(node) || catalog.jobOn(node).isPresent();
+        return NodeStates.isLeaving(catalog, node) || NodeStates.isDrained(catalog, node);
     }
 
     private boolean isAlive(NodeId node) {

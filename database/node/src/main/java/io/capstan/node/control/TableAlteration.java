@@ -2,6 +2,7 @@ package io.capstan.node.control;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.CatalogKeys;
+import io.capstan.core.catalog.JobKeys;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.PolicyChangeCodec;
 import io.capstan.core.catalog.TableEntry;
@@ -19,6 +20,7 @@ import io.capstan.core.request.Outcome;
 import io.capstan.core.time.HybridTime;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.catalog.SystemTableRequests;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -68,8 +70,12 @@ record TableAlteration(
                                 alter.from(),
                                 alter.to(),
                                 last.map(PolicyChange::historySince).orElse(HybridTime.ZERO)));
-        return new TableAlteration(
-                key, value, conditions, List.of(new Mutation.Put(key, value)), Optional.empty());
+        List<Mutation> mutations = new ArrayList<>(List.of(new Mutation.Put(key, value)));
+        // From now on the number of replicas is a chosen one.
+        Bytes growing = JobKeys.growing(table.id());
+        if (alter.to().replicas() != alter.from().replicas() && catalog.row(growing).isPresent())
+            mutations.add(new Mutation.Delete(growing));
+        return new TableAlteration(key, value, conditions, mutations, Optional.empty());
     }
 
     private static Optional<Outcome.Refused> tableRefusal(

@@ -2,6 +2,7 @@ package io.capstan.node.control;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.CatalogKeys;
+import io.capstan.core.catalog.JobKeys;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.catalog.TableEntryCodec;
 import io.capstan.core.consistency.TablePolicy;
@@ -103,6 +104,14 @@ public record TableCreation(TableEntry table, List<Condition> conditions, List<M
                         // nodes.
                         SystemTableRequests.unchanged(catalog, CatalogKeys.NEXT_JOB)),
                 mutations);
+    }
+
+    /// The same, for a table that gets three replicas when the system group does.
+    TableCreation growing() {
+        if (table.policy().replicas() >= TablePolicy.DEFAULT.replicas()) return this;
+        List<Mutation> more = new ArrayList<>(mutations);
+        more.add(new Mutation.Put(JobKeys.growing(table.id()), Bytes.EMPTY));
+        return new TableCreation(table, conditions, more);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.capstan.node.control;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.CatalogKeys;
+import io.capstan.core.catalog.JobKeys;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.catalog.TableEntryCodec;
 import io.capstan.core.id.TableId;
@@ -60,6 +61,8 @@ record TableRemoval(TableEntry table, List<Condition> conditions, List<Mutation>
             mutations.add(new Mutation.Delete(CatalogKeys.commitWait(name)));
         if (catalog.policyChange(table.id()).isPresent())
             mutations.add(new Mutation.Delete(CatalogKeys.policyChange(table.id())));
+        if (catalog.row(JobKeys.growing(table.id())).isPresent())
+            mutations.add(new Mutation.Delete(JobKeys.growing(table.id())));
         for (ShardDescriptor shard : catalog.shardsOf(table.id()).values())
             mutations.add(new Mutation.Delete(CatalogKeys.shard(shard.shard())));
         return new TableRemoval(

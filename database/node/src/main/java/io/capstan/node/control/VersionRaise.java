@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /// The wish for a higher cluster version as one conditional change of the system table. The nodes
-/// then prepare their data folders, and [NodeJobRunner] raises the version when all are ready.
+/// then prepare their data folders, and [JobRunner] raises the version when all are ready.
 record VersionRaise(int to, List<Condition> conditions) implements ClusterOperation {
     VersionRaise {
         conditions = List.copyOf(conditions);

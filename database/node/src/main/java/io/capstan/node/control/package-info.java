@@ -7,7 +7,7 @@
 /// | actor | runs on | does |
 /// | --- | --- | --- |
 /// | [ClusterOperations] | the node that a client asks | one change of the system table for each request |
-/// | [NodeJobRunner] | the leader of the system group | the steps of jobs and policy changes |
+/// | [JobRunner] | the leader of the system group | the steps of jobs and policy changes |
 /// | [ReplicaReplacer] | a node that has lost a replica | asks the replica's group for a new one |
 @NullMarked
 package io.capstan.node.control;

@@ -25,7 +25,7 @@ import io.capstan.node.catalog.CatalogFetcher;
 import io.capstan.node.catalog.CatalogPublisher;
 import io.capstan.node.catalog.NoMessage;
 import io.capstan.node.control.ClusterOperations;
-import io.capstan.node.control.NodeJobRunner;
+import io.capstan.node.control.JobRunner;
 import io.capstan.node.control.ReplicaReplacer;
 import io.capstan.transaction.coordinator.TransactionCoordinator;
 
@@ -35,7 +35,7 @@ public final class NodeActors {
     public final LivenessActor liveness;
     public final CatalogPublisher catalogPublisher;
     public final CatalogFetcher catalogFetcher;
-    public final NodeJobRunner jobRunner;
+    public final JobRunner jobRunner;
     final TransactionCoordinator<NoMessage> coordinator;
     public final ActorSlot<NoMessage> coordinatorSlot;
     public final ActorSlot<LivenessMessage> livenessSlot;
@@ -51,7 +51,7 @@ public final class NodeActors {
             CatalogPublisher catalogPublisher,
             CatalogFetcher catalogFetcher,
             ClusterOperations operations,
-            NodeJobRunner jobRunner,
+            JobRunner jobRunner,
             ReplicaReplacer replicaReplacer,
             TransactionCoordinator<NoMessage> coordinator,
             TicketSequence tickets,

@@ -14,7 +14,7 @@ import io.capstan.node.actor.HostObserver;
 import io.capstan.node.actor.Timers;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.catalog.CatalogPublisher;
-import io.capstan.node.control.NodeJobRunner;
+import io.capstan.node.control.JobRunner;
 import io.capstan.node.replica.CorruptRecord;
 import io.capstan.node.replica.ReplicaSlot;
 import io.capstan.node.replica.Replicas;
@@ -109,7 +109,7 @@ public final class ReplicaEvents implements ReplicaSlot.ApplyListener, SnapshotT
     }
 
     public void runJobs(boolean isNeeded) {
-        if (isNeeded) requests.fireNow(actors.jobRunnerSlot, NodeJobRunner.ADVANCE);
+        if (isNeeded) requests.fireNow(actors.jobRunnerSlot, JobRunner.ADVANCE);
     }
 
     // ---- lifecycle --------------------------------------------------------------------------

@@ -24,8 +24,9 @@ import io.capstan.node.catalog.RequiredVersion;
 import io.capstan.node.catalog.SystemGroupLookup;
 import io.capstan.node.catalog.SystemTableRequests;
 import io.capstan.node.control.ClusterOperations;
-import io.capstan.node.control.NodeJobRunner;
+import io.capstan.node.control.JobRunner;
 import io.capstan.node.control.ReplicaReplacer;
+import io.capstan.node.control.job.NodeWatch;
 import io.capstan.node.dispatch.CatalogShardDirectory;
 import io.capstan.node.dispatch.MessageDispatcher;
 import io.capstan.node.dispatch.NodeActors;
@@ -57,6 +58,7 @@ import io.capstan.node.version.ProgramVersions;
 import io.capstan.storage.log.NodeLog;
 import io.capstan.storage.shard.RowCache;
 import io.capstan.transaction.coordinator.TransactionCoordinator;
+import java.util.List;
 import java.util.Optional;
 
 /// Creates and connects the objects of a node, and gives the [Host] those that it drives. The host
@@ -372,8 +374,14 @@ final class HostWiring {
                         liveness::liveness,
                         options.defaultLevel(),
                         members),
-                new NodeJobRunner(
-                        catalog, moves, self, liveness::liveness, liveness::aliveFor, members),
+                new JobRunner(
+                        catalog,
+                        moves,
+                        self,
+                        new NodeWatch(liveness::liveness, liveness::aliveFor),
+                        members,
+                        this::isDiskFull,
+                        List.of()),
                 new ReplicaReplacer(catalog, replacementCalls, self, replicas),
                 new TransactionCoordinator<>(
                         self,
@@ -460,6 +468,11 @@ final class HostWiring {
     /// For the objects that are created before [#actors].
     private Liveness liveness(NodeId node) {
         return actors.liveness.liveness(node);
+    }
+
+    /// For the actors, which are created before [#resources].
+    private boolean isDiskFull() {
+        return resources.isFull();
     }
 
     /// For the objects that are created before [#versions].

@@ -73,7 +73,7 @@ final class ResourceMonitor implements HostPart {
         return level == Level.NORMAL;
     }
 
-    private boolean isFull() {
+    boolean isFull() {
         return levels.values().stream().anyMatch(Level::isFull);
     }
 

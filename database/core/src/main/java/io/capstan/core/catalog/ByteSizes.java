@@ -1,5 +1,6 @@
-package io.capstan.server.config;
+package io.capstan.core.catalog;
 
+import io.capstan.core.Internal;
 import io.capstan.core.consistency.ParseResult;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -9,7 +10,8 @@ import java.util.regex.Pattern;
 /// `64MiB`. Decimal units (`MB`) are refused, since many people use them to mean the binary ones.
 ///
 /// Law: a printed size is read back unchanged.
-final class ByteSizes {
+@Internal
+public final class ByteSizes {
     private static final Pattern FORM = Pattern.compile("(\\d{1,18})\\s*(B|KiB|MiB|GiB|TiB)");
 
     private record Unit(String name, long bytes) {}
@@ -24,7 +26,7 @@ final class ByteSizes {
 
     private ByteSizes() {}
 
-    static ParseResult<Long> parse(String text) {
+    public static ParseResult<Long> parse(String text) {
         Matcher form = FORM.matcher(text);
         if (!form.matches())
             return new ParseResult.Invalid<>(
@@ -40,7 +42,7 @@ final class ByteSizes {
     }
 
     /// Prints in the largest unit that gives a whole number.
-    static String print(long bytes) {
+    public static String print(long bytes) {
         for (Unit unit : DESCENDING)
             if (bytes >= unit.bytes() && bytes % unit.bytes() == 0)
                 return bytes / unit.bytes() + unit.name();

@@ -1,4 +1,4 @@
-package io.capstan.node.control;
+package io.capstan.node.control.job;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.id.NodeId;
@@ -19,7 +19,7 @@ import java.util.function.Predicate;
 /// attempt, so that an interrupted move is continued, not started over.
 ///
 /// Raft thesis 4.2.1 (catching up), 4.3 (joint consensus).
-final class ReplicaMove {
+public final class ReplicaMove {
     /// Replicas added by jobs have ids from this up, those of new tables below.
     private static final int EPOCH_BITS = 16;
 
@@ -32,7 +32,7 @@ final class ReplicaMove {
     ///
     /// `target`: where the replica goes. `drops`: nodes whose learner, left by an earlier attempt,
     /// is no longer needed.
-    static Optional<AdminOperation.ChangeMembers> of(
+    public static Optional<AdminOperation.ChangeMembers> of(
             ShardDescriptor shard, NodeId leaving, NodeId target, Predicate<NodeId> drops) {
         Optional<ReplicaId> old = shard.replicaOn(leaving);
         if (old.isEmpty() || shard.configuration().isJoint()) return Optional.empty();
@@ -55,9 +55,8 @@ final class ReplicaMove {
 
     /// Like [#of], for a shard without a leader: the new replica takes over by itself, and the old
     /// one is removed then, or at once if it is `lost`. A spare is removed at once: its
-    /// coordinators still have what it kept, and another spare is added separately
-    /// ([SparePlacement]).
-    static Optional<AdminOperation.ChangeMembers> ofLeaderless(
+    /// coordinators still have what it kept, and another spare is added separately.
+    public static Optional<AdminOperation.ChangeMembers> ofLeaderless(
             ShardDescriptor shard, NodeId leaving, NodeId target, boolean lost) {
         Optional<ReplicaId> old = shard.replicaOn(leaving);
         if (old.isEmpty()) return Optional.empty();
@@ -80,8 +79,25 @@ final class ReplicaMove {
                 : Optional.of(new AdminOperation.ChangeMembers(shard.epoch(), changes));
     }
 
+    /// Takes back [#ofLeaderless]; empty unless the replica on `target` is still catching up. Until
+    /// then every write also needs a quorum of the old members, so they lack nothing.
+    static Optional<AdminOperation.ChangeMembers> backOfLeaderless(
+            ShardDescriptor shard, NodeId leaving, NodeId target) {
+        if (!isWaitingForSuccessor(shard, leaving)) return Optional.empty();
+        Member old = new Member(shard.replicaOn(leaving).orElseThrow(), leaving);
+        return shard.replicaOn(target)
+                .filter(shard.configuration().voters()::contains)
+                .filter(successor -> !shard.configuration().outgoing().contains(successor))
+                .map(successor ->
+                        new AdminOperation.ChangeMembers(
+                                shard.epoch(),
+                                List.of(
+                                        new MemberChange.AddVoter(old),
+                                        new MemberChange.Remove(successor))));
+    }
+
     /// Whether the replica on `leaving` is removed as soon as its successor has taken over.
-    static boolean isWaitingForSuccessor(ShardDescriptor shard, NodeId leaving) {
+    public static boolean isWaitingForSuccessor(ShardDescriptor shard, NodeId leaving) {
         return shard.replicaOn(leaving)
                 .filter(old -> shard.configuration().isVoter(old))
                 .filter(old -> !shard.configuration().voters().contains(old))
@@ -90,7 +106,8 @@ final class ReplicaMove {
 
     /// The node whose replica must be moved first, in a shard without a leader: `leaving`, or the
     /// node of its successor if that one is lost itself.
-    static NodeId nodeToMoveFirst(ShardDescriptor shard, NodeId leaving, Predicate<NodeId> lost) {
+    public static NodeId nodeToMoveFirst(
+            ShardDescriptor shard, NodeId leaving, Predicate<NodeId> lost) {
         if (!isWaitingForSuccessor(shard, leaving)) return leaving;
         return shard.members().stream()
                 .filter(member -> shard.configuration().voters().contains(member.replica()))
@@ -102,7 +119,7 @@ final class ReplicaMove {
     }
 
     /// Removes the learner on `target`: its node may be unable to create it under this id.
-    static Optional<AdminOperation.ChangeMembers> removeLearner(
+    public static Optional<AdminOperation.ChangeMembers> removeLearner(
             ShardDescriptor shard, NodeId target) {
         return shard.members().stream()
                 .filter(member ->
@@ -114,7 +131,7 @@ final class ReplicaMove {
     }
 
     /// A learner that an earlier attempt of a job added.
-    static boolean isUnfinishedLearner(ShardDescriptor shard, Member member) {
+    public static boolean isUnfinishedLearner(ShardDescriptor shard, Member member) {
         return shard.configuration().isLearner(member.replica())
                 && member.replica().value() >= 1L << EPOCH_BITS;
     }
@@ -127,7 +144,7 @@ final class ReplicaMove {
     /// and a repeated attempt uses the same id on the same node.
     ///
     /// `fits`: a further condition on the id; empty if none of [#MAX_IDS] candidates meets it.
-    static Optional<ReplicaId> findReplicaId(
+    public static Optional<ReplicaId> findReplicaId(
             ShardDescriptor shard, NodeId target, Predicate<ReplicaId> fits) {
         long hash = KeyHash.of(Bytes.ofLong(target.value()));
         for (int i = 0; i < MAX_IDS; i++) {

@@ -1,0 +1,162 @@
+package io.capstan.node.control;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.catalog.CatalogKeys;
+import io.capstan.core.catalog.ClusterSettings;
+import io.capstan.core.catalog.JobKeys;
+import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.id.NodeId;
+import io.capstan.core.id.TableId;
+import io.capstan.core.policy.AlterRules;
+import io.capstan.core.policy.PolicyChange;
+import io.capstan.core.policy.PolicyCheck;
+import io.capstan.core.request.AdminOperation;
+import io.capstan.core.request.Mutation;
+import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.node.catalog.Catalog;
+import io.capstan.node.catalog.MemberVersions;
+import io.capstan.node.catalog.SystemTableRequests;
+import io.capstan.node.control.job.Jobs;
+import io.capstan.node.control.job.NodeWatch;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/// The runner's work that has no job's row, because the catalog itself shows what is due: it
+/// resizes the [SystemGroup], advances policy changes ([PolicyChangeStep]), lets tables grow with
+/// the system group, adds missing spares ([SparePlacement]), and raises the cluster's version.
+final class ClusterUpkeep {
+    private final Catalog catalog;
+    private final NodeWatch nodes;
+    private final MemberVersions members;
+    private final MemberChanges changes;
+    private final PendingWrites writes;
+    private final SystemGroup systemGroup;
+
+    ClusterUpkeep(
+            Catalog catalog,
+            NodeId self,
+            NodeWatch nodes,
+            MemberVersions members,
+            MemberChanges changes,
+            PendingWrites writes) {
+        this.catalog = catalog;
+        this.nodes = nodes;
+        this.members = members;
+        this.changes = changes;
+        this.writes = writes;
+        systemGroup = new SystemGroup(catalog, self, nodes::liveness, nodes::aliveFor);
+    }
+
+    boolean hasWork() {
+        return !catalog.runningPolicyChanges().isEmpty()
+                || catalog.wantedVersion() > catalog.clusterVersion()
+                || catalog.shards().stream()
+                        .anyMatch(shard -> SparePlacement.isSpareMissing(catalog, shard));
+    }
+
+    /// Whether something can become due without a change of the catalog.
+    boolean isWaiting() {
+        return !systemGroup.isSettled() || !tablesToGrow().isEmpty();
+    }
+
+    void resizeSystemGroup(Turn turn) {
+        systemGroup.tableRow().ifPresent(row -> write(turn, row));
+        ShardDescriptor shard = systemGroup.shard();
+        if (!changes.canChange(shard)) return;
+        Optional<AdminOperation.ChangeMembers> change = systemGroup.change();
+        if (change.isEmpty()) return;
+        if (changes.hasFailedTooOften(shard)) {
+            changes.forgetFailures(shard);
+            change = systemGroup.removalOfLearners();
+        }
+        boolean begun = !shard.configuration().learners().isEmpty();
+        change.ifPresent(request -> changes.ask(turn, shard, request, begun));
+    }
+
+    void advance(Turn turn) {
+        for (PolicyChange change : catalog.runningPolicyChanges()) alter(turn, change);
+        for (TableEntry table : tablesToGrow()) grow(turn, table);
+        addSpares(turn);
+        raiseVersion(turn);
+    }
+
+    /// No job starts on a table that is being altered; those that had started end first.
+    private void alter(Turn turn, PolicyChange change) {
+        Collection<ShardDescriptor> shards = catalog.shardsOf(change.table()).values();
+        if (shards.stream().anyMatch(shard -> Jobs.isClaimed(catalog, shard.shard()))) return;
+        var resize =
+                new ShardResize(
+                        change.to().replicas(), ReplicaPlacement.of(catalog, nodes::isAlive));
+        if (change.stage() == PolicyChange.Stage.RESIZE && change.to().quorum().isEmpty())
+            for (ShardDescriptor shard : shards)
+                if (changes.canChange(shard))
+                    resize.of(shard).ifPresent(request -> changes.ask(turn, shard, request, false));
+        Bytes subject = CatalogKeys.policyChange(change.table());
+        if (writes.isPending(subject)) return;
+        // When the change is done, the cluster must survive what the table's new card says.
+        if (change.isResizing() && systemGroup.isGrowingFor(change.to().replicas())) return;
+        var step = new PolicyChangeStep(catalog, change, resize);
+        List<Mutation> mutations = step.mutations(turn.now().hybrid());
+        if (!mutations.isEmpty())
+            writes.write(turn, subject, step.conditions(mutations), mutations);
+    }
+
+    /// The tables that have fewer replicas than usual only because the cluster was small.
+    private List<TableEntry> tablesToGrow() {
+        if (!ClusterSettings.of(catalog.rows()).balancing()
+                || systemGroup.shard().configuration().voters().size()
+                        < TablePolicy.DEFAULT.replicas()) return List.of();
+        return JobKeys.idsUnder(JobKeys.GROWING, catalog.rows()).stream()
+                .flatMap(id -> catalog.table(new TableId(id)).stream())
+                .toList();
+    }
+
+    /// Waits while the alteration would be refused, for example because a node is down.
+    private void grow(Turn turn, TableEntry table) {
+        Map<String, String> options = new TreeMap<>();
+        options.put("replicas", Integer.toString(TablePolicy.DEFAULT.replicas()));
+        if (!(AlterRules.apply(table.policy(), options) instanceof PolicyCheck.Accepted grown))
+            return;
+        var alteration =
+                TableAlteration.of(
+                        catalog,
+                        new AdminOperation.AlterTable(table.name(), table.policy(), grown.policy()),
+                        ReplicaPlacement.candidates(catalog, nodes::isAlive, NodeId.NONE).size(),
+                        nodes::isAlive);
+        if (!alteration.mutations().isEmpty())
+            writes.write(turn, alteration.key(), alteration.conditions(), alteration.mutations());
+    }
+
+    private void addSpares(Turn turn) {
+        List<ShardDescriptor> lacking =
+                catalog.shards().stream()
+                        .filter(shard -> SparePlacement.isSpareMissing(catalog, shard))
+                        .toList();
+        if (lacking.isEmpty()) return;
+        ReplicaPlacement placement = ReplicaPlacement.of(catalog, nodes::isAlive);
+        for (ShardDescriptor shard : lacking)
+            if (changes.canChange(shard))
+                SparePlacement.of(shard, placement)
+                        .ifPresent(change -> changes.ask(turn, shard, change, false));
+    }
+
+    /// Raises the cluster's version once no member's data folder opens to an older program any
+    /// more.
+    private void raiseVersion(Turn turn) {
+        int wanted = catalog.wantedVersion();
+        if (wanted > catalog.clusterVersion() && members.notRequiring(catalog, wanted).isEmpty())
+            write(turn, new Mutation.Put(CatalogKeys.CLUSTER_VERSION, Bytes.ofLong(wanted)));
+    }
+
+    private void write(Turn turn, Mutation row) {
+        writes.write(
+                turn,
+                row.key(),
+                List.of(SystemTableRequests.unchanged(catalog, row.key())),
+                List.of(row));
+    }
+}

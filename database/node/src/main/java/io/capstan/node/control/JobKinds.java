@@ -1,0 +1,22 @@
+package io.capstan.node.control;
+
+import io.capstan.node.control.job.DrainJob;
+import io.capstan.node.control.job.HealJob;
+import io.capstan.node.control.job.JobKind;
+import io.capstan.node.control.job.JobSource;
+import io.capstan.node.control.job.LeaderJob;
+import io.capstan.node.control.job.MoveJob;
+import java.util.List;
+
+/// The kinds of jobs that this program can run, and the sources that need only the catalog.
+final class JobKinds {
+    private JobKinds() {}
+
+    static List<JobKind> all() {
+        return List.of(new MoveJob(), new LeaderJob(), new DrainJob(), new HealJob());
+    }
+
+    static List<JobSource> sources() {
+        return List.of(new DrainJob(), new HealJob());
+    }
+}

@@ -1,0 +1,183 @@
+package io.capstan.node.control.job;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.catalog.Job;
+import io.capstan.core.id.NodeId;
+import io.capstan.core.id.ReplicaId;
+import io.capstan.core.request.AdminOperation.ChangeMembers;
+import io.capstan.core.request.AdminOperation.MemberChange;
+import io.capstan.core.request.Outcome;
+import io.capstan.core.shard.Member;
+import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.node.catalog.Catalog;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/// Moves one replica to another node ([ReplicaMove]). A learner or spare that needs no successor
+/// moves to [NodeId#NONE].
+///
+/// | step | who | what |
+/// | --- | --- | --- |
+/// | 0 | the target | accepts the move ([#atTarget]); only it knows whether its disk is full |
+/// | 1 | the runner | asks the shard for the change until the catalog shows it |
+///
+/// Invariant: the old replica leaves only when the new one has caught up. So the job can fail or be
+/// cancelled at any time before that, by removing the new one.
+public final class MoveJob implements JobKind {
+    public static final String KIND = "move";
+
+    /// If the target has not accepted the move after this time, the job fails.
+    private static final Duration ACCEPT_WITHIN = Duration.ofSeconds(30);
+
+    private static final int OFFERED = 0;
+    private static final int ACCEPTED = 1;
+
+    public static NewJob of(
+            Catalog catalog, ShardDescriptor shard, NodeId from, NodeId to, boolean automatic) {
+        String name = Jobs.nameOf(catalog, shard.shard());
+        return new NewJob(
+                KIND,
+                to.isNone()
+                        ? "remove " + name + " from " + catalog.nameOf(from)
+                        : "move "
+                                + name
+                                + " from "
+                                + catalog.nameOf(from)
+                                + " to "
+                                + catalog.nameOf(to),
+                List.of(shard.shard()),
+                Bytes.ofLong(from.value()).concat(Bytes.ofLong(to.value())),
+                automatic);
+    }
+
+    public static NodeId from(Job job) {
+        return new NodeId(job.data().longAt(0));
+    }
+
+    public static NodeId to(Job job) {
+        return new NodeId(job.data().longAt(Long.BYTES));
+    }
+
+    /// The unfinished moves to this node.
+    public static List<Job> towards(Catalog catalog, NodeId node) {
+        return Jobs.ofKind(catalog, KIND).stream()
+                .filter(job -> !job.hasEnded() && to(job).equals(node))
+                .toList();
+    }
+
+    /// What the target stores about a move to it; empty for nothing.
+    public static Optional<Job> atTarget(Catalog catalog, Job job, boolean isDiskFull) {
+        if (job.state() != Job.State.RUNNING) return Optional.empty();
+        if (isDiskFull)
+            return Optional.of(
+                    job.failing(
+                            "the disk of node "
+                                    + catalog.nameOf(to(job))
+                                    + " is full; free space there, or choose another node"));
+        return job.step() == OFFERED ? Optional.of(job.atStep(ACCEPTED)) : Optional.empty();
+    }
+
+    /// Why the replica cannot go to this node; empty if it can.
+    public static Optional<String> obstacle(
+            Catalog catalog, ShardDescriptor shard, NodeId to, Predicate<NodeId> answers) {
+        String target = "node " + catalog.nameOf(to);
+        if (!NodeStates.takesReplicas(catalog, to))
+            return Optional.of(
+                    target + " takes no replicas, because it is drained or being removed");
+        if (!answers.test(to))
+            return Optional.of(target + " is not alive; start it, or choose another node");
+        if (NodeStates.hasVoter(shard, to) && !shard.configuration().isJoint())
+            return Optional.of(target + " already holds " + Jobs.nameOf(catalog, shard.shard()));
+        if (!HandOver.isComplete(catalog, shard, answers))
+            return Optional.of(HandOver.risk(catalog, shard) + "; start the nodes that are down");
+        return Optional.empty();
+    }
+
+    @Override
+    public String name() {
+        return KIND;
+    }
+
+    @Override
+    public JobStep next(Job job, JobContext context) {
+        Catalog catalog = context.catalog();
+        ShardDescriptor shard = catalog.shard(job.shards().getFirst()).orElse(null);
+        if (shard == null) return JobStep.save(job.failed("the table was dropped"));
+        if (hasMoved(job, shard)) return JobStep.save(job.finished());
+        Optional<String> failure = failure(job, shard, context);
+        if (failure.isPresent()) return JobStep.save(job.failing(failure.get()));
+        if (job.step() == OFFERED && !to(job).isNone()) return new JobStep.Wait("");
+        return change(job, shard, catalog)
+                .<JobStep>map(change -> new JobStep.Call(shard, change))
+                .orElseGet(() -> new JobStep.Wait(""));
+    }
+
+    private static boolean hasMoved(Job job, ShardDescriptor shard) {
+        return shard.replicaOn(from(job)).isEmpty()
+                && (to(job).isNone() || NodeStates.hasVoter(shard, to(job)));
+    }
+
+    private static Optional<String> failure(Job job, ShardDescriptor shard, JobContext context) {
+        Catalog catalog = context.catalog();
+        // A removal must not wait for this job, which may be waiting for the same dead node.
+        Optional<NodeId> leaving = NodeStates.leavingMember(catalog, shard);
+        if (leaving.isPresent())
+            return Optional.of("node " + catalog.nameOf(leaving.get()) + " is being removed");
+        boolean needsSuccessor = NodeStates.hasVoter(shard, from(job));
+        if (shard.replicaOn(from(job)).isEmpty() || (to(job).isNone() && needsSuccessor))
+            return Optional.of("somebody else has changed the members of the shard");
+        if (!needsSuccessor) return Optional.empty();
+        return obstacle(catalog, shard, to(job), node -> !context.isDead(node))
+                .or(() ->
+                        job.step() == OFFERED
+                                        && context.sinceUpdate(job).compareTo(ACCEPT_WITHIN) > 0
+                                ? Optional.of(
+                                        "node "
+                                                + catalog.nameOf(to(job))
+                                                + " did not accept the replica in time; capstan status shows what it lacks")
+                                : Optional.empty());
+    }
+
+    /// Empty while a change finishes by itself.
+    private static Optional<ChangeMembers> change(Job job, ShardDescriptor shard, Catalog catalog) {
+        if (!catalog.isLeaderless(shard))
+            return ReplicaMove.of(
+                    shard, from(job), to(job), node -> !NodeStates.hasVoter(shard, node));
+        boolean waits = shard.configuration().isJoint() && NodeStates.hasVoter(shard, from(job));
+        return waits
+                ? Optional.empty()
+                : ReplicaMove.ofLeaderless(shard, from(job), to(job), false);
+    }
+
+    @Override
+    public JobStep undo(Job job, JobContext context) {
+        Catalog catalog = context.catalog();
+        ShardDescriptor shard = catalog.shard(job.shards().getFirst()).orElse(null);
+        if (shard != null && hasMoved(job, shard))
+            return JobStep.save(
+                    job.finished().withDetail("the replica had moved before the job could stop"));
+        if (shard == null || job.step() == OFFERED) return JobStep.save(job.cancelled());
+        if (!catalog.isLeaderless(shard) && shard.configuration().isJoint())
+            return new JobStep.Wait("");
+        Optional<ChangeMembers> back =
+                catalog.isLeaderless(shard)
+                        ? ReplicaMove.backOfLeaderless(shard, from(job), to(job))
+                        : ReplicaMove.removeLearner(shard, to(job))
+                                .or(() -> confirmation(shard, context));
+        return back.<JobStep>map(change -> new JobStep.Call(shard, change))
+                .orElseGet(() -> JobStep.save(job.cancelled()));
+    }
+
+    /// The log may have a learner that the catalog does not show yet. A request that changes
+    /// nothing succeeds only if the shard is at the catalog's epoch, and no change is in progress.
+    private static Optional<ChangeMembers> confirmation(ShardDescriptor shard, JobContext context) {
+        if (context.lastOutcome().filter(Outcome.Done.class::isInstance).isPresent())
+            return Optional.empty();
+        ReplicaId voter = shard.configuration().voters().first();
+        Member member = new Member(voter, shard.nodeOf(voter).orElseThrow());
+        return Optional.of(
+                new ChangeMembers(shard.epoch(), List.of(new MemberChange.AddVoter(member))));
+    }
+}

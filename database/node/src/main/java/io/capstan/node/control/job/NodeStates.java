@@ -1,0 +1,73 @@
+package io.capstan.node.control.job;
+
+import io.capstan.core.catalog.JobKeys;
+import io.capstan.core.catalog.NodeEntry;
+import io.capstan.core.catalog.SystemGroupSize;
+import io.capstan.core.id.NodeId;
+import io.capstan.core.id.ShardId;
+import io.capstan.core.shard.Member;
+import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.node.catalog.Catalog;
+import java.util.List;
+import java.util.Optional;
+
+/// What the catalog says about a node's part in holding replicas.
+public final class NodeStates {
+    private NodeStates() {}
+
+    /// Whether the node is a member that is neither being removed nor drained. It may be down.
+    public static boolean takesReplicas(Catalog catalog, NodeId node) {
+        return catalog.node(node).isPresent()
+                && catalog.jobOn(node).isEmpty()
+                && !isDrained(catalog, node);
+    }
+
+    /// True from the start of a drain until it is undone.
+    public static boolean isDrained(Catalog catalog, NodeId node) {
+        return catalog.row(JobKeys.drained(node)).isPresent();
+    }
+
+    public static List<NodeId> drained(Catalog catalog) {
+        return JobKeys.idsUnder(JobKeys.DRAINED, catalog.rows()).stream().map(NodeId::new).toList();
+    }
+
+    /// Whether the node is being removed from the cluster, or has been.
+    public static boolean isLeaving(Catalog catalog, NodeId node) {
+        return catalog.isRemoved(node) || catalog.jobOn(node).isPresent();
+    }
+
+    /// The shards that have any member on the node.
+    public static List<ShardDescriptor> shardsOn(Catalog catalog, NodeId node) {
+        return catalog.shards().stream()
+                .filter(shard -> shard.replicaOn(node).isPresent())
+                .toList();
+    }
+
+    public static boolean hasVoter(ShardDescriptor shard, NodeId node) {
+        return shard.replicaOn(node).filter(shard.configuration()::isVoter).isPresent();
+    }
+
+    /// Whether the system group has more voters than it needs without this node. It then gives up
+    /// the node's replica without a successor.
+    public static boolean shrinksWithout(Catalog catalog, ShardDescriptor shard, NodeId node) {
+        return shard.shard().equals(ShardId.SYSTEM)
+                && shard.configuration().voters().size() > systemSizeWithout(catalog, node);
+    }
+
+    /// The size of the system group for the nodes that take replicas, without this one.
+    public static int systemSizeWithout(Catalog catalog, NodeId node) {
+        long others =
+                catalog.nodes().stream()
+                        .map(NodeEntry::id)
+                        .filter(other -> !other.equals(node) && takesReplicas(catalog, other))
+                        .count();
+        return SystemGroupSize.forNodes((int) others);
+    }
+
+    static Optional<NodeId> leavingMember(Catalog catalog, ShardDescriptor shard) {
+        return shard.members().stream()
+                .map(Member::node)
+                .filter(node -> isLeaving(catalog, node))
+                .findFirst();
+    }
+}

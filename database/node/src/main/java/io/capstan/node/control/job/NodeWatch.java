@@ -1,0 +1,68 @@
+package io.capstan.node.control.job;
+
+import io.capstan.core.actor.Liveness;
+import io.capstan.core.catalog.NodeEntry;
+import io.capstan.core.id.NodeId;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/// The runner's opinion of the other nodes, and for how long it has seen each of them dead.
+///
+/// Only the time counts in which this node led the system group and was awake. A node that was cut
+/// off has seen all others dead for long, and would heal them as soon as it is elected.
+public final class NodeWatch {
+    /// Of a longer time between two observations only this much counts.
+    private static final Duration MAX_GAP = Duration.ofSeconds(2);
+
+    private final Function<NodeId, Liveness> liveness;
+    private final Function<NodeId, Duration> aliveFor;
+    private SortedMap<NodeId, Duration> deadFor = new TreeMap<>();
+    private long observedNanos;
+
+    public NodeWatch(Function<NodeId, Liveness> liveness, Function<NodeId, Duration> aliveFor) {
+        this.liveness = liveness;
+        this.aliveFor = aliveFor;
+    }
+
+    public Liveness liveness(NodeId node) {
+        return liveness.apply(node);
+    }
+
+    public boolean isAlive(NodeId node) {
+        return liveness(node) == Liveness.ALIVE;
+    }
+
+    public boolean isDead(NodeId node) {
+        return liveness(node) == Liveness.DEAD;
+    }
+
+    public Duration aliveFor(NodeId node) {
+        return aliveFor.apply(node);
+    }
+
+    public Duration deadFor(NodeId node) {
+        return deadFor.getOrDefault(node, Duration.ZERO);
+    }
+
+    public void observe(Collection<NodeEntry> nodes, long nowNanos) {
+        Duration gap = Duration.ofNanos(Math.min(nowNanos - observedNanos, MAX_GAP.toNanos()));
+        SortedMap<NodeId, Duration> next = new TreeMap<>();
+        for (NodeEntry node : nodes)
+            if (isDead(node.id()))
+                next.put(
+                        node.id(),
+                        deadFor.containsKey(node.id())
+                                ? deadFor(node.id()).plus(gap)
+                                : Duration.ZERO);
+        deadFor = next;
+        observedNanos = nowNanos;
+    }
+
+    /// The system group has another leader.
+    public void reset() {
+        deadFor.clear();
+    }
+}
