@@ -64,6 +64,23 @@ public interface KvStore {
     /// store frees their space in the background.
     default void compact(Bytes from, Bytes until) {}
 
+    /// About how many bytes the keys in [from, until) and their values take. A store that is too
+    /// large to count them estimates.
+    default long estimatedBytes(Bytes from, Bytes until) {
+        return countBytes(latest(), from, until, Long.MAX_VALUE);
+    }
+
+    /// Reads the keys in [from, until) and counts their bytes and those of their values, until they
+    /// reach `limit`.
+    static long countBytes(View view, Bytes from, Bytes until, long limit) {
+        long bytes = 0;
+        try (Cursor cursor = view.scan(from, until)) {
+            while (bytes < limit && cursor.next())
+                bytes += cursor.key().length() + cursor.value().length();
+        }
+        return bytes;
+    }
+
     /// The approximate number of bytes that are written but not yet durable.
     long unflushedBytes();
 }

@@ -13,7 +13,7 @@ import io.capstan.core.time.VectorClock;
 import io.capstan.node.actor.HostPart;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.storage.shard.ShardGc;
-import io.capstan.storage.shard.ShardStore;
+import io.capstan.storage.shard.ShardRows;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -42,7 +42,9 @@ public final class VersionGc implements HostPart {
         /// before it knew of a deletion can no longer arrive.
         final VectorClock stableBefore;
 
-        @Nullable ShardStore of;
+        /// The rows that `collector` scans. A snapshot, a split and a merge each replace them.
+        @Nullable ShardRows of;
+
         @Nullable ShardGc collector;
         boolean wasHeldBack;
         long lastChangeNanos;
@@ -169,10 +171,10 @@ public final class VersionGc implements HostPart {
     /// Returns whether the scan is complete.
     private boolean step(ReplicaSlot<?> slot, ShardRun run, HybridTime now) {
         ShardGc collector = run.collector;
-        if (collector == null || run.of != slot.store) {
+        if (collector == null || run.of != slot.store.rows()) {
             collector = slot.store.rows().garbageCollector(run.stableBefore, tableTtl(slot));
             run.collector = collector;
-            run.of = slot.store;
+            run.of = slot.store.rows();
         }
         HybridTime horizon = now.plusMillis(-retention(slot).toMillis());
         if (!slot.store.mergesConcurrentWrites()) {

@@ -54,6 +54,23 @@ final class ClientRecord {
         WireWriter out = new WireWriter(32);
         OutcomeCodec.INSTANCE.write(outcome, out);
         put(number, out.bytes());
+        dropBeyondLimits();
+    }
+
+    /// Adds what another shard has kept for the client. A number that either has forgotten counts
+    /// as forgotten, because its command may have taken effect there.
+    void addAll(ClientRecord other) {
+        extendUntil(other.until);
+        forgetBelow(other.lowest);
+        other.outcomes
+                .tailMap(lowest)
+                .forEach((number, encoded) -> {
+                    if (!outcomes.containsKey(number)) put(number, encoded);
+                });
+        dropBeyondLimits();
+    }
+
+    private void dropBeyondLimits() {
         while (outcomes.size() > MAX_RESULTS || (bytes > MAX_BYTES && outcomes.size() > 1)) {
             lowest = outcomes.firstKey() + 1;
             drop();

@@ -21,7 +21,7 @@ import java.util.function.BiConsumer;
 /// remember and forget the same records at the same index.
 final class DedupRecords {
     /// The most clients that a shard remembers. Commands of further clients are refused until an
-    /// old record expires.
+    /// old record expires. A merge may exceed it, since it must not forget anyone.
     static final int MAX_CLIENTS = 65_536;
 
     /// The most expired records that one command removes.
@@ -100,6 +100,20 @@ final class DedupRecords {
         for (ClientId client : changed)
             rows.accept(client, Optional.ofNullable(clients.get(client)).map(ClientRecord::encode));
         changed.clear();
+    }
+
+    /// Passes every client and its record to `rows`.
+    void forEach(BiConsumer<ClientId, Bytes> rows) {
+        clients.forEach((client, record) -> rows.accept(client, record.encode()));
+    }
+
+    /// Adds a client's record from a shard that is merged into this one.
+    void unite(ClientId client, Bytes stored) {
+        ClientRecord record = clients.computeIfAbsent(client, _ -> new ClientRecord());
+        expiring.remove(new RecordExpiry(record.until(), client));
+        record.addAll(ClientRecord.decode(Bytes.wrap(stored.toArray())));
+        expiring.add(new RecordExpiry(record.until(), client));
+        changed.add(client);
     }
 
     void addTo(RunningDigest digest) {

@@ -46,17 +46,21 @@ final class GroupedCommits {
 
     /// Sees only what is in the store.
     Optional<Commit> find(TransactionId id) {
-        for (Bytes group : records.storedWithPrefix(Bytes.ofLong(id.startMillis()))) {
-            WireReader in = new WireReader(group);
-            for (int left = in.count(); left > 0; left--) {
-                long nonce = in.i64();
-                int attempt = in.varintAsInt();
-                long time = in.i64();
-                if (nonce == id.nonce())
-                    return Optional.of(new Commit(new Attempt(id, attempt), new HybridTime(time)));
-            }
-        }
+        for (Bytes group : records.storedWithPrefix(Bytes.ofLong(id.startMillis())))
+            for (Commit commit : decode(id.startMillis(), group))
+                if (commit.attempt().transaction().equals(id)) return Optional.of(commit);
         return Optional.empty();
+    }
+
+    static List<Commit> decode(long startMillis, Bytes group) {
+        WireReader in = new WireReader(group);
+        List<Commit> commits = new ArrayList<>();
+        for (int left = in.count(); left > 0; left--) {
+            Attempt attempt =
+                    new Attempt(new TransactionId(startMillis, in.i64()), in.varintAsInt());
+            commits.add(new Commit(attempt, new HybridTime(in.i64())));
+        }
+        return commits;
     }
 
     /// Adds the groups to the batch. `alone` gets the commits that belong to none.

@@ -7,8 +7,11 @@ import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.TransactionCommand;
+import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.transaction.KeyRead;
+import io.capstan.core.transaction.PageRead;
+import io.capstan.core.transaction.RowsToRead;
 import io.capstan.core.version.VersionedRow;
 import java.util.List;
 import java.util.Optional;
@@ -28,12 +31,52 @@ final class KeyRangeCheck {
             case Command.Merge merge -> first(shard, merge.rows(), VersionedRow::key);
             case TransactionCommand step ->
                     first(shard, step.rows().keyReads(), KeyRead::key)
-                            .or(() -> first(shard, step.rows().writes(), Mutation::key));
+                            .or(() -> first(shard, step.rows().writes(), Mutation::key))
+                            .or(() -> refusalOfPages(shard, step.rows().pageReads()));
         };
     }
 
     static Optional<Outcome> refusal(ShardDescriptor shard, List<Bytes> keys) {
         return first(shard, keys, Function.identity());
+    }
+
+    static Optional<Outcome> refusal(ShardDescriptor shard, RowsToRead target) {
+        return switch (target) {
+            case RowsToRead.Keys keys ->
+                    keys.keys().stream().flatMap(key -> outside(shard, key).stream()).findFirst();
+            case RowsToRead.Page page ->
+                    shard.range().contains(page.start())
+                            ? Optional.empty()
+                            : moved("the start of the page", shard);
+            case RowsToRead.Recheck recheck ->
+                    first(shard, recheck.keys(), KeyRead::key)
+                            .or(() -> refusalOfPages(shard, recheck.pages()));
+        };
+    }
+
+    /// A page that was checked only up to the shard's end would miss a new row beyond it.
+    private static Optional<Outcome> refusalOfPages(ShardDescriptor shard, List<PageRead> pages) {
+        for (PageRead page : pages)
+            if (!overlap(shard.range(), page.routingKeys()).equals(Optional.of(page.routingKeys())))
+                return moved("part of the range " + page.routingKeys(), shard);
+        return Optional.empty();
+    }
+
+    /// The routing keys that are in both ranges; empty if there are none.
+    static Optional<KeyRange> overlap(KeyRange one, KeyRange other) {
+        Bytes from = one.from().compareTo(other.from()) > 0 ? one.from() : other.from();
+        if (!one.contains(from) || !other.contains(from)) return Optional.empty();
+        boolean endsFirst = !one.until().isEmpty() && other.contains(one.until());
+        return Optional.of(new KeyRange(from, endsFirst ? one.until() : other.until()));
+    }
+
+    static Optional<Outcome> frozen(ShardDescriptor shard) {
+        return Optional.of(
+                new Outcome.Refused(
+                        ErrorCode.SHARD_MOVED,
+                        shard.shard()
+                                + " is being merged into its neighbour; retry, and the request"
+                                + " will be routed again"));
     }
 
     private static <T> Optional<Outcome> first(
@@ -50,14 +93,21 @@ final class KeyRangeCheck {
             return Optional.of(
                     new Outcome.Refused(
                             ErrorCode.MALFORMED, "a key is empty; it needs at least one byte"));
+        return outside(shard, key);
+    }
+
+    private static Optional<Outcome> outside(ShardDescriptor shard, Bytes key) {
         boolean holdsAllKeys = shard.range().from().isEmpty() && shard.range().until().isEmpty();
         if (holdsAllKeys || shard.range().contains(shard.partitioning().routingKey(key)))
             return Optional.empty();
+        return moved("key " + key, shard);
+    }
+
+    private static Optional<Outcome> moved(String what, ShardDescriptor shard) {
         return Optional.of(
                 new Outcome.Refused(
                         ErrorCode.SHARD_MOVED,
-                        "key "
-                                + key
+                        what
                                 + " is not in "
                                 + shard.shard()
                                 + ", which holds "

@@ -14,6 +14,7 @@ import io.capstan.core.request.Result;
 import io.capstan.core.request.Row;
 import io.capstan.core.request.TransactionCommand;
 import io.capstan.core.request.TransactionQuery;
+import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.time.HybridTime;
 import java.util.ArrayList;
@@ -32,9 +33,12 @@ public final class KvStateMachine implements StateMachine {
     static final int MAX_VISITED = 16_384;
 
     private final Partitioning partitioning;
+    private final KeyRange bounds;
 
-    public KvStateMachine(Partitioning partitioning) {
+    /// `bounds`: the routing keys of the shard. A scan reads only what lies within them.
+    public KvStateMachine(Partitioning partitioning, KeyRange bounds) {
         this.partitioning = partitioning;
+        this.bounds = bounds;
     }
 
     @Override
@@ -94,7 +98,7 @@ public final class KvStateMachine implements StateMachine {
         if (partitioning == Partitioning.RANGE && scan.from().compareTo(after) > 0) {
             // Rows are ordered by key, so start at the first one requested.
             after = scan.from();
-            Optional<Row> first = state.get(after);
+            Optional<Row> first = bounds.contains(after) ? state.get(after) : Optional.empty();
             if (first.isPresent() && !collected.row(first.get())) return collected.result();
         }
         state.scan(after, collected);

@@ -19,7 +19,7 @@ final class OldVersionGc implements ShardGc {
     private static final Bytes ZERO = Bytes.wrap(new byte[1]);
 
     private final KvStore store;
-    private final Bytes section;
+    private final VersionSpan span;
     private final HybridTime logTime;
     private final EmptiedRanges emptied = new EmptiedRanges();
     private HybridTime nextExpiry = HybridTime.MAX;
@@ -30,12 +30,12 @@ final class OldVersionGc implements ShardGc {
     /// A tombstone to remove; it must be removed only after everything that it hides.
     private Bytes deletion = Bytes.EMPTY;
 
-    /// `section`: the key prefix of the shard's versions in the store.
-    OldVersionGc(KvStore store, Bytes section, HybridTime logTime) {
+    /// `span`: the shard's versions in the store.
+    OldVersionGc(KvStore store, VersionSpan span, HybridTime logTime) {
         this.logTime = logTime;
         this.store = store;
-        this.section = section;
-        from = section;
+        this.span = span;
+        from = span.from();
     }
 
     @Override
@@ -50,12 +50,12 @@ final class OldVersionGc implements ShardGc {
 
     @Override
     public boolean runStep(HybridTime horizon, int limit, KvBatch batch) {
-        try (KvStore.Cursor cursor = store.latest().scan(from, section.prefixEnd())) {
+        try (KvStore.Cursor cursor = span.scan(store.latest(), from)) {
             for (int looked = 0; looked < limit; looked++) {
                 if (!cursor.next()) {
                     finishRow(batch);
                     emptied.endRange();
-                    from = section;
+                    from = span.from();
                     row = Bytes.EMPTY;
                     return true;
                 }
@@ -71,7 +71,8 @@ final class OldVersionGc implements ShardGc {
         if (row.isEmpty() || !StoreKeys.sameRow(key, row)) finishRow(batch);
         row = key;
         Bytes value = cursor.value();
-        boolean isOld = !StoreKeys.stamp(key).isAfter(horizon);
+        // A new hold may lower the horizon in the middle of a row whose deletion is about to go.
+        boolean isOld = newerVersionKept || !StoreKeys.stamp(key).isAfter(horizon);
         long bytes = (long) key.length() + value.length();
         if (isOld && (newerVersionKept || isGone(value, horizon))) {
             if (newerVersionKept) batch.delete(key);

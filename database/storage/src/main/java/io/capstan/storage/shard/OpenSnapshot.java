@@ -5,8 +5,6 @@ import io.capstan.core.id.ShardId;
 import io.capstan.core.log.SnapshotChunk;
 import io.capstan.core.port.KvStore;
 import io.capstan.core.shard.ShardDescriptor;
-import io.capstan.core.wire.ShardDescriptorCodec;
-import io.capstan.core.wire.WireReader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -16,7 +14,7 @@ import java.util.Optional;
 final class OpenSnapshot implements AutoCloseable {
     private final ShardId shard;
     private final KvStore.Snapshot view;
-    private final Bytes prefix;
+    private final StateLayout layout;
     private final AppliedState applied;
     private final ShardDescriptor descriptor;
     private final int chunkBytes;
@@ -30,16 +28,12 @@ final class OpenSnapshot implements AutoCloseable {
         this.view = view;
         this.chunkBytes = chunkBytes;
         this.usedAt = now;
-        prefix = StoreKeys.generation(shard, generation);
+        layout = StateLayout.of(view, shard, generation);
         applied =
                 AppliedState.decode(
                         view.get(StoreKeys.section(shard, generation, StoreKeys.APPLIED))
                                 .orElseThrow());
-        descriptor =
-                ShardDescriptorCodec.INSTANCE.read(
-                        new WireReader(
-                                view.get(StoreKeys.section(shard, generation, StoreKeys.DESCRIPTOR))
-                                        .orElseThrow()));
+        descriptor = StoredDescriptor.of(view, layout);
         starts.add(Bytes.EMPTY);
     }
 
@@ -89,9 +83,9 @@ final class OpenSnapshot implements AutoCloseable {
         List<Bytes> values = new ArrayList<>();
         Bytes until = Bytes.EMPTY;
         long bytes = 0;
-        try (KvStore.Cursor cursor = view.scan(prefix.concat(start), prefix.prefixEnd())) {
+        try (KvStore.Cursor cursor = new StateCursor(view, layout, descriptor.range(), start, 0)) {
             while (cursor.next()) {
-                Bytes key = cursor.key().slice(prefix.length(), cursor.key().length());
+                Bytes key = cursor.key();
                 if (key.equals(ChunkData.GC_HORIZON)) continue;
                 if (bytes >= chunkBytes) {
                     until = key;
@@ -102,7 +96,7 @@ final class OpenSnapshot implements AutoCloseable {
                 bytes += key.length() + cursor.value().length();
             }
         }
-        view.get(prefix.concat(ChunkData.GC_HORIZON))
+        view.get(layout.section(StoreKeys.GC_HORIZON))
                 .ifPresent(horizon -> {
                     keys.add(ChunkData.GC_HORIZON);
                     values.add(horizon);

@@ -1,6 +1,7 @@
 package io.capstan.storage.shard;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.Invariant;
 import io.capstan.core.port.KvStore;
 import io.capstan.core.protocol.RowView;
 import io.capstan.core.protocol.RowVisitor;
@@ -18,6 +19,8 @@ import org.jspecify.annotations.Nullable;
 /// A view of a shard's rows as of one time: the newest version of each row that is not later. It
 /// uses the cache of stored rows and, only for the newest state, an overlay of changes that the
 /// store does not contain yet.
+///
+/// Invariant: it never shows a row outside the shard's bounds, where a sibling may keep its own.
 final class PointInTimeView implements RowView {
     /// The view has the versions up to `asOf`, without rows that have expired by `liveAt`. `log` is
     /// the stamp of the shard's last entry: rows that have expired by then are gone for all later
@@ -35,7 +38,7 @@ final class PointInTimeView implements RowView {
     private static final byte EXPIRING = 2;
 
     private final KvStore.View store;
-    private final Bytes section;
+    private final VersionSpan span;
     private final Partitioning partitioning;
     private final HybridTime asOf;
     private final Times times;
@@ -45,14 +48,14 @@ final class PointInTimeView implements RowView {
 
     PointInTimeView(
             KvStore.View store,
-            Bytes section,
+            VersionSpan span,
             Partitioning partitioning,
             Times times,
             Supplier<SortedMap<Bytes, Optional<Row>>> overlay,
             RowCache.CachePartition cache,
             DeletedRanges deletedRanges) {
         this.store = store;
-        this.section = section;
+        this.span = span;
         this.partitioning = partitioning;
         this.times = times;
         asOf = times.asOf();
@@ -98,6 +101,8 @@ final class PointInTimeView implements RowView {
 
     private Optional<Row> version(Bytes key) {
         Bytes routingKey = partitioning.routingKey(key);
+        if (!span.range().contains(routingKey))
+            throw Invariant.violation("key %s is read outside %s", key, span.range());
         SortedMap<Bytes, Optional<Row>> changed = overlay.get();
         if (changed.containsKey(routingKey)) return changed.get(routingKey);
         Optional<Row> newest = newest(routingKey);
@@ -116,8 +121,8 @@ final class PointInTimeView implements RowView {
     }
 
     private Optional<Row> lookUp(Bytes routingKey, HybridTime time) {
-        Bytes from = StoreKeys.version(section, routingKey, time);
-        Bytes until = StoreKeys.afterVersions(section, routingKey);
+        Bytes from = StoreKeys.version(span.section(), routingKey, time);
+        Bytes until = StoreKeys.afterVersions(span.section(), routingKey);
         try (KvStore.Cursor cursor = store.scan(from, until)) {
             return cursor.next() ? row(routingKey, cursor) : Optional.empty();
         }
@@ -248,12 +253,12 @@ final class PointInTimeView implements RowView {
         private Optional<Row> row = Optional.empty();
 
         boolean seek(Bytes from) {
-            return open(from.isEmpty() ? section : StoreKeys.firstVersion(section, from)) && find();
+            return open(span.from(from)) && find();
         }
 
         private boolean open(Bytes from) {
             close();
-            KvStore.Cursor opened = store.scan(from, section.prefixEnd());
+            KvStore.Cursor opened = span.scan(store, from);
             cursor = opened;
             return opened.next();
         }
@@ -281,7 +286,7 @@ final class PointInTimeView implements RowView {
                 if (!at.next()) return false;
                 if (!StoreKeys.sameRow(at.key(), key)) return true;
             }
-            return open(StoreKeys.afterVersions(section, routingKey));
+            return open(StoreKeys.afterVersions(span.section(), routingKey));
         }
 
         @Override

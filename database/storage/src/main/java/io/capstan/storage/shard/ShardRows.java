@@ -4,7 +4,6 @@ import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
 import io.capstan.core.format.ClusterVersion;
 import io.capstan.core.format.Feature;
-import io.capstan.core.id.ShardId;
 import io.capstan.core.log.FetchRequest;
 import io.capstan.core.log.FetchResult;
 import io.capstan.core.port.KvBatch;
@@ -13,7 +12,9 @@ import io.capstan.core.protocol.RowView;
 import io.capstan.core.protocol.RowWrites;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Query;
+import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.Partitioning;
+import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.DotSet;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.time.VectorClock;
@@ -21,9 +22,9 @@ import io.capstan.core.version.ConflictRule;
 import java.time.Duration;
 import java.util.Optional;
 
-/// The rows of one state of a shard. Their form depends on the protocol. In tables with a log every
-/// row has one version for each change ([UnflushedVersions]). In leaderless tables a row is the
-/// merged result of all its versions ([MergedRows]).
+/// The rows of one state of a shard, within fixed bounds. Their form depends on the protocol. In
+/// tables with a log every row has one version for each change ([UnflushedVersions]). In leaderless
+/// tables a row is the merged result of all its versions ([MergedRows]).
 ///
 /// Changes are visible at once and are written to the store with the next batch.
 public final class ShardRows {
@@ -31,29 +32,25 @@ public final class ShardRows {
     private static final int MAX_MUTATIONS = 1024;
 
     private final KvStore store;
-    private final ShardId shard;
-    private final long generation;
+    private final VersionSpan span;
     private final Partitioning partitioning;
     private final UnflushedVersions changes;
     private final MergedRows merged;
+    private StateLayout layout;
     private boolean mergesConcurrentWrites;
+
+    /// The last recorded horizon, which may still wait for its batch.
+    private Optional<HybridTime> recordedHorizon = Optional.empty();
 
     /// The stamp of the last entry whose changes are in the store.
     private HybridTime writtenStamp = HybridTime.ZERO;
 
-    ShardRows(
-            KvStore store,
-            ShardId shard,
-            long generation,
-            Partitioning partitioning,
-            RowCache cache) {
+    ShardRows(KvStore store, StateLayout layout, ShardDescriptor descriptor, RowCache cache) {
         this.store = store;
-        this.shard = shard;
-        this.generation = generation;
-        this.partitioning = partitioning;
-        changes =
-                new UnflushedVersions(
-                        section(StoreKeys.VERSIONS), partitioning, cache.newPartition());
+        this.layout = layout;
+        partitioning = descriptor.partitioning();
+        span = new VersionSpan(layout.versions(), descriptor.range());
+        changes = new UnflushedVersions(span, partitioning, cache.newPartition());
         merged =
                 new MergedRows(
                         store,
@@ -65,7 +62,29 @@ public final class ShardRows {
     }
 
     private Bytes section(byte kind) {
-        return StoreKeys.section(shard, generation, kind);
+        return layout.section(kind);
+    }
+
+    StateLayout layout() {
+        return layout;
+    }
+
+    VersionSpan versionSpan() {
+        return span;
+    }
+
+    /// See [ShardStore#estimatedBytes(KeyRange)].
+    long estimatedBytes(KeyRange routingKeys) {
+        Optional<KeyRange> overlap = KeyRangeCheck.overlap(span.range(), routingKeys);
+        if (overlap.isEmpty()) return 0;
+        KeyRange range = overlap.get();
+        if (!mergesConcurrentWrites) {
+            VersionSpan part = new VersionSpan(span.section(), range);
+            return store.estimatedBytes(part.from(), part.until());
+        }
+        Bytes section = section(StoreKeys.MERGED);
+        Bytes until = range.until().isEmpty() ? section.prefixEnd() : section.concat(range.until());
+        return store.estimatedBytes(section.concat(range.from()), until);
     }
 
     /// Switches to the rows of a leaderless table, with this rule for concurrent versions.
@@ -107,7 +126,7 @@ public final class ShardRows {
 
     /// The rows as of a time. Everything applied must already be in the store.
     RowView at(HybridTime asOf) {
-        Invariant.check(changes.isEmpty(), "%s is read at %s within a batch", shard, asOf);
+        Invariant.check(changes.isEmpty(), "%s is read at %s within a batch", layout.shard(), asOf);
         return mergesConcurrentWrites ? mergedAt(asOf) : changes.viewOver(store.latest(), asOf);
     }
 
@@ -119,6 +138,10 @@ public final class ShardRows {
     /// A section of records beside the rows.
     RecordSection records(byte kind) {
         return new RecordSection(store, section(kind));
+    }
+
+    RecordSection records(Bytes space, byte kind) {
+        return new RecordSection(store, StoreKeys.section(space, kind));
     }
 
     private RowView mergedAt(HybridTime now) {
@@ -136,11 +159,12 @@ public final class ShardRows {
     public ShardGc garbageCollector(VectorClock everywhere, Duration tableTtl) {
         return mergesConcurrentWrites
                 ? new TombstoneGc(store, merged, section(StoreKeys.MERGED), everywhere, tableTtl)
-                : new OldVersionGc(store, section(StoreKeys.VERSIONS), writtenStamp);
+                : new OldVersionGc(store, span, writtenStamp);
     }
 
     /// A time from which on the state has all versions; empty if none was recorded.
     public Optional<HybridTime> gcHorizon() {
+        if (recordedHorizon.isPresent()) return recordedHorizon;
         return store.latest()
                 .get(section(StoreKeys.GC_HORIZON))
                 .map(stored -> new HybridTime(stored.longAt(0)));
@@ -149,8 +173,14 @@ public final class ShardRows {
     /// Call it for every batch that removes versions. A record that came with a snapshot must stay
     /// true even if this node has not learned of the raised version yet.
     public void recordGcHorizon(HybridTime horizon, ClusterVersion version, KvBatch batch) {
-        if (version.allows(Feature.GC_HORIZON) || gcHorizon().isPresent())
-            batch.put(section(StoreKeys.GC_HORIZON), Bytes.ofLong(horizon.value()));
+        if (!version.allows(Feature.GC_HORIZON) && gcHorizon().isEmpty()) return;
+        batch.put(section(StoreKeys.GC_HORIZON), Bytes.ofLong(horizon.value()));
+        recordedHorizon = Optional.of(horizon);
+    }
+
+    /// Gives up inherited outcomes that no entry after this stamp can ask for.
+    void releaseExpiredOutcomes(HybridTime stamp, KvBatch batch) {
+        layout = layout.releaseExpired(stamp, store.latest(), batch);
     }
 
     void addTo(KvBatch batch) {

@@ -12,21 +12,24 @@ import io.capstan.core.port.KvStore;
 import io.capstan.core.protocol.RowView;
 import io.capstan.core.protocol.StateMachine;
 import io.capstan.core.request.Command;
+import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.Row;
 import io.capstan.core.request.TransactionCommand;
 import io.capstan.core.request.TransactionResult;
+import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.Attempt;
+import io.capstan.core.transaction.RowsToRead;
 import io.capstan.core.version.ConflictRule;
 import io.capstan.core.wire.ShardDescriptorCodec;
-import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// The applied state of one replica. Commands are applied in memory and are visible at once. Once
 /// per turn the host collects the changes of all shards in one batch ([#drainTo]), writes it, and
@@ -39,16 +42,27 @@ import java.util.Optional;
 ///    replica.
 /// 3. Nothing is applied between [#drainTo] and [#written], so the store always holds a state that
 ///    really existed.
+/// 4. A split or merge is the only entry of its batch ([#mustWriteBefore]).
 public final class ShardStore {
+    /// The most bytes of state that the right side of a merge may have: they form one log entry.
+    public static final int MAX_MERGE_BYTES = 4 << 20;
+
+    /// The most bytes of rows that the left side of a merge should have: one batch copies them.
+    public static final long MAX_MERGE_LEFT_BYTES = 32L << 20;
+
     private final KvStore store;
     private final ShardId shard;
     private final GenerationPointer pointer;
-    private final StateMachine machine;
+    private final RowCache cache;
     private final DedupRecords dedup = new DedupRecords();
-    private final ShardRows rows;
-    private final TransactionStateMachine transactions;
+    private StateMachine machine;
+    private ShardRows rows;
+    private TransactionStateMachine transactions;
     private ShardDescriptor descriptor;
     private boolean descriptorChanged;
+    private long frozenEpoch;
+    private boolean frozenChanged;
+    private @Nullable BoundsChange boundsChange;
     private AppliedState applied;
     private AppliedState inStore;
     private boolean draining;
@@ -63,11 +77,18 @@ public final class ShardStore {
         this.store = store;
         this.shard = shard;
         this.pointer = pointer;
+        this.cache = cache;
         this.descriptor = descriptor;
         this.applied = applied;
         this.inStore = applied;
-        machine = new KvStateMachine(descriptor.partitioning());
-        rows = new ShardRows(store, shard, pointer.generation(), descriptor.partitioning(), cache);
+        openRows();
+    }
+
+    /// Nothing that was cached or learned within other bounds is kept.
+    private void openRows() {
+        StateLayout layout = StateLayout.of(store.latest(), shard, pointer.generation());
+        machine = new KvStateMachine(descriptor.partitioning(), descriptor.range());
+        rows = new ShardRows(store, layout, descriptor, cache);
         rows.advanceTo(applied.stamp());
         rows.writtenUntil(applied.stamp());
         transactions = new TransactionStateMachine(rows, descriptor.partitioning());
@@ -112,9 +133,11 @@ public final class ShardStore {
                 AppliedState.decode(
                         view.get(StoreKeys.section(shard, generation, StoreKeys.APPLIED))
                                 .orElseThrow());
-        ShardDescriptor descriptor = ShardDescriptorCodec.INSTANCE.read(new WireReader(stored));
+        ShardDescriptor descriptor = StoredDescriptor.decode(stored);
         ShardStore loaded = new ShardStore(store, shard, pointer, descriptor, applied, cache);
         loaded.transactions.load(applied.stamp());
+        view.get(StoreKeys.section(shard, generation, StoreKeys.FROZEN))
+                .ifPresent(epoch -> loaded.frozenEpoch = epoch.longAt(0));
         Bytes section = StoreKeys.section(shard, generation, StoreKeys.DEDUP);
         try (KvStore.Cursor cursor = view.scan(section, section.prefixEnd())) {
             while (cursor.next())
@@ -165,6 +188,11 @@ public final class ShardStore {
         return descriptor.configuration().isSpare(replica());
     }
 
+    /// The epoch in which the shard was frozen for a merge; 0 if it is not frozen.
+    public long frozenEpoch() {
+        return frozenEpoch;
+    }
+
     /// The index of the last entry applied, 0 for none.
     public long appliedIndex() {
         return applied.index();
@@ -205,6 +233,7 @@ public final class ShardStore {
         rows.advanceTo(stamp);
         Outcome outcome =
                 answerWithoutApplying(index, stamp, command)
+                        .or(this::refusalOfAll)
                         .or(() -> KeyRangeCheck.refusal(descriptor, command))
                         .orElseGet(() -> execute(index, stamp, command, history));
         advance(index, term, stamp, history.add(digestOf(outcome)));
@@ -221,6 +250,8 @@ public final class ShardStore {
     private Outcome withPresentRow(Outcome known, long index, HybridTime stamp) {
         if (!(known instanceof Outcome.Done done)
                 || !(done.result() instanceof Result.ConditionFailed failed)) return known;
+        Optional<Outcome> moved = refusal(List.of(failed.key()));
+        if (moved.isPresent()) return moved.get();
         List<Row> present = newest().get(failed.key()).stream().toList();
         return done(new Result.ConditionFailed(failed.key(), present), index, stamp);
     }
@@ -243,6 +274,11 @@ public final class ShardStore {
     /// Advances the applied position past a configuration entry. Its descriptor becomes part of the
     /// state.
     public void applyConfiguration(long index, long term, HybridTime stamp, ShardDescriptor next) {
+        Invariant.check(next.range().equals(descriptor.range()), "%s adopts %s", descriptor, next);
+        adopt(index, term, stamp, next);
+    }
+
+    private void adopt(long index, long term, HybridTime stamp, ShardDescriptor next) {
         Invariant.check(next.shard().equals(shard), "%s adopts %s", shard, next);
         RunningDigest history = next(index);
         descriptor = next;
@@ -251,6 +287,7 @@ public final class ShardStore {
     }
 
     private RunningDigest next(long index) {
+        Invariant.check(!awaitsWrite(), "%s applies an entry right after new bounds", shard);
         Invariant.check(!draining, "%s applies an entry while its batch is being written", shard);
         Invariant.check(
                 index == applied.index() + 1, "entry %s applied after %s", index, applied.index());
@@ -287,6 +324,109 @@ public final class ShardStore {
         return outcome;
     }
 
+    // ---- splits and merges ------------------------------------------------------------------
+
+    /// Whether the next entry has to wait until the batch is written. `changesBounds`: it is a
+    /// split or a merge.
+    public boolean mustWriteBefore(boolean changesBounds) {
+        return awaitsWrite() || (changesBounds && hasPending());
+    }
+
+    /// Whether a split or merge is applied and not written yet. Until then reads are refused, and
+    /// afterwards [#rows] and [#transactions] are new objects.
+    public boolean awaitsWrite() {
+        return boundsChange != null;
+    }
+
+    /// Narrows the shard to `left`. No part may be prepared. The same batch writes the state of
+    /// `right` under this replica's id, unless the store already has one of that shard; [#open] it
+    /// once the batch is durable. Without `right`, the rows beyond `left` are deleted.
+    public void applySplit(
+            long index,
+            long term,
+            HybridTime stamp,
+            ShardDescriptor left,
+            Optional<ShardDescriptor> right) {
+        KeyRange givenUp = BoundsChange.givenUp(descriptor, left, right);
+        Invariant.check(transactions.prepared().isEmpty(), "%s splits with prepared parts", shard);
+        changeBounds(index, term, stamp, left);
+        long lastStart = transactions.outcomes().lastStoredStartMillis(stamp);
+        boundsChange = new ShardSplit(givenUp, right, replica(), applied, dedup, lastStart);
+    }
+
+    /// Widens the shard by its right neighbour, whose state is [exported][#export].
+    public void applyMerge(
+            long index, long term, HybridTime stamp, ShardDescriptor wider, Bytes exported) {
+        FrozenState right = FrozenState.decode(exported);
+        BoundsChange.checkMerge(descriptor, right.descriptor(), wider);
+        Invariant.check(stamp.isAfter(right.stamp()), "%s merges rows of a later time", shard);
+        changeBounds(index, term, stamp, wider);
+        right.section(StoreKeys.DEDUP)
+                .forEach((client, record) -> dedup.unite(new ClientId(client.longAt(0)), record));
+        boundsChange = new ShardMerge(right);
+    }
+
+    private void changeBounds(long index, long term, HybridTime stamp, ShardDescriptor next) {
+        Invariant.check(!hasPending(), "%s changes its bounds within a batch", shard);
+        Invariant.check(frozenEpoch == 0, "%s changes its bounds while it is frozen", shard);
+        Invariant.check(!mergesConcurrentWrites(), "%s has no log to change its bounds", shard);
+        Invariant.check(
+                StateGenerations.pointer(store.latest(), shard).equals(Optional.of(pointer)),
+                "%s changes the bounds of a state that was replaced",
+                shard);
+        adopt(index, term, stamp, next);
+    }
+
+    /// From now on the shard refuses all reads and commands as moved. No part may be prepared.
+    public void applyFreeze(long index, long term, HybridTime stamp, ShardDescriptor next) {
+        Invariant.check(transactions.prepared().isEmpty(), "%s freezes with prepared parts", shard);
+        applyConfiguration(index, term, stamp, next);
+        frozenEpoch = next.epoch();
+        frozenChanged = true;
+    }
+
+    /// Ends a freeze whose merge will never happen.
+    public void applyThaw(long index, long term, HybridTime stamp, ShardDescriptor next) {
+        applyConfiguration(index, term, stamp, next);
+        frozenEpoch = 0;
+        frozenChanged = true;
+    }
+
+    /// The state of a frozen shard, for [#applyMerge]; empty if it is larger than `maxBytes`.
+    /// Nothing may be [pending][#hasPending].
+    public Optional<Bytes> export(int maxBytes) {
+        Invariant.check(frozenEpoch != 0 && !hasPending(), "%s is exported too early", shard);
+        return storedState(maxBytes).map(FrozenState::encode);
+    }
+
+    /// Whether the stored state is small enough for the right side of a merge. Reads up to
+    /// [#MAX_MERGE_BYTES].
+    public boolean fitsMerge() {
+        return storedState(MAX_MERGE_BYTES).isPresent();
+    }
+
+    private Optional<FrozenState> storedState(int maxBytes) {
+        StateLayout layout = StateLayout.of(store.latest(), shard, pointer.generation());
+        KeyRange range = rows.versionSpan().range();
+        return FrozenState.read(store.latest(), layout, range, inStore.stamp(), maxBytes);
+    }
+
+    /// About how many bytes the shard's rows take in the store, old versions included.
+    public long estimatedBytes() {
+        return estimatedBytes(KeyRange.ALL);
+    }
+
+    /// The same for those of its rows that have these routing keys.
+    public long estimatedBytes(KeyRange routingKeys) {
+        return rows.estimatedBytes(routingKeys);
+    }
+
+    /// The routing key of a row that about halves [#estimatedBytes()], never the first row's. Empty
+    /// if there are fewer than two rows, and in leaderless tables. Costs some dozens of estimates.
+    public Optional<Bytes> middleKey() {
+        return awaitsWrite() ? Optional.empty() : MiddleKeySearch.find(store, rows.versionSpan());
+    }
+
     // ---- reading ----------------------------------------------------------------------------
 
     /// The rows themselves, for synchronisation between replicas and for garbage collection.
@@ -296,6 +436,24 @@ public final class ShardStore {
 
     public TransactionStateMachine transactions() {
         return transactions;
+    }
+
+    /// Why the shard answers nothing at present; empty if it does answer.
+    public Optional<Outcome> refusalOfAll() {
+        if (frozenEpoch != 0) return KeyRangeCheck.frozen(descriptor);
+        if (!awaitsWrite()) return Optional.empty();
+        return Optional.of(
+                new Outcome.Refused(
+                        ErrorCode.DISK_STALLED, "the store of " + shard + " is behind; try again"));
+    }
+
+    /// Why the shard cannot read these rows at present. Ask again after every wait.
+    public Optional<Outcome> refusal(RowsToRead target) {
+        return refusalOfAll().or(() -> KeyRangeCheck.refusal(descriptor, target));
+    }
+
+    private Optional<Outcome> refusal(List<Bytes> keys) {
+        return refusalOfAll().or(() -> KeyRangeCheck.refusal(descriptor, keys));
     }
 
     /// The rows as of a time, under the conditions of [#readAt]. Nothing may be
@@ -311,6 +469,7 @@ public final class ShardStore {
     }
 
     /// Answers a query from the newest state, or a digest query as of its time (see [#readAt]).
+    /// Scans and digests cover the present bounds, which the caller compares with those it expects.
     public Outcome read(Query query) {
         if (query instanceof Query.Digest digest) return readAt(digest, digest.at());
         return answer(query, newest());
@@ -324,10 +483,9 @@ public final class ShardStore {
     }
 
     private Outcome answer(Query query, RowView view) {
-        if (query instanceof Query.Get get) {
-            Optional<Outcome> refused = KeyRangeCheck.refusal(descriptor, get.keys());
-            if (refused.isPresent()) return refused.get();
-        }
+        Optional<Outcome> refused =
+                query instanceof Query.Get get ? refusal(get.keys()) : refusalOfAll();
+        if (refused.isPresent()) return refused.get();
         Result result = machine.read(query, view);
         HybridTime newest = HybridTime.ZERO;
         if (result instanceof Result.Rows found)
@@ -376,6 +534,15 @@ public final class ShardStore {
             batch.put(StoreKeys.section(shard, generation, StoreKeys.DESCRIPTOR), encoded.bytes());
         }
         batch.put(StoreKeys.section(shard, generation, StoreKeys.APPLIED), applied.encode());
+        if (frozenChanged) addFrozenEpoch(batch);
+        if (boundsChange != null) boundsChange.addTo(batch, store.latest(), rows);
+        else rows.releaseExpiredOutcomes(applied.stamp(), batch);
+    }
+
+    private void addFrozenEpoch(KvBatch batch) {
+        Bytes key = rows.layout().section(StoreKeys.FROZEN);
+        if (frozenEpoch == 0) batch.delete(key);
+        else batch.put(key, Bytes.ofLong(frozenEpoch));
     }
 
     private void putOrDelete(KvBatch batch, ClientId client, Optional<Bytes> row) {
@@ -391,6 +558,11 @@ public final class ShardStore {
         rows.writtenUntil(applied.stamp());
         transactions.written();
         descriptorChanged = false;
+        frozenChanged = false;
         inStore = applied;
+        if (boundsChange == null) return;
+        boundsChange = null;
+        openRows();
+        transactions.load(applied.stamp());
     }
 }

@@ -8,8 +8,6 @@ import io.capstan.core.port.KvBatch;
 import io.capstan.core.port.KvStore;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.wire.MalformedDataException;
-import io.capstan.core.wire.ShardDescriptorCodec;
-import io.capstan.core.wire.WireReader;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -46,7 +44,7 @@ public final class SnapshotInstaller {
                         new SnapshotChunk(
                                 half.index(),
                                 half.term(),
-                                ShardDescriptorCodec.INSTANCE.read(new WireReader(stored)),
+                                StoredDescriptor.decode(stored),
                                 half.number(),
                                 false,
                                 Bytes.EMPTY));
@@ -108,7 +106,7 @@ public final class SnapshotInstaller {
     }
 
     private static void checkDescriptor(SnapshotChunk chunk, Bytes stored) {
-        ShardDescriptor descriptor = ShardDescriptorCodec.INSTANCE.read(new WireReader(stored));
+        ShardDescriptor descriptor = StoredDescriptor.decode(stored);
         if (!descriptor.equals(chunk.descriptor()))
             throw new MalformedDataException(
                     "a snapshot's descriptor differs from the one in its rows");

@@ -5,6 +5,9 @@ import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.port.KvBatch;
 import io.capstan.core.port.KvStore;
+import io.capstan.core.shard.KeyRange;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 /// Manages the state generations of a shard. Each generation holds a complete state under its own
@@ -12,7 +15,8 @@ import java.util.Optional;
 /// it atomically, and the old generation is deleted afterwards.
 ///
 /// Invariant: a generation that the pointer does not name is being filled by a snapshot, is marked
-/// for deletion by a row, or has no rows.
+/// for deletion by a row, or has no rows but those that other states have claimed
+/// ([SectionClaims]).
 public final class StateGenerations {
     private StateGenerations() {}
 
@@ -34,7 +38,7 @@ public final class StateGenerations {
             while (cursor.next())
                 highest = Math.max(highest, cursor.key().longAt(StoreKeys.PREFIX));
         }
-        return highest + 1;
+        return Math.max(highest, SectionClaims.highestGeneration(view, shard)) + 1;
     }
 
     /// Activates the generation `to`, and marks the old one and any partly installed snapshot for
@@ -47,6 +51,25 @@ public final class StateGenerations {
     /// The replica whose state the store holds for this shard.
     public static Optional<ReplicaId> owner(KvStore.View view, ShardId shard) {
         return pointer(view, shard).map(GenerationPointer::replica);
+    }
+
+    /// The shards that have a state in the store, ascending.
+    public static List<ShardId> shards(KvStore.View view) {
+        return shardsWithKeys(view).stream().filter(each -> owner(view, each).isPresent()).toList();
+    }
+
+    /// The same, and also those of which only remains are left, for [#deleteObsolete].
+    public static List<ShardId> shardsWithKeys(KvStore.View view) {
+        List<ShardId> shards = new ArrayList<>();
+        Bytes from = Bytes.EMPTY;
+        do {
+            try (KvStore.Cursor cursor = view.scan(from, Bytes.EMPTY)) {
+                if (!cursor.next()) break;
+                shards.add(new ShardId(cursor.key().longAt(0)));
+                from = cursor.key().slice(0, Long.BYTES).prefixEnd();
+            }
+        } while (!from.isEmpty());
+        return shards;
     }
 
     /// Drops the shard if its state belongs to this replica; [#deleteObsolete] deletes the rows.
@@ -75,16 +98,28 @@ public final class StateGenerations {
 
     /// Deletes the rows of one generation that is marked for deletion, if there is one. Returns
     /// whether there may be more. The rows are deleted as one range, whatever their number:
-    /// deleting them one by one would have to skip the ones already deleted again and again.
+    /// deleting them one by one would have to skip the ones already deleted again and again. What
+    /// other shards use stays. No other batch may be waiting.
     public static boolean deleteObsolete(KvStore.View view, ShardId shard, KvBatch batch) {
         Bytes marks = StoreKeys.section(shard, StoreKeys.NO_GENERATION, StoreKeys.OBSOLETE);
         try (KvStore.Cursor mark = view.scan(marks, marks.prefixEnd())) {
             if (!mark.next()) return false;
-            Bytes rows = StoreKeys.generation(shard, mark.key().longAt(StoreKeys.PREFIX));
-            batch.deleteRange(rows, rows.prefixEnd());
+            delete(StateLayout.of(view, shard, mark.key().longAt(StoreKeys.PREFIX)), view, batch);
             batch.delete(mark.key());
             return true;
         }
+    }
+
+    private static void delete(StateLayout layout, KvStore.View view, KvBatch batch) {
+        Bytes own = layout.ownSpace();
+        if (view.get(layout.section(StoreKeys.LAYOUT)).isPresent()) {
+            KeyRange range = StoredDescriptor.of(view, layout).range();
+            SectionClaims.release(new VersionSpan(layout.versions(), range), own, view, batch);
+            for (Bytes space : layout.outcomeSpaces())
+                for (Bytes section : StateLayout.outcomeSections(space))
+                    SectionClaims.release(section, own, view, batch);
+        }
+        SectionClaims.deleteUnclaimed(own, view, batch);
     }
 
     private static Bytes pointerKey(ShardId shard) {

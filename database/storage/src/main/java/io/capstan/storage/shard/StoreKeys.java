@@ -8,15 +8,18 @@ import io.capstan.core.transaction.TransactionId;
 import java.nio.ByteBuffer;
 
 /// The keys of a shard's rows in the node's store. Every key starts with the shard (8 bytes), the
-/// state generation (8) and a section (1).
+/// state generation (8) and a section (1). The first two form a *space*.
 ///
 /// | section | generation | rest of the key | value |
 /// | --- | --- | --- | --- |
 /// | `p` | 0 | | pointer: active generation, replica, index of its snapshot |
 /// | `i` | 0 | | progress of a snapshot being installed |
 /// | `o` | 0 | generation | empty: this generation is being deleted |
+/// | `s` | 0 | generation and section, user's space | empty: a claim ([SectionClaims]) |
 /// | `a` | n | | applied: index, term, stamp, history |
 /// | `d` | n | | descriptor |
+/// | `f` | n | | the epoch in which the shard was frozen for a merge |
+/// | `l` | n | | where `v`, `t` and `g` lie after a split or merge ([StateLayout]) |
 /// | `r` | n | client | dedup record |
 /// | `v` | n | routing key, escaped; inverted time | a version of a row |
 /// | `k` | n | | a time from which on no version has been removed |
@@ -35,6 +38,9 @@ final class StoreKeys {
     static final byte POINTER = 'p';
     static final byte INSTALL = 'i';
     static final byte OBSOLETE = 'o';
+    static final byte CLAIMS = 's';
+    static final byte FROZEN = 'f';
+    static final byte LAYOUT = 'l';
     static final byte APPLIED = 'a';
     static final byte DESCRIPTOR = 'd';
     static final byte DEDUP = 'r';
@@ -51,6 +57,9 @@ final class StoreKeys {
     /// The generation number for data that outlives the generations.
     static final long NO_GENERATION = 0;
 
+    /// Shard and generation.
+    static final int SPACE = 16;
+
     /// Shard, generation, section.
     static final int PREFIX = 17;
 
@@ -66,6 +75,21 @@ final class StoreKeys {
     static Bytes generation(ShardId shard, long generation) {
         return Bytes.wrap(
                 ByteBuffer.allocate(16).putLong(shard.value()).putLong(generation).array());
+    }
+
+    static Bytes section(Bytes space, byte section) {
+        return space.concat(Bytes.wrap(new byte[] {section}));
+    }
+
+    /// A further space of a generation. Its `number` takes the upper half of the generation's 8
+    /// bytes.
+    static Bytes addedSpace(ShardId shard, long generation, int number) {
+        return generation(shard, (long) number << Integer.SIZE | generation);
+    }
+
+    /// The generation that made the space with these 8 bytes after the shard.
+    static long generationOfSpace(long space) {
+        return space & 0xffff_ffffL;
     }
 
     static Bytes obsolete(ShardId shard, long generation) {

@@ -11,9 +11,7 @@ import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.Attempt;
 import io.capstan.core.transaction.TransactionId;
 import io.capstan.core.transaction.TransactionLimits;
-import io.capstan.core.wire.TransactionResultCodec;
-import io.capstan.core.wire.WireReader;
-import io.capstan.core.wire.WireWriter;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -23,7 +21,8 @@ import java.util.TreeMap;
 
 /// The outcomes that a shard has decided or finished. A transaction has one outcome: the attempt
 /// that committed, or the attempt up to which all are aborted. A commit among the [GroupedCommits]
-/// overrides the record of earlier aborts.
+/// overrides the record of earlier aborts. Outcomes from before a split or merge are only read
+/// ([StateLayout]).
 ///
 /// Invariants
 /// 1. A recorded commit never changes.
@@ -37,10 +36,6 @@ public final class TransactionOutcomes {
 
     private static final int MAX_RECENT = 2_048;
     private static final long PURGE_EVERY_MILLIS = 600_000;
-    private static final TransactionResult SUPERSEDED =
-            new TransactionResult.Aborted(
-                    ErrorCode.TRANSACTION_ENDED,
-                    "a later attempt of the transaction has committed");
     private static final TransactionResult FORGOTTEN =
             new TransactionResult.Aborted(
                     ErrorCode.FORGOTTEN,
@@ -48,30 +43,10 @@ public final class TransactionOutcomes {
                             + Durations.format(TransactionLimits.OUTCOME_RETENTION)
                             + " ago, and its outcome is no longer kept; read the data to find out");
 
-    private record OutcomeRecord(int attempt, TransactionResult result) {
-        static OutcomeRecord committed(Attempt attempt, HybridTime time) {
-            return new OutcomeRecord(
-                    attempt.number(), new TransactionResult.Committed(time, List.of()));
-        }
+    /// Outcomes from before a split or merge, of transactions that began by `lastStartMillis`.
+    private record Inherited(RecordSection records, GroupedCommits groups, long lastStartMillis) {}
 
-        Bytes encode() {
-            WireWriter out = new WireWriter(16).varint(attempt);
-            TransactionResultCodec.INSTANCE.write(result, out);
-            return out.bytes();
-        }
-
-        static OutcomeRecord decode(Bytes stored) {
-            WireReader in = new WireReader(stored);
-            return new OutcomeRecord(in.varintAsInt(), TransactionResultCodec.INSTANCE.read(in));
-        }
-
-        Optional<TransactionResult> of(Attempt asked) {
-            if (result instanceof TransactionResult.Committed)
-                return Optional.of(asked.number() < attempt ? SUPERSEDED : result);
-            return asked.number() <= attempt ? Optional.of(result) : Optional.empty();
-        }
-    }
-
+    private final List<Inherited> inherited = new ArrayList<>();
     private final RecordSection records;
     private final RecordSection groupRecords;
     private final RecordSection unfinishedRecords;
@@ -82,21 +57,39 @@ public final class TransactionOutcomes {
     private long nextPurgeMillis;
 
     TransactionOutcomes(ShardRows rows) {
-        records = rows.records(StoreKeys.OUTCOMES);
-        groupRecords = rows.records(StoreKeys.GROUPED_COMMITS);
+        Bytes space = rows.layout().outcomeSpace();
+        records = rows.records(space, StoreKeys.OUTCOMES);
+        groupRecords = rows.records(space, StoreKeys.GROUPED_COMMITS);
         unfinishedRecords = rows.records(StoreKeys.UNFINISHED);
         groups = new GroupedCommits(groupRecords);
+        for (StateLayout.InheritedOutcomes each : rows.layout().inherited())
+            inherited.add(
+                    new Inherited(
+                            rows.records(each.space(), StoreKeys.OUTCOMES),
+                            new GroupedCommits(
+                                    rows.records(each.space(), StoreKeys.GROUPED_COMMITS)),
+                            each.lastStartMillis()));
     }
 
     void load(HybridTime applied) {
-        completeAfterMillis = applied.millis();
-        for (RecordSection section : List.of(records, groupRecords))
-            section.lastStoredKeyFrom(Bytes.ofLong(completeAfterMillis))
-                    .ifPresent(key -> completeAfterMillis = key.longAt(0));
+        completeAfterMillis = lastStoredStartMillis(applied);
+        for (Inherited each : inherited)
+            completeAfterMillis = Math.max(completeAfterMillis, each.lastStartMillis());
         unfinishedRecords.forEachStored(stored -> {
             UnfinishedCommit commit = UnfinishedCommit.decode(stored);
             unfinished.put(commit.attempt().transaction(), commit);
         });
+    }
+
+    /// The latest start among the stored outcomes that are not inherited, or else the log's time.
+    long lastStoredStartMillis(HybridTime applied) {
+        long last = applied.millis();
+        for (RecordSection section : List.of(records, groupRecords))
+            last =
+                    section.lastStoredKeyFrom(Bytes.ofLong(last))
+                            .map(key -> key.longAt(0))
+                            .orElse(last);
+        return last;
     }
 
     /// Committed or aborted, as of the log's time `now`; empty if the attempt is undecided here.
@@ -116,6 +109,16 @@ public final class TransactionOutcomes {
     }
 
     private Optional<OutcomeRecord> stored(TransactionId id) {
+        List<OutcomeRecord> found = new ArrayList<>();
+        stored(id, records, groups).ifPresent(found::add);
+        for (Inherited each : inherited)
+            if (id.startMillis() <= each.lastStartMillis())
+                stored(id, each.records(), each.groups()).ifPresent(found::add);
+        return found.stream().reduce(OutcomeRecord::or);
+    }
+
+    private static Optional<OutcomeRecord> stored(
+            TransactionId id, RecordSection records, GroupedCommits groups) {
         return groups.find(id)
                 .map(commit -> OutcomeRecord.committed(commit.attempt(), commit.time()))
                 .or(() -> records.stored(StoreKeys.transaction(id)).map(OutcomeRecord::decode));
@@ -181,7 +184,7 @@ public final class TransactionOutcomes {
                     Math.max(completeAfterMillis, recent.pollFirstEntry().getKey().startMillis());
     }
 
-    private static long retainedSince(HybridTime now) {
+    static long retainedSince(HybridTime now) {
         return Math.max(0, now.millis() - TransactionLimits.OUTCOME_RETENTION.toMillis());
     }
 }

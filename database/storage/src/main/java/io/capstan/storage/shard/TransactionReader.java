@@ -60,6 +60,17 @@ public final class TransactionReader {
         return Optional.empty();
     }
 
+    /// The hash of a page with these rows, in the order of their routing keys.
+    public static long hashOf(List<Row> rows) {
+        RunningDigest hash = new RunningDigest(0);
+        for (Row row : rows) addTo(hash, row);
+        return hash.value();
+    }
+
+    private static void addTo(RunningDigest hash, Row row) {
+        hash.add(row.key()).add(row.version().value());
+    }
+
     /// Only rows with a value decide, because replicas collect deleted ones at different times.
     private boolean hasChanged(PageRead page) {
         PageHasher hasher =
@@ -90,7 +101,7 @@ public final class TransactionReader {
 
         void add(Row row) {
             matches++;
-            hash.add(row.key()).add(row.version().value());
+            addTo(hash, row);
         }
 
         @Override

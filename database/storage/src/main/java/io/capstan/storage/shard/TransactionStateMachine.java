@@ -36,6 +36,10 @@ public final class TransactionStateMachine {
     private static final TransactionResult ABORTED_ELSEWHERE =
             new TransactionResult.Aborted(
                     ErrorCode.COMMIT_INTERRUPTED, "the deciding shard aborted the attempt");
+    private static final TransactionResult DIVIDED_DIFFERENTLY =
+            new TransactionResult.Aborted(
+                    ErrorCode.COMMIT_INTERRUPTED,
+                    "shards were split or merged while the attempt was prepared; retry");
 
     private final ShardRows rows;
     private final PreparedParts prepared;
@@ -111,6 +115,7 @@ public final class TransactionStateMachine {
     }
 
     private TransactionResult prepare(TransactionCommand.Prepare prepare, HybridTime stamp) {
+        if (isDividedDifferently(prepare)) return DIVIDED_DIFFERENTLY;
         Attempt attempt = prepare.attempt();
         for (PreparedPart part : prepared.of(attempt))
             if (part.number() == prepare.part()) return PREPARED;
@@ -127,6 +132,16 @@ public final class TransactionStateMachine {
                 new PreparedPart(
                         attempt, prepare.part(), prepare.decider(), stamp, prepare.rows()));
         return PREPARED;
+    }
+
+    /// Two coordinators of one attempt may know different shard maps. A part that one of them has
+    /// prepared says nothing about the rows of the other, and must not get a second decider.
+    private boolean isDividedDifferently(TransactionCommand.Prepare prepare) {
+        for (PreparedPart part : prepared.of(prepare.attempt())) {
+            if (!part.decider().equals(prepare.decider())) return true;
+            if (part.number() == prepare.part() && !part.rows().equals(prepare.rows())) return true;
+        }
+        return false;
     }
 
     private TransactionResult commit(

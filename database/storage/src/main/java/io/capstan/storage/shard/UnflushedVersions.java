@@ -20,7 +20,7 @@ import java.util.TreeMap;
 final class UnflushedVersions {
     private record Version(Bytes routingKey, Optional<Row> row, Bytes storeKey, Bytes stored) {}
 
-    private final Bytes section;
+    private final VersionSpan span;
     private final Partitioning partitioning;
     private final RowCache.CachePartition cache;
     private final List<Version> versions = new ArrayList<>();
@@ -32,10 +32,9 @@ final class UnflushedVersions {
     private final DeletedRanges deletedRanges = new DeletedRanges();
     private HybridTime logTime = HybridTime.ZERO;
 
-    /// `section`: the key prefix of the shard's versions in the store. `cache`: the cache of stored
-    /// rows.
-    UnflushedVersions(Bytes section, Partitioning partitioning, RowCache.CachePartition cache) {
-        this.section = section;
+    /// `span`: the shard's versions in the store. `cache`: the cache of stored rows.
+    UnflushedVersions(VersionSpan span, Partitioning partitioning, RowCache.CachePartition cache) {
+        this.span = span;
         this.partitioning = partitioning;
         this.cache = cache;
     }
@@ -61,7 +60,7 @@ final class UnflushedVersions {
     private PointInTimeView viewOver(KvStore.View store, HybridTime asOf, HybridTime liveAt) {
         return new PointInTimeView(
                 store,
-                section,
+                span,
                 partitioning,
                 new PointInTimeView.Times(asOf, liveAt, logTime),
                 this::newestRows,
@@ -111,7 +110,7 @@ final class UnflushedVersions {
 
             private void add(Bytes key, Bytes stored, Optional<Row> row) {
                 Bytes routingKey = partitioning.routingKey(key);
-                Bytes storeKey = StoreKeys.version(section, routingKey, stamp);
+                Bytes storeKey = StoreKeys.version(span.section(), routingKey, stamp);
                 versions.add(new Version(routingKey, row, storeKey, stored));
                 if (row.isPresent()) deletedRanges.rowWritten(routingKey);
                 else deletedRanges.rowDeleted(routingKey, SeenRows.NONE, HybridTime.ZERO);

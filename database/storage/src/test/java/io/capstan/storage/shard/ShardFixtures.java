@@ -44,6 +44,19 @@ final class ShardFixtures {
                 Configuration.ofVoters(List.of(REPLICA)));
     }
 
+    /// The descriptor of the next epoch, for this shard and range.
+    static ShardDescriptor reshaped(ShardStore of, ShardId shard, KeyRange range) {
+        ShardDescriptor last = of.descriptor();
+        return new ShardDescriptor(
+                shard,
+                last.table(),
+                last.partitioning(),
+                range,
+                last.epoch() + 1,
+                last.members(),
+                last.configuration());
+    }
+
     /// A cache so small that rows are evicted all the time.
     static RowCache rows() {
         return new RowCache(4_000);

@@ -148,6 +148,12 @@ public final class BufferedStore implements KvStore {
     }
 
     @Override
+    public long estimatedBytes(Bytes from, Bytes until) {
+        writeBufferBeforeRead();
+        return below.estimatedBytes(from, until);
+    }
+
+    @Override
     public boolean requireVersion(int version) {
         awaitBackgroundWrite();
         return below.requireVersion(version);

@@ -21,9 +21,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.PerfLevel;
+import org.rocksdb.Range;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.SizeApproximationFlag;
+import org.rocksdb.Slice;
 import org.rocksdb.Status;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
@@ -50,6 +53,10 @@ public final class RocksStore implements KvStore, AutoCloseable {
     /// What must be free, beside the unflushed bytes, before the store is opened again after its
     /// quota was exceeded.
     private static final long REOPEN_BYTES = 16L << 20;
+
+    /// RocksDB estimates in whole blocks, and often says 0 of a few rows. Up to this size they are
+    /// counted instead.
+    private static final long MAX_COUNTED_BYTES = 32 << 10;
 
     private static final System.Logger LOG = System.getLogger("capstan.store");
 
@@ -130,6 +137,23 @@ public final class RocksStore implements KvStore, AutoCloseable {
     @Override
     public void compact(Bytes from, Bytes until) {
         compactor.emptied(new KvBatch.Change.DeleteRange(from, until));
+    }
+
+    /// Compressed bytes in files, and plain ones in memory. Deleted rows count until they are
+    /// compacted. `until` must not be empty.
+    @Override
+    public long estimatedBytes(Bytes from, Bytes until) {
+        long estimate;
+        try (Slice first = new Slice(from.toArray());
+                Slice end = new Slice(until.toArray())) {
+            estimate =
+                    db.getApproximateSizes(
+                                    List.of(new Range(first, end)),
+                                    SizeApproximationFlag.INCLUDE_FILES,
+                                    SizeApproximationFlag.INCLUDE_MEMTABLES)[0];
+        }
+        if (estimate >= MAX_COUNTED_BYTES) return estimate;
+        return KvStore.countBytes(latest, from, until, MAX_COUNTED_BYTES);
     }
 
     /// The host is idle: releases the iterators that its reads share.

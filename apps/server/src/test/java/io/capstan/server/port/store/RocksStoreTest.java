@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -61,6 +62,27 @@ class RocksStoreTest {
                 assertThat(cursor.next()).isFalse();
             }
             assertThat(store.latest().get(Bytes.utf8("b"))).contains(Bytes.utf8("2"));
+        }
+    }
+
+    @Test
+    void sizesAreEstimatedInMemoryAndInFilesAndSmallOnesAreCounted() {
+        Random random = new Random(1);
+        try (RocksStore store = new RocksStore(folder, gathered)) {
+            KvBatch batch = new KvBatch();
+            for (int row = 0; row < 4_000; row++) {
+                byte[] value = new byte[992];
+                random.nextBytes(value);
+                batch.put(Bytes.ofLong(row), Bytes.wrap(value));
+            }
+            store.write(batch);
+            assertThat(store.estimatedBytes(Bytes.ofLong(0), Bytes.ofLong(2_000)))
+                    .isGreaterThan(30_000);
+        }
+        try (RocksStore again = new RocksStore(folder, gathered)) {
+            assertThat(again.estimatedBytes(Bytes.ofLong(0), Bytes.ofLong(2_000)))
+                    .isBetween(1_800_000L, 2_200_000L);
+            assertThat(again.estimatedBytes(Bytes.ofLong(5), Bytes.ofLong(7))).isEqualTo(2_000);
         }
     }
 
