@@ -105,8 +105,7 @@ public final class LocalStatistics {
             long bytes =
                     parts.getFirst().equals(bounds)
                             ? of(slot, nowNanos).size.bytes(slot.store, nowNanos)
-                            : 0; // STORE
-            // parts.stream().mapToLong(slot.store::estimatedBytes).sum();
+                            : parts.stream().mapToLong(slot.store::estimatedBytes).sum();
             all.add(statistics(slot, bytes, Load.NONE));
         }
         return all;

@@ -19,7 +19,7 @@ final class SizeEstimate {
 
     long bytes(ShardStore store, long nowNanos) {
         if (store.writtenIndex() != atIndex || nowNanos - atNanos >= MAX_AGE_NANOS) {
-            bytes = 0; // STORE store.estimatedBytes();
+            bytes = store.estimatedBytes();
             atIndex = store.writtenIndex();
             atNanos = nowNanos;
         }
@@ -36,7 +36,7 @@ final class SizeEstimate {
     }
 
     void findMiddleKey(ShardStore store) {
-        middleKey = Optional.empty(); // STORE store.middleKey();
+        middleKey = store.middleKey();
         bytesAtMiddleKey = bytes;
         middleKeyNanos = atNanos;
         middleKeyIndex = atIndex;

@@ -57,6 +57,8 @@ public final class TestNode implements HostObserver {
     /// Inputs delivered to actors so far.
     public long steps;
 
+    public long replicaSteps;
+
     /// Where the machine listens, and what its next start is told.
     public String address;
 
@@ -247,6 +249,7 @@ public final class TestNode implements HostObserver {
     @Override
     public void inputHandled(ActorAddress actor, Actor<?> stepped, ActorInput<?> input) {
         steps++;
+        if (!actor.shard().isNone()) replicaSteps++;
         stepped.checkInvariants();
     }
 

@@ -13,7 +13,9 @@ import io.capstan.core.request.Row;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.statistics.ClusterStatistics;
+import io.capstan.core.statistics.Load;
 import io.capstan.core.statistics.NodeStatistics;
+import io.capstan.core.statistics.ReplicaStatistics;
 import io.capstan.core.statistics.ShardStatistics;
 import io.capstan.core.statistics.SplitKeys;
 import io.capstan.core.wire.NodeStatisticsCodec;
@@ -81,6 +83,45 @@ class StatisticsTest {
         assertThat(statistics(false).nodes())
                 .extracting(NodeStatistics::node)
                 .containsExactlyInAnyOrder(n1.id(), world.node("n2").id());
+    }
+
+    @Test
+    void theMiddleKeyHalvesTheSize() {
+        for (int i = 0; i < 40; i++) client.put(n1, table, "k" + i, "v".repeat(1_000));
+        world.run(Duration.ofSeconds(1));
+        ShardStatistics shard = shard(true);
+        Bytes middle = shard.keys().bySize().orElseThrow();
+        KeyRange left = new KeyRange(Bytes.EMPTY, middle);
+        assertThat(shard.bytes()).isBetween(40_000L, 50_000L);
+        assertThat(size(left, left)).isBetween(15_000L, 27_000L);
+        assertThat(size(left, new KeyRange(middle, Bytes.EMPTY))).isEqualTo(shard.bytes());
+    }
+
+    private long size(KeyRange... ranges) {
+        return ask(new ReadSize(table, List.of(ranges))).getFirst().value().longAt(0);
+    }
+
+    @Test
+    void questionsGiveNoInputToAnIdleShard() {
+        world.run(Duration.ofSeconds(30));
+        long before = n1.replicaSteps;
+        statistics(true);
+        assertThat(n1.replicaSteps).isEqualTo(before);
+    }
+
+    @Test
+    void theBytesOfAReportStayTheSame() {
+        SplitKeys keys =
+                new SplitKeys(Optional.of(Bytes.utf8("m")), Optional.empty(), Optional.empty());
+        var replica =
+                new ReplicaStatistics(
+                        new ShardId(5), new TableId(6), 7, true, 8, new Load(0.1, 0.002, 9), keys);
+        var report = new NodeStatistics(new NodeId(1), 2, 3, 4, List.of(replica));
+        Bytes bytes = NodeStatisticsCodec.INSTANCE.encode(report);
+        assertThat(bytes.hex())
+                .isEqualTo(
+                        "0000000000000001020304" + "01" + "0506070108" + "640209" + "01016d0000");
+        assertThat(NodeStatisticsCodec.INSTANCE.decode(bytes)).isEqualTo(report);
     }
 
     @Test
