@@ -26,10 +26,11 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/// `capstan shard`: shows where shards are placed, and compares the rows of their replicas.
+/// `capstan shard`: shows where shards are placed, splits and merges them, and compares the rows of
+/// their replicas.
 @Command(
         name = "shard",
-        description = "Lists shards, and compares their replicas.",
+        description = "Lists, splits and merges shards, and compares their replicas.",
         mixinStandardHelpOptions = true,
         synopsisSubcommandLabel = "COMMAND")
 public final class ShardCommand implements Runnable {
@@ -45,13 +46,15 @@ public final class ShardCommand implements Runnable {
     }
 
     public static CommandLine with(Terminal terminal) {
-        return new CommandLine(new ShardCommand(terminal));
+        return new CommandLine(new ShardCommand(terminal))
+                .addSubcommand(new BoundsCommand.Split(terminal))
+                .addSubcommand(new BoundsCommand.Merge(terminal));
     }
 
     @Override
     public void run() {
         throw new CommandLine.ParameterException(
-                spec.commandLine(), "name a command: list or verify");
+                spec.commandLine(), "name a command: list, verify, split or merge");
     }
 
     @Command(

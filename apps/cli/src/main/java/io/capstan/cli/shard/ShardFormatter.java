@@ -90,7 +90,7 @@ public final class ShardFormatter {
     }
 
     /// Hash ranges are printed as hashes, key ranges as keys.
-    private static String range(ShardDescriptor shard) {
+    static String range(ShardDescriptor shard) {
         KeyRange range = shard.range();
         return bound(shard, range.from()) + ".." + bound(shard, range.until());
     }

@@ -1,6 +1,7 @@
 package io.capstan.server.security;
 
 import io.capstan.core.access.RoleChange;
+import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.ShardId;
@@ -38,6 +39,16 @@ record ChangeDescriptions(Catalog catalog, ShardId shard) {
                     rename.tables().stream()
                             .map(table -> "rename table " + table.from() + " to " + table.to())
                             .toList();
+            case AdminOperation.SplitTable split ->
+                    List.of(
+                            "split table "
+                                    + catalog.table(split.table())
+                                            .map(TableEntry::name)
+                                            .orElse("?"));
+            case AdminOperation.SplitShard split -> List.of("split " + shardName(split.shard()));
+            case AdminOperation.MergeShards merge ->
+                    List.of("merge " + shardName(merge.left()) + " with the next one");
+            case AdminOperation.BoundsStep _ -> List.of("change the bounds of " + shardName());
             case AdminOperation.TransferLeadership transfer ->
                     List.of(
                             "transfer the leadership of "

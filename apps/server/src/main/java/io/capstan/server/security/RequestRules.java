@@ -201,11 +201,14 @@ final class RequestRules {
             case AdminOperation.CreateGrowingTable create -> administer(create.table());
             case AdminOperation.AlterTable alter -> require(Grant.on(ADMINISTER, alter.name()));
             case AdminOperation.DropTable drop -> require(Grant.on(ADMINISTER, drop.name()));
+            case AdminOperation.BoundsRequest bounds ->
+                    require(Grant.on(ADMINISTER, table(bounds.table()).name()));
             case ReadStatistics read -> statistics(read);
             case ReadSize size -> size(size);
             case AdminOperation.ChangeRoles roles when setsOwnPassword(roles.changes()) -> {}
             case AdminOperation.ChangeRoles _,
                     AdminOperation.ChangeMembers _,
+                    AdminOperation.BoundsStep _,
                     AdminOperation.JobOperation _,
                     AdminOperation.DropTableWithId _,
                     AdminOperation.RenameTables _,

@@ -1,5 +1,6 @@
 package io.capstan.core.actor;
 
+import io.capstan.core.Invariant;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.log.FetchRequest;
 import io.capstan.core.log.LogRecord;
@@ -9,6 +10,7 @@ import io.capstan.core.request.Outcome;
 import io.capstan.core.request.ReplicaEvidence;
 import io.capstan.core.request.Request;
 import io.capstan.core.shard.Position;
+import io.capstan.core.shard.ShardChange;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.time.VectorClock;
 import java.time.Duration;
@@ -43,6 +45,12 @@ public interface Outbox<M extends Message> {
             long term,
             HybridTime stamp,
             io.capstan.core.shard.ShardDescriptor descriptor);
+
+    /// Like [#applyConfiguration], for a step of a split or merge. Only the outboxes of replicas
+    /// with a log of their own need it.
+    default void applyShardChange(Position at, long term, HybridTime stamp, ShardChange change) {
+        throw Invariant.violation("%s cannot apply %s", this, change);
+    }
 
     /// The host answers the query with this id from the state at or after `notBefore`, and attaches
     /// `evidence` to the answer.

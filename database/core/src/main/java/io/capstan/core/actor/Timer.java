@@ -6,6 +6,10 @@ public record Timer(String name) {
     /// so it needs a first step.
     public static final Timer START = new Timer("open");
 
+    /// Fires at the replica of a new shard whose node led the shard from which it was split. The
+    /// replica should try to lead at once.
+    public static final Timer CAMPAIGN = new Timer("campaign");
+
     @Override
     public String toString() {
         return name;

@@ -16,7 +16,7 @@ public record Entry(long index, long term, HybridTime stamp, Kind kind, Bytes bo
         /// A [io.capstan.core.request.Command], encoded by `core.wire.CommandCodec`.
         COMMAND,
         /// A [io.capstan.core.shard.ShardDescriptor] whose configuration takes effect with this
-        /// entry, encoded by `core.wire.ShardDescriptorCodec`.
+        /// entry, encoded as a `core.wire.ConfigurationBody`.
         CONFIGURATION
     }
 

@@ -22,8 +22,8 @@ import java.util.Optional;
 /// - `partialSnapshot`: the last durably installed chunk of an unfinished snapshot, without its
 ///   data.
 /// - `heldMutations`: the mutations that the store holds; only in leaderless tables.
-/// - `createdWithGroup`: the replica was created together with its group and has never run, so it
-///   may vote at once.
+/// - `createdWithGroup`: the replica was created together with its group, for a new table or by a
+///   split, and has never run, so it may vote at once.
 public record RecoveredState(
         ReplicaId replica,
         Optional<Bytes> hardState,

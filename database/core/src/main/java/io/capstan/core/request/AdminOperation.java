@@ -1,5 +1,6 @@
 package io.capstan.core.request;
 
+import io.capstan.core.Bytes;
 import io.capstan.core.Internal;
 import io.capstan.core.access.RoleChange;
 import io.capstan.core.consistency.TablePolicy;
@@ -9,6 +10,7 @@ import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.Member;
+import io.capstan.core.shard.ShardChange;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -30,6 +32,28 @@ public sealed interface AdminOperation extends Operation {
 
     /// Transfers leadership to this voter.
     record TransferLeadership(ReplicaId to) implements AdminOperation {}
+
+    /// What the job of a split or merge asks of a shard's leader. Clients may not send it.
+    @Internal
+    sealed interface BoundsStep extends AdminOperation {}
+
+    /// Appends the change if the shard's epoch still is `expectedEpoch`. The leader's node sets
+    /// `checkedIndex`: the state at this index of the log allows the change.
+    @Internal
+    record ChangeShard(long expectedEpoch, ShardChange change, long checkedIndex)
+            implements BoundsStep {
+        public ChangeShard(long expectedEpoch, ShardChange change) {
+            this(expectedEpoch, change, 0);
+        }
+
+        public ChangeShard checkedAt(long index) {
+            return new ChangeShard(expectedEpoch, change, index);
+        }
+    }
+
+    /// The answer is one row whose value is the routing key that halves the shard's bytes.
+    @Internal
+    record FindMiddleKey() implements BoundsStep {}
 
     /// An operation on the whole cluster. The node that receives it computes the changes and
     /// applies them as one conditional write to the system table. It names no table and no shard
@@ -133,6 +157,25 @@ public sealed interface AdminOperation extends Operation {
     /// when the system group does, unless somebody has altered its replicas by then.
     @Internal
     record CreateGrowingTable(CreateTable table) implements ClusterAdminOperation {}
+
+    /// Starts a split or merge. The answer is [Result.Rows] with the row `task/<id>` of its job.
+    @Internal
+    sealed interface BoundsRequest extends ClusterAdminOperation {
+        TableId table();
+    }
+
+    /// Makes a shard begin at this key; in a hash table, at its hash.
+    @Internal
+    record SplitTable(TableId table, Bytes key) implements BoundsRequest {}
+
+    /// Splits the shard in the middle of its bytes. It must still end at `until`, so that a
+    /// repeated request does not split it again.
+    @Internal
+    record SplitShard(TableId table, ShardId shard, Bytes until) implements BoundsRequest {}
+
+    /// Merges the next shard into `left`, if that still ends at `until`.
+    @Internal
+    record MergeShards(TableId table, ShardId left, Bytes until) implements BoundsRequest {}
 
     /// Starts or controls a job, or changes the settings by which the cluster starts jobs itself.
     /// If it concerns a job, the answer is [Result.Rows] with the row `task/<id>`.

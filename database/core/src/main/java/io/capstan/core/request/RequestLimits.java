@@ -56,6 +56,8 @@ public final class RequestLimits {
             case Query.Digest digest -> digest(digest);
             case TransactionQuery.Read read -> read(read);
             case CommitRequest commit -> commit(commit);
+            case AdminOperation.BoundsStep unused ->
+                    refused(ErrorCode.MALFORMED, "only jobs send the steps of a split or merge");
             case AdminOperation unused -> Optional.empty();
             case TransactionQuery unused -> Optional.empty();
             case TransactionCommand.Abort unused -> Optional.empty();

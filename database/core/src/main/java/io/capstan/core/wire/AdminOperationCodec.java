@@ -1,8 +1,10 @@
 package io.capstan.core.wire;
 
+import io.capstan.core.Bytes;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
+import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.AdminOperation.MemberChange;
@@ -24,6 +26,11 @@ public enum AdminOperationCodec implements Codec<AdminOperation> {
     private static final int ALTER_TABLE = 10;
     private static final int DROP_TABLE_WITH_ID = 11;
     private static final int RENAME_TABLES = 12;
+    private static final int CHANGE_SHARD = 13;
+    private static final int FIND_MIDDLE_KEY = 14;
+    private static final int SPLIT_TABLE = 15;
+    private static final int SPLIT_SHARD = 16;
+    private static final int MERGE_SHARDS = 17;
     private static final int JOB_OPERATION = 20;
     private static final int CREATE_GROWING_TABLE = 21;
 
@@ -34,6 +41,18 @@ public enum AdminOperationCodec implements Codec<AdminOperation> {
                 out.u8(CHANGE_MEMBERS).varint(change.expectedEpoch());
                 ListCodec.write(change.changes(), MemberChangeCodec.INSTANCE, out);
             }
+            case AdminOperation.ChangeShard step -> {
+                out.u8(CHANGE_SHARD).varint(step.expectedEpoch());
+                ShardChangeCodec.INSTANCE.write(step.change(), out);
+                out.varint(step.checkedIndex());
+            }
+            case AdminOperation.FindMiddleKey unused -> out.u8(FIND_MIDDLE_KEY);
+            case AdminOperation.SplitTable(TableId table, Bytes key) ->
+                    out.u8(SPLIT_TABLE).i64(table.value()).bytes(key);
+            case AdminOperation.SplitShard(TableId table, ShardId shard, Bytes until) ->
+                    out.u8(SPLIT_SHARD).i64(table.value()).i64(shard.value()).bytes(until);
+            case AdminOperation.MergeShards(TableId table, ShardId left, Bytes until) ->
+                    out.u8(MERGE_SHARDS).i64(table.value()).i64(left.value()).bytes(until);
             case AdminOperation.TransferLeadership transfer ->
                     out.u8(TRANSFER_LEADERSHIP).i64(transfer.to().value());
             case AdminOperation.CreateTable(
@@ -78,6 +97,17 @@ public enum AdminOperationCodec implements Codec<AdminOperation> {
             case CHANGE_MEMBERS ->
                     new AdminOperation.ChangeMembers(
                             in.varint(), ListCodec.read(in, MemberChangeCodec.INSTANCE));
+            case CHANGE_SHARD ->
+                    new AdminOperation.ChangeShard(
+                            in.varint(), ShardChangeCodec.INSTANCE.read(in), in.varint());
+            case FIND_MIDDLE_KEY -> new AdminOperation.FindMiddleKey();
+            case SPLIT_TABLE -> new AdminOperation.SplitTable(new TableId(in.i64()), in.bytes());
+            case SPLIT_SHARD ->
+                    new AdminOperation.SplitShard(
+                            new TableId(in.i64()), new ShardId(in.i64()), in.bytes());
+            case MERGE_SHARDS ->
+                    new AdminOperation.MergeShards(
+                            new TableId(in.i64()), new ShardId(in.i64()), in.bytes());
             case TRANSFER_LEADERSHIP ->
                     new AdminOperation.TransferLeadership(new ReplicaId(in.i64()));
             case CREATE_TABLE -> readCreateTable(in);

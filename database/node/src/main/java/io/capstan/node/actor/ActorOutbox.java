@@ -14,6 +14,7 @@ import io.capstan.core.request.Outcome;
 import io.capstan.core.request.ReplicaEvidence;
 import io.capstan.core.request.Request;
 import io.capstan.core.shard.Position;
+import io.capstan.core.shard.ShardChange;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.time.VectorClock;
@@ -53,6 +54,9 @@ public final class ActorOutbox<M extends Message> implements Outbox<M> {
                 implements Step {}
 
         record Skip(long index, long term, HybridTime stamp) implements Step {}
+
+        record ChangeShard(long index, long term, HybridTime stamp, ShardChange change)
+                implements Step {}
 
         record ApplyConfiguration(
                 long index, long term, HybridTime stamp, ShardDescriptor descriptor)
@@ -134,6 +138,11 @@ public final class ActorOutbox<M extends Message> implements Outbox<M> {
     public void applyConfiguration(
             Position at, long term, HybridTime stamp, ShardDescriptor descriptor) {
         steps.add(new Step.ApplyConfiguration(at.index(), term, stamp, descriptor));
+    }
+
+    @Override
+    public void applyShardChange(Position at, long term, HybridTime stamp, ShardChange change) {
+        steps.add(new Step.ChangeShard(at.index(), term, stamp, change));
     }
 
     @Override

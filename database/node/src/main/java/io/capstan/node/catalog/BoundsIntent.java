@@ -3,6 +3,7 @@ package io.capstan.node.catalog;
 import io.capstan.core.Bytes;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
+import io.capstan.core.shard.ShardChange;
 import io.capstan.core.wire.MalformedDataException;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
@@ -32,6 +33,10 @@ public sealed interface BoundsIntent {
             TableId table, ShardId left, long epoch, ShardId right, Bytes boundary, boolean manual)
             implements BoundsIntent {
         private static final int KIND = 1;
+
+        public ShardChange.Split change() {
+            return new ShardChange.Split(boundary, right);
+        }
     }
 
     /// `right` may be frozen, in `rightEpoch` only.

@@ -4,6 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.Mutation;
+import io.capstan.core.shard.ShardChange;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.wire.ShardDescriptorCodec;
 import java.util.ArrayList;
@@ -14,9 +15,10 @@ import java.util.List;
 public final class BoundsRows {
     private BoundsRows() {}
 
-    static List<Mutation> ofSplit(
-            BoundsIntent.Split split, ShardDescriptor left, ShardDescriptor right) {
-        List<Mutation> rows = new ArrayList<>(List.of(put(right), put(left)));
+    static List<Mutation> ofSplit(BoundsIntent.Split split, ShardDescriptor parent) {
+        ShardChange.Split change = split.change();
+        List<Mutation> rows =
+                new ArrayList<>(List.of(put(change.rightOf(parent)), put(change.next(parent))));
         if (split.manual())
             rows.add(
                     new Mutation.Put(

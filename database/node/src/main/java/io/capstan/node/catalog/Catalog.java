@@ -255,6 +255,18 @@ public final class Catalog {
         return its == null ? Collections.emptySortedMap() : Collections.unmodifiableSortedMap(its);
     }
 
+    /// Whether the table's known shards cover all keys, each once. They may not for a moment, while
+    /// the rows of a new table, a split or a merge arrive.
+    public boolean hasAllShards(TableId table) {
+        SortedMap<Bytes, ShardDescriptor> its = shardsOf(table);
+        Bytes next = Bytes.EMPTY;
+        for (ShardDescriptor shard : its.values()) {
+            if (!shard.range().from().equals(next)) return false;
+            next = shard.range().until();
+        }
+        return !its.isEmpty() && next.isEmpty();
+    }
+
     /// The shard of the table that holds the routing key.
     public Optional<ShardDescriptor> shardAt(TableId table, Bytes routingKey) {
         TreeMap<Bytes, ShardDescriptor> its = ranges.get(table);

@@ -38,6 +38,10 @@ import java.util.TreeMap;
 /// per key, until there are none. If a shard's log decides its members, the row follows the log.
 /// The epoch in a row only rises, because the change requires the row that was compared.
 ///
+/// New bounds are published with the other shard's row, in one write. A merge is published by the
+/// leader of its left shard. A split is published by every node that has opened its right half: so
+/// the right half is durable somewhere before any node creates an empty replica of it.
+///
 /// Invariant: at most one change per key is in progress.
 public final class CatalogPublisher implements CatalogActor {
     /// Starts a comparison.
@@ -119,7 +123,8 @@ public final class CatalogPublisher implements CatalogActor {
         return isBootstrapDue()
                 || isOwnRowDue()
                 || isConfirmationDue()
-                || ledShards.keySet().stream().anyMatch(this::isShardRowDue);
+                || ledShards.keySet().stream().anyMatch(this::isShardRowDue)
+                || catalog.intents().stream().anyMatch(intent -> !newBounds(intent).isEmpty());
     }
 
     @Override
@@ -140,6 +145,7 @@ public final class CatalogPublisher implements CatalogActor {
                         CatalogKeys.shard(agreed.shard()),
                         ShardDescriptorCodec.INSTANCE.encode(agreed),
                         out);
+        for (BoundsIntent intent : catalog.intents()) writeBounds(now, intent, out);
         out.schedule(PUBLISH, PAUSE);
     }
 
@@ -164,8 +170,43 @@ public final class CatalogPublisher implements CatalogActor {
         return agreed != null
                 && agreed.epoch() > 0
                 && catalog.version() > 0
-                && !catalog.isDropped(shard)
-                && catalog.shard(shard).map(row -> row.epoch() < agreed.epoch()).orElse(true);
+                && catalog.shard(shard)
+                        .filter(row -> row.epoch() < agreed.epoch())
+                        .filter(row -> row.range().equals(agreed.range()))
+                        .isPresent();
+    }
+
+    /// The rows to write if this node has seen the split or merge happen; else empty.
+    private List<Mutation> newBounds(BoundsIntent intent) {
+        ShardDescriptor row = catalog.shard(intent.left()).orElse(null);
+        if (row == null || row.epoch() != intent.epoch()) return List.of();
+        return switch (intent) {
+            case BoundsIntent.Split split ->
+                    committed.containsKey(split.right())
+                            ? BoundsRows.ofSplit(split, row)
+                            : List.of();
+            case BoundsIntent.Merge merge -> {
+                ShardDescriptor agreed = committed.getOrDefault(merge.left(), row);
+                boolean merged =
+                        agreed.epoch() > row.epoch() && !agreed.range().equals(row.range());
+                yield merged && ledShards.containsKey(merge.left())
+                        ? BoundsRows.ofMerge(merge, agreed)
+                        : List.of();
+            }
+        };
+    }
+
+    private void writeBounds(CurrentTime now, BoundsIntent intent, Outbox<NoMessage> out) {
+        List<Mutation> rows = newBounds(intent);
+        if (rows.isEmpty()) return;
+        Bytes key = CatalogKeys.shard(intent.left());
+        List<Condition> conditions =
+                List.of(
+                        SystemTableRequests.unchanged(catalog, key),
+                        SystemTableRequests.unchanged(catalog, intent.key()));
+        // Without a value, the answer changes no row of the local catalog: they must change
+        // together.
+        send(now, new RowChange(key, Optional.empty()), conditions, rows, out);
     }
 
     private void writeBootstrapRows(CurrentTime now, Outbox<NoMessage> out) {

@@ -122,6 +122,8 @@ public final class ClusterOperations implements CatalogActor {
                             creation(create.table()).growing();
                     case AdminOperation.JobOperation job ->
                             new JobRequests(catalog, now, alive).of(job);
+                    case AdminOperation.BoundsRequest bounds ->
+                            new BoundsRequests(catalog, now).of(bounds);
                     case AdminOperation.AlterTable alter ->
                             TableAlteration.of(catalog, alter, placementTargets().size(), alive);
                     case AdminOperation.DropTable(String name) -> TableRemoval.of(catalog, name);
@@ -158,6 +160,8 @@ public final class ClusterOperations implements CatalogActor {
                             creationRefusal(create.table());
                     case AdminOperation.JobOperation _ ->
                             catalog.versionRefusal(Feature.JOBS, "this command");
+                    case AdminOperation.BoundsRequest bounds ->
+                            BoundsRequests.refusal(catalog, bounds);
                     case AdminOperation.AlterTable _ ->
                             catalog.versionRefusal(Feature.POLICY_CHANGES, "altering a table");
                     case AdminOperation.DropTable(String name) ->

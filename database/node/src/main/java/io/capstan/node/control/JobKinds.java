@@ -6,6 +6,8 @@ import io.capstan.node.control.job.JobKind;
 import io.capstan.node.control.job.JobSource;
 import io.capstan.node.control.job.LeaderJob;
 import io.capstan.node.control.job.MoveJob;
+import io.capstan.node.control.split.MergeJob;
+import io.capstan.node.control.split.SplitJob;
 import java.util.List;
 
 /// The kinds of jobs that this program can run, and the sources that need only the catalog.
@@ -13,7 +15,13 @@ final class JobKinds {
     private JobKinds() {}
 
     static List<JobKind> all() {
-        return List.of(new MoveJob(), new LeaderJob(), new DrainJob(), new HealJob());
+        return List.of(
+                new MoveJob(),
+                new LeaderJob(),
+                new DrainJob(),
+                new HealJob(),
+                new SplitJob(),
+                new MergeJob());
     }
 
     static List<JobSource> sources() {

@@ -5,12 +5,14 @@ import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.JobKeys;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.catalog.TableEntryCodec;
+import io.capstan.core.format.Feature;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.node.catalog.BoundsRows;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.catalog.SystemTableRequests;
 import java.util.ArrayList;
@@ -39,17 +41,10 @@ record TableRemoval(TableEntry table, List<Condition> conditions, List<Mutation>
                             + "'; if it was just created, try again soon");
         if (table.get().id().equals(TableId.SYSTEM))
             return refused(ErrorCode.SYSTEM_TABLE, "the system table cannot be dropped");
-        int known = catalog.shardsOf(table.get().id()).size();
-        if (known < table.get().policy().shards())
+        if (!catalog.hasAllShards(table.get().id()))
             return refused(
                     ErrorCode.NO_LEADER,
-                    "this node knows "
-                            + known
-                            + " of the "
-                            + table.get().policy().shards()
-                            + " shards of '"
-                            + name
-                            + "'; try again soon");
+                    "this node does not know all shards of '" + name + "'; try again soon");
         return Optional.empty();
     }
 
@@ -65,12 +60,21 @@ record TableRemoval(TableEntry table, List<Condition> conditions, List<Mutation>
             mutations.add(new Mutation.Delete(JobKeys.growing(table.id())));
         for (ShardDescriptor shard : catalog.shardsOf(table.id()).values())
             mutations.add(new Mutation.Delete(CatalogKeys.shard(shard.shard())));
-        return new TableRemoval(
-                table,
-                List.of(
-                        new Condition.Exists(CatalogKeys.CLUSTER_VERSION),
-                        SystemTableRequests.unchanged(catalog, CatalogKeys.table(name))),
-                mutations);
+        for (Bytes key : BoundsRows.keysOf(catalog, table.id()))
+            mutations.add(new Mutation.Delete(key));
+        return new TableRemoval(table, conditions(catalog, table), mutations);
+    }
+
+    /// A split that this node has not seen changes the row of a shard that it knows.
+    private static List<Condition> conditions(Catalog catalog, TableEntry table) {
+        List<Condition> conditions = new ArrayList<>();
+        conditions.add(new Condition.Exists(CatalogKeys.CLUSTER_VERSION));
+        conditions.add(SystemTableRequests.unchanged(catalog, CatalogKeys.table(table.name())));
+        if (catalog.wantedVersion() >= Feature.SPLITS.since() && table.policy().quorum().isEmpty())
+            for (ShardDescriptor shard : catalog.shardsOf(table.id()).values())
+                conditions.add(
+                        SystemTableRequests.unchanged(catalog, CatalogKeys.shard(shard.shard())));
+        return conditions;
     }
 
     @Override

@@ -102,7 +102,8 @@ public final class Participants implements HostPart {
     }
 
     private boolean tick(ReplicaSlot<?> slot) {
-        boolean hasTransactions = slot.participant().tick();
+        boolean drains = slot.tickDrain();
+        boolean hasTransactions = slot.participant().tick() || drains;
         return slot.delayedAnswers().tick(requests) || hasTransactions;
     }
 

@@ -8,6 +8,7 @@ import io.capstan.core.id.ShardId;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Result;
 import io.capstan.core.shard.Position;
+import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.node.actor.ActorOutbox.Step;
 import io.capstan.node.actor.ActorSlot;
 import io.capstan.node.actor.HostObserver;
@@ -130,6 +131,11 @@ public final class ReplicaEvents implements ReplicaSlot.ApplyListener, SnapshotT
             systemTable.applied(slot.store, apply.command());
     }
 
+    @Override
+    public boolean takeRightHalf(ReplicaSlot<?> parent, ShardDescriptor right) {
+        return replicas.takeRightHalf(parent, right);
+    }
+
     /// A replica was opened.
     public void opened(ReplicaSlot<?> slot) {
         requests.participants().attachTo(slot);
@@ -185,6 +191,7 @@ public final class ReplicaEvents implements ReplicaSlot.ApplyListener, SnapshotT
     @Override
     public void snapshotInstalled(ReplicaSlot<?> slot) {
         observer.snapshotInstalled(slot.actor.address, slot.store.appliedIndex());
+        replicas.boundsChanged();
         storeWriter.enqueue(slot);
         stateReplaced(slot);
     }

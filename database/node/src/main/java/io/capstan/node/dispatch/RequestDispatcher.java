@@ -220,7 +220,7 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
         tracer.replicaReceived(request, slot.actor.address);
         if (slot.waiting.add(request, now.monotonicNanos(), remaining)) {
             statistics.count(slot, request.operation(), now);
-            slot.participant().requested(request);
+            slot.requested(request);
         }
     }
 

@@ -11,24 +11,27 @@ import java.util.Map;
 /// Closed replicas whose state is still in the store. The state is deleted once the closing is
 /// durable in the log; after a crash in between, a log without a state would look like a loss.
 final class ClosedReplicas {
-    private record ClosedReplica(ShardId shard, ReplicaId replica) {}
+    private record ClosedReplica(ShardId shard, ReplicaId replica, boolean changedBounds) {}
 
     private final NodeLog log;
     private final KvStore kv;
     private final StoreWriter storeWriter;
+    private final SnapshotTransfers snapshots;
 
     /// The log ticket that makes each closing durable.
     private final Map<ClosedReplica, Long> tickets = new LinkedHashMap<>();
 
-    ClosedReplicas(NodeLog log, KvStore kv, StoreWriter storeWriter) {
+    ClosedReplicas(NodeLog log, KvStore kv, StoreWriter storeWriter, SnapshotTransfers snapshots) {
+        this.snapshots = snapshots;
         this.log = log;
         this.kv = kv;
         this.storeWriter = storeWriter;
     }
 
-    /// The closing of this replica was just written.
-    void add(ShardId shard, ReplicaId replica) {
-        tickets.put(new ClosedReplica(shard, replica), log.lastTicket());
+    /// The closing of this replica was just written. `changedBounds`: its shard was split or
+    /// merged.
+    void add(ShardId shard, ReplicaId replica, boolean changedBounds) {
+        tickets.put(new ClosedReplica(shard, replica, changedBounds), log.lastTicket());
     }
 
     boolean hasClosing(ShardId shard) {
@@ -47,6 +50,7 @@ final class ClosedReplicas {
                                     ended.shard(),
                                     ended.replica(),
                                     storeWriter.nextBatch());
+                            if (ended.changedBounds()) snapshots.scheduleCleanup(ended.shard());
                             return true;
                         });
     }

@@ -43,7 +43,7 @@ public final class LostReplicas {
         Map<ShardId, ReplicaId> gone = new TreeMap<>();
         lost.forEach((shard, each) -> {
             boolean without =
-                    catalog.isDropped(shard)
+                    catalog.isDroppedOrMerged(shard)
                             || catalog.shard(shard)
                                     .filter(row -> isWithout(row, each.replica()))
                                     .isPresent();

@@ -7,7 +7,9 @@ import io.capstan.core.shard.Member;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
+import io.capstan.node.catalog.BoundsIntent;
 import io.capstan.node.catalog.Catalog;
+import io.capstan.node.catalog.ShardState;
 import io.capstan.storage.log.NodeLog;
 import io.capstan.storage.log.ReplicaLog;
 import java.util.LinkedHashSet;
@@ -50,7 +52,11 @@ public final class OutdatedReplicas {
     }
 
     private boolean isReplaceable(ShardId shard) {
-        Optional<ShardDescriptor> row = catalog.shard(shard);
+        Optional<ShardDescriptor> row =
+                catalog.shard(
+                        catalog.shardState(shard) instanceof ShardState.Reserved(ShardId parent)
+                                ? parent
+                                : shard);
         if (row.isEmpty()) return true;
         int voters = row.get().configuration().voters().size();
         return catalog.isLeaderless(row.get()) ? voters > 1 : voters > 2 && !keepRaftReplicas;
@@ -73,10 +79,16 @@ public final class OutdatedReplicas {
             if (!each.isClosed()) listed.add(new ShardReplica(each.shard(), each.replica()));
         for (ShardDescriptor row : catalog.shards())
             for (Member member : row.members())
-                if (member.node().equals(self))
-                    listed.add(new ShardReplica(row.shard(), member.replica()));
+                if (member.node().equals(self)) list(row.shard(), member.replica());
         all = false;
         changed = true;
+    }
+
+    /// The right half of a split may have voted before it is published.
+    private void list(ShardId shard, ReplicaId replica) {
+        listed.add(new ShardReplica(shard, replica));
+        if (catalog.intent(shard).orElse(null) instanceof BoundsIntent.Split split)
+            listed.add(new ShardReplica(split.right(), replica));
     }
 
     /// Whether [#limitToExisting] has run since the last call.

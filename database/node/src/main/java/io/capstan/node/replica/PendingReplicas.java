@@ -1,6 +1,8 @@
 package io.capstan.node.replica;
 
+import io.capstan.core.actor.ActorInput;
 import io.capstan.core.actor.Message;
+import io.capstan.core.actor.Timer;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.ShardId;
@@ -18,7 +20,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /// The replicas of this node that wait to be opened, at most one per shard: newly created ones,
 /// those that restart, and those whose table is not in the catalog yet.
@@ -28,15 +33,18 @@ import java.util.TreeMap;
 /// 2. A replica restarts only once everything it has written is durable.
 /// 3. No replica is opened before the catalog has its table: only the table says which protocol it
 ///    uses.
-/// 4. Only a replica named in the first descriptor of its shard begins initialized; every other one
-///    begins uninitialized and is filled from a snapshot or from the rows of others, or is a spare,
-///    which needs no state.
+/// 4. Only a replica named in the first descriptor of a new table's shard, or one that a split has
+///    made, begins initialized; every other one begins uninitialized and is filled from a snapshot
+///    or from the rows of others, or is a spare, which needs no state.
 final class PendingReplicas {
     /// A new replica whose state is being written to disk.
     private record PendingCreation(ShardStore store, long flushTicket) {}
 
     /// A replica that restarts once everything it has written is durable.
     private record PendingRestart(ReplicaId replica, long logTicket, long flushTicket) {}
+
+    /// A waiting replica that has a state.
+    record StoredReplica(ReplicaId replica, ShardDescriptor descriptor) {}
 
     private final Catalog catalog;
     private final NodeLog log;
@@ -48,6 +56,8 @@ final class PendingReplicas {
     private final SortedMap<ShardId, PendingCreation> creations = new TreeMap<>();
     private final SortedMap<ShardId, PendingRestart> restarts = new TreeMap<>();
     private final SortedMap<ShardId, ReplicaId> withoutTable = new TreeMap<>();
+    private final SortedMap<ShardId, StoredReplica> stored = new TreeMap<>();
+    private final SortedSet<ShardId> campaigns = new TreeSet<>();
     private long catalogChangesChecked = -1;
 
     PendingReplicas(
@@ -75,6 +85,10 @@ final class PendingReplicas {
         return creations.containsKey(shard)
                 || restarts.containsKey(shard)
                 || withoutTable.containsKey(shard);
+    }
+
+    Stream<StoredReplica> withState() {
+        return stored.values().stream().filter(each -> has(each.descriptor().shard()));
     }
 
     // ---- adding -----------------------------------------------------------------------------
@@ -108,9 +122,18 @@ final class PendingReplicas {
     }
 
     /// Restarts the replica from its durable state.
-    void restart(ShardId shard, ReplicaId replica) {
+    void restart(ShardDescriptor shard, ReplicaId replica) {
+        stored.put(shard.shard(), new StoredReplica(replica, shard));
         restarts.put(
-                shard, new PendingRestart(replica, log.lastTicket(), storeWriter.requestFlush()));
+                shard.shard(),
+                new PendingRestart(replica, log.lastTicket(), storeWriter.requestFlush()));
+    }
+
+    /// Starts the right half of a split once the batch of this turn is durable. `campaign`: it
+    /// should become the first leader.
+    void splitOff(ShardDescriptor right, ReplicaId replica, boolean campaign) {
+        restart(right, replica);
+        if (campaign) campaigns.add(right.shard());
     }
 
     // ---- taking those that can be opened ----------------------------------------------------
@@ -156,18 +179,23 @@ final class PendingReplicas {
         Optional<TablePolicy> policy = policyOf(store);
         if (policy.isEmpty()) {
             withoutTable.put(store.shard(), store.replica());
+            stored.put(store.shard(), new StoredReplica(store.replica(), store.descriptor()));
             return Optional.empty();
         }
         ReplicationProtocol<? extends Message> protocol =
                 Protocols.named(policy.get().replication()).orElseThrow();
         policy.get().quorum().ifPresent(quorum -> store.useConflictRule(quorum.conflict()));
-        return Optional.of(
+        stored.remove(store.shard());
+        ReplicaSlot<?> slot =
                 replicaFactory.open(
                         protocol,
                         policy.get(),
                         catalog.policyChange(tableOf(store)),
                         store,
-                        snapshots.unfinished(store)));
+                        snapshots.unfinished(store));
+        if (campaigns.remove(store.shard()))
+            slot.actor.offer(new ActorInput.TimerFired<>(Timer.CAMPAIGN));
+        return Optional.of(slot);
     }
 
     private Optional<TablePolicy> policyOf(ShardStore store) {

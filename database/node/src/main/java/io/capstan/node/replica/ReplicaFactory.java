@@ -18,6 +18,7 @@ import io.capstan.core.protocol.ReplicaContext;
 import io.capstan.core.protocol.ReplicationOptions;
 import io.capstan.core.protocol.ReplicationProtocol;
 import io.capstan.core.random.Randomness;
+import io.capstan.core.shard.BoundsVersion;
 import io.capstan.core.wire.Envelope;
 import io.capstan.node.actor.ActorOutbox;
 import io.capstan.node.actor.ActorSlot;
@@ -59,6 +60,13 @@ public final class ReplicaFactory {
         this.version = version;
     }
 
+    /// Whether the state is as a split leaves it. A snapshot can leave the same, but only in a
+    /// replica that the log knows.
+    private static boolean isSplitOff(ShardStore store) {
+        return BoundsVersion.of(store.descriptor()) > 0
+                && store.installedIndex() == store.appliedIndex();
+    }
+
     /// Opens the replica. Throws [CorruptRecord] if it has lost persisted data.
     <M extends Message> ReplicaSlot<M> open(
             ReplicationProtocol<M> protocol,
@@ -80,7 +88,8 @@ public final class ReplicaFactory {
                         policy,
                         random.stream(stream),
                         options,
-                        version);
+                        version,
+                        store.appliedStamp());
         Replica<M> actor = protocol.open(context, recovered);
         ActorSlot<M> slot =
                 new ActorSlot<>(
@@ -92,15 +101,18 @@ public final class ReplicaFactory {
                         ready);
         slot.epoch = Math.max(store.descriptor().epoch(), store.creationEpoch());
         slot.offer(new ActorInput.TimerFired<>(Timer.START));
-        ReplicaSlot<M> opened = new ReplicaSlot<>(slot, store, policy);
+        ReplicaSlot<M> opened =
+                new ReplicaSlot<>(
+                        slot, store, policy, other -> log.mayHaveLostRecords(other, replica));
         change.ifPresent(opened::policyChanged);
         return opened;
     }
 
     /// A replica named in its shard's first descriptor begins initialized, as long as the log has
-    /// no record of it.
+    /// no record of it. So does one that a split has made.
     private RecoveredState recover(ShardStore store, Optional<SnapshotChunk> unfinished) {
-        boolean initialCluster = store.descriptor().epoch() == 1 && store.appliedIndex() == 0;
+        boolean initialCluster =
+                (store.descriptor().epoch() == 1 && store.appliedIndex() == 0) || isSplitOff(store);
         ReplicaRecovery recovery = ReplicaRecovery.recover(log, store, unfinished, initialCluster);
         if (recovery instanceof ReplicaRecovery.Recovered ready) return ready.recovered();
         throw new CorruptRecord(

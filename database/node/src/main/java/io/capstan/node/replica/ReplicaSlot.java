@@ -18,8 +18,10 @@ import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.ReplicaEvidence;
+import io.capstan.core.request.Request;
 import io.capstan.core.request.TransactionResult;
 import io.capstan.core.shard.Position;
+import io.capstan.core.shard.ShardChange;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.time.VectorClock;
@@ -27,12 +29,16 @@ import io.capstan.core.wire.MalformedDataException;
 import io.capstan.node.actor.ActorOutbox;
 import io.capstan.node.actor.ActorOutbox.Step;
 import io.capstan.node.actor.ActorSlot;
+import io.capstan.storage.shard.FrozenState;
 import io.capstan.storage.shard.ShardStore;
 import io.capstan.transaction.participant.Participant;
+import io.capstan.transaction.participant.ParticipantContext;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// One replica that runs here: its actor, its applied state, the requests that wait for it, and the
@@ -53,6 +59,9 @@ public final class ReplicaSlot<M extends Message> {
     /// Is notified of every applied entry.
     public interface ApplyListener {
         void stepApplied(ReplicaSlot<?> slot, Step step, @Nullable Outcome outcome);
+
+        /// `parent` is applying a split. Returns whether this node takes a replica of `right`.
+        boolean takeRightHalf(ReplicaSlot<?> parent, ShardDescriptor right);
     }
 
     /// Rows that the replica reads once its state has reached a position.
@@ -60,6 +69,9 @@ public final class ReplicaSlot<M extends Message> {
 
     public final ActorSlot<M> actor;
     public final WaitingRequests waiting = new WaitingRequests();
+
+    /// Whether the node's log may have lost records of this replica's id in another shard.
+    final Predicate<ShardId> mayHaveLostRecordsOf;
 
     /// The policy that the replica uses, and the stage of a change that it comes from.
     TablePolicy policy;
@@ -91,8 +103,14 @@ public final class ReplicaSlot<M extends Message> {
     private @Nullable Throwable failure;
     private @Nullable Participant participant;
     private @Nullable DelayedAnswers delayedAnswers;
+    private @Nullable ShardChangeGate gate;
 
-    ReplicaSlot(ActorSlot<M> actor, ShardStore store, TablePolicy policy) {
+    ReplicaSlot(
+            ActorSlot<M> actor,
+            ShardStore store,
+            TablePolicy policy,
+            Predicate<ShardId> mayHaveLostRecordsOf) {
+        this.mayHaveLostRecordsOf = mayHaveLostRecordsOf;
         this.policy = policy;
         this.actor = actor;
         this.store = store;
@@ -102,9 +120,25 @@ public final class ReplicaSlot<M extends Message> {
     }
 
     /// Called once, before the replica gets its first input.
-    public void attach(Participant its, DelayedAnswers.Context context) {
+    public <C extends ParticipantContext & DelayedAnswers.Context> void attach(
+            Participant its, C context) {
         participant = its;
         delayedAnswers = new DelayedAnswers(this, context);
+        gate = new ShardChangeGate(this, context);
+    }
+
+    /// A new request waits here.
+    public void requested(Request request) {
+        if (!Objects.requireNonNull(gate).takes(request)) participant().requested(request);
+    }
+
+    /// Time has passed. Returns whether a split or merge still waits for transactions.
+    public boolean tickDrain() {
+        return Objects.requireNonNull(gate).tick();
+    }
+
+    boolean leads() {
+        return actor.actor.status().isLeader();
     }
 
     void policyChanged(PolicyChange change) {
@@ -197,10 +231,10 @@ public final class ReplicaSlot<M extends Message> {
     int applySteps(int limit, OutcomeReceiver outcomes, ApplyListener listener) {
         int done = 0;
         List<CommandResult> results = new ArrayList<>();
-        for (Step step = steps.poll(); step != null; step = steps.poll()) {
+        for (Step step = nextStep(); step != null; step = nextStep()) {
             Outcome outcome;
             try {
-                outcome = apply(step);
+                outcome = apply(step, listener);
             } catch (Invariant.Violation | MalformedDataException e) {
                 failure = e;
                 return done;
@@ -221,6 +255,13 @@ public final class ReplicaSlot<M extends Message> {
         return done;
     }
 
+    /// A step of a split or merge waits until all before it is written.
+    private @Nullable Step nextStep() {
+        boolean changesShard = steps.peek() instanceof Step.ChangeShard;
+        boolean waits = store.mustWriteBefore(changesShard) || (changesShard && replacingState);
+        return waits ? null : steps.poll();
+    }
+
     private void commandApplied(Step.Apply apply, Outcome outcome, OutcomeReceiver outcomes) {
         RequestId id = apply.command().tag().id();
         WaitingRequests.WaitingRequest entry = waiting.get(id);
@@ -237,16 +278,39 @@ public final class ReplicaSlot<M extends Message> {
         return !(command instanceof Command.Merge);
     }
 
-    private @Nullable Outcome apply(Step step) {
+    private @Nullable Outcome apply(Step step, ApplyListener listener) {
         switch (step) {
             case Step.Apply a -> {
                 return store.apply(a.index(), a.term(), a.stamp(), a.command());
             }
+            case Step.ChangeShard change -> applyShardChange(change, listener);
             case Step.Skip s -> store.skip(s.index(), s.term(), s.stamp());
             case Step.ApplyConfiguration a ->
                     store.applyConfiguration(a.index(), a.term(), a.stamp(), a.descriptor());
         }
         return null;
+    }
+
+    private void applyShardChange(Step.ChangeShard step, ApplyListener listener) {
+        long index = step.index();
+        ShardDescriptor next = step.change().next(store.descriptor());
+        // Replicas before and after new bounds would have different digests of an earlier time.
+        if (!next.range().equals(store.descriptor().range())) digestsSince = step.stamp();
+        switch (step.change()) {
+            case ShardChange.Split split -> {
+                Optional<ShardDescriptor> right =
+                        Optional.of(split.rightOf(store.descriptor()))
+                                .filter(half -> listener.takeRightHalf(this, half));
+                store.applySplit(index, step.term(), step.stamp(), next, right);
+            }
+            case ShardChange.Merge merge -> {
+                store.applyMerge(index, step.term(), step.stamp(), next, merge.state());
+                versionsRemovedUntil(
+                        FrozenState.decode(merge.state()).gcHorizon().orElse(merge.frozenAt()));
+            }
+            case ShardChange.Freeze _ -> store.applyFreeze(index, step.term(), step.stamp(), next);
+            case ShardChange.Cancel _ -> store.applyThaw(index, step.term(), step.stamp(), next);
+        }
     }
 
     /// The state was replaced by a snapshot: entries that it covers are dropped.

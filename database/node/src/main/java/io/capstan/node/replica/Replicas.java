@@ -9,12 +9,15 @@ import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.port.KvStore;
+import io.capstan.core.shard.BoundsVersion;
 import io.capstan.core.shard.Member;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.wire.MalformedDataException;
 import io.capstan.node.actor.HostObserver;
 import io.capstan.node.catalog.Catalog;
+import io.capstan.node.catalog.ShardState;
 import io.capstan.node.control.ReplicaReplacer;
+import io.capstan.node.replica.PendingReplicas.StoredReplica;
 import io.capstan.storage.log.NodeLog;
 import io.capstan.storage.log.ReplicaLog;
 import io.capstan.storage.shard.RowCache;
@@ -29,6 +32,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The replicas of this node, at most one per shard. They are opened if the catalog, or the shard's
@@ -42,6 +46,8 @@ import org.jspecify.annotations.Nullable;
 /// 2. A replica is created only once the closing of its predecessor is durable in the log, and the
 ///    predecessor's state is deleted. After a crash in between, a log without a state would look
 ///    like a loss.
+/// 3. A split makes the replica of its right half only if that replica has never been here, so no
+///    id votes twice. To let it, no empty replica is created while a local one may still split.
 public final class Replicas implements ReplicaReplacer.LocalReplicas {
     private final NodeId self;
     private final Catalog catalog;
@@ -58,6 +64,7 @@ public final class Replicas implements ReplicaReplacer.LocalReplicas {
     private final ClosedReplicas closedReplicas;
     private final OutdatedReplicas outdated;
     private long catalogChangesSeen = -1;
+    private boolean awaitsSplit;
 
     public Replicas(
             NodeId self,
@@ -82,7 +89,7 @@ public final class Replicas implements ReplicaReplacer.LocalReplicas {
         this.observer = observer;
         pending =
                 new PendingReplicas(catalog, log, kv, rows, storeWriter, replicaFactory, snapshots);
-        closedReplicas = new ClosedReplicas(log, kv, storeWriter);
+        closedReplicas = new ClosedReplicas(log, kv, storeWriter, snapshots);
     }
 
     public @Nullable ReplicaSlot<?> of(ShardId shard) {
@@ -130,6 +137,56 @@ public final class Replicas implements ReplicaReplacer.LocalReplicas {
                     && !open.containsKey(row.shard())
                     && !isClosed(row.shard(), owner.get())) recover(row.shard(), owner.get());
         }
+
+        for (ShardId shard : StateGenerations.shards(kv.latest()))
+            if (!isOccupied(shard) && lost.of(shard) == null) recoverUnlisted(shard);
+    }
+
+    /// Neither the log nor the catalog may know the right half of a split yet. And a replica that
+    /// was closed just before the crash may still share its rows with a neighbour.
+    private void recoverUnlisted(ShardId shard) {
+        ReplicaId owner = StateGenerations.owner(kv.latest(), shard).orElseThrow();
+        ShardStore store = ShardStore.open(kv, shard, owner, rows).orElseThrow();
+        if (!hasChangedBounds(store)) return;
+        if (isClosed(shard, owner)) closedReplicas.add(shard, owner, true);
+        else open(Optional.of(store), shard, owner);
+    }
+
+    private static boolean hasChangedBounds(ShardStore store) {
+        return BoundsVersion.of(store.descriptor()) > 0 || store.frozenEpoch() != 0;
+    }
+
+    /// `parent` is applying a split. Returns whether the replica of `right` is made from its state.
+    /// If not, it is filled from a snapshot, like any replica that the catalog names.
+    public boolean takeRightHalf(ReplicaSlot<?> parent, ShardDescriptor right) {
+        boundsChanged();
+        ShardId shard = right.shard();
+        if (!right.configuration().contains(parent.replica())
+                || existed(shard, parent.replica())
+                || isOccupied(shard)
+                || StateGenerations.owner(kv.latest(), shard).isPresent()) return false;
+        pending.splitOff(right, parent.replica(), parent.leads());
+        return true;
+    }
+
+    /// The range of a local replica may have shrunk.
+    public void boundsChanged() {
+        if (awaitsSplit) catalogChangesSeen = -1;
+        awaitsSplit = false;
+    }
+
+    /// Whether a local replica with the same id still holds the first key of the row's shard.
+    private boolean isAboutToSplitOff(ShardDescriptor row, ReplicaId replica) {
+        if (BoundsVersion.of(row) == 0) return false;
+        Stream<StoredReplica> running =
+                open.values().stream()
+                        .filter(ReplicaSlot::runs)
+                        .map(slot -> new StoredReplica(slot.replica(), slot.store.descriptor()));
+        return Stream.concat(running, pending.withState())
+                .filter(each -> each.replica().equals(replica))
+                .map(StoredReplica::descriptor)
+                .filter(local -> local.epoch() > 0 && local.table().equals(row.table()))
+                .anyMatch(local -> local.range().contains(row.range().from()));
     }
 
     private Optional<ReplicaSlot<?>> recover(ShardId shard, ReplicaId replica) {
@@ -190,9 +247,12 @@ public final class Replicas implements ReplicaReplacer.LocalReplicas {
         return closed;
     }
 
-    /// Whether the shard continues without this replica, or was dropped.
+    /// Whether the shard continues without this replica, or was dropped or merged.
     private boolean isRemoved(ReplicaSlot<?> slot) {
-        return catalog.isDropped(slot.shard())
+        // A catalog that still has the table may lack the reservation of a new shard.
+        boolean hasTable = catalog.table(slot.store.descriptor().table()).isPresent();
+        return (catalog.isDropped(slot.shard()) && !hasTable)
+                || catalog.shardState(slot.shard()) instanceof ShardState.Merged
                 || catalog.shard(slot.shard())
                         .filter(row -> row.epoch() >= slot.actor.epoch)
                         .filter(row -> !row.configuration().contains(slot.replica()))
@@ -203,7 +263,7 @@ public final class Replicas implements ReplicaReplacer.LocalReplicas {
         open.remove(slot.shard());
         storeWriter.forget(slot);
         logWriter.close(slot.shard(), slot.replica());
-        closedReplicas.add(slot.shard(), slot.replica());
+        closedReplicas.add(slot.shard(), slot.replica(), hasChangedBounds(slot.store));
         snapshots.forget(slot);
     }
 
@@ -214,7 +274,9 @@ public final class Replicas implements ReplicaReplacer.LocalReplicas {
             return;
         }
         closeLostReplica(row.shard());
-        if (!isOccupied(row.shard())) pending.create(row, replica);
+        if (isOccupied(row.shard())) return;
+        if (isAboutToSplitOff(row, replica)) awaitsSplit = true;
+        else pending.create(row, replica);
     }
 
     /// The catalog names a replica that was here and never runs again. Either it was closed to make
@@ -239,6 +301,7 @@ public final class Replicas implements ReplicaReplacer.LocalReplicas {
     /// The replica has read corrupt data and stopped.
     public void markLost(ReplicaSlot<?> slot, String why) {
         lost.add(slot.shard(), slot.replica(), why);
+        boundsChanged();
     }
 
     /// Deletes what is left of a replica that has lost data, so that another one can take its
@@ -255,7 +318,7 @@ public final class Replicas implements ReplicaReplacer.LocalReplicas {
             close(slot);
         } else if (!isClosed(shard, former)) {
             logWriter.close(shard, former);
-            closedReplicas.add(shard, former);
+            closedReplicas.add(shard, former, false);
         }
     }
 
@@ -267,7 +330,8 @@ public final class Replicas implements ReplicaReplacer.LocalReplicas {
         Optional<ShardDescriptor> row = catalog.shard(shard);
         if (row.isEmpty() || row.get().epoch() >= epoch || catalog.hasSpares(row.get())) return;
         closeLostReplica(shard);
-        if (!isOccupied(shard)) pending.createUninitialized(row.get(), replica, epoch);
+        if (!isOccupied(shard) && !isAboutToSplitOff(row.get(), replica))
+            pending.createUninitialized(row.get(), replica, epoch);
     }
 
     /// Whether there is a replica of the shard here, or the remains of a former one.
@@ -290,7 +354,7 @@ public final class Replicas implements ReplicaReplacer.LocalReplicas {
     public void reopen(ReplicaSlot<?> slot) {
         open.remove(slot.shard());
         snapshots.forget(slot);
-        pending.restart(slot.shard(), slot.replica());
+        pending.restart(slot.store.descriptor(), slot.replica());
     }
 
     /// Opens the replicas that no longer have to wait, and returns them. Those whose shard was

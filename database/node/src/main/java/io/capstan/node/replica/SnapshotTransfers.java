@@ -94,7 +94,7 @@ public final class SnapshotTransfers {
     }
 
     /// Rows of a replaced state may have to be deleted.
-    private void scheduleCleanup(ShardId shard) {
+    void scheduleCleanup(ShardId shard) {
         scheduleCleanup.add(shard);
         if (cleanupAtNanos == Long.MAX_VALUE) cleanupAtNanos = nowNanos + CLEANUP_PAUSE_NANOS;
     }

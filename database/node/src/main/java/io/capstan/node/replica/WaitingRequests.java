@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The requests that a replica has received and not yet answered. A request that came by several
@@ -69,6 +70,10 @@ public final class WaitingRequests {
         return false;
     }
 
+    long count(Predicate<Request> matches) {
+        return byId.values().stream().filter(entry -> matches.test(entry.request)).count();
+    }
+
     public boolean contains(RequestId id) {
         return byId.containsKey(id);
     }
@@ -77,7 +82,8 @@ public final class WaitingRequests {
         return byId.get(id);
     }
 
-    @Nullable public WaitingRequest remove(RequestId id) {
+    @Nullable
+    public WaitingRequest remove(RequestId id) {
         return byId.remove(id);
     }
 

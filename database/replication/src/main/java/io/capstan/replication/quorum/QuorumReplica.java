@@ -317,7 +317,9 @@ final class QuorumReplica implements Replica<QuorumMessage> {
             case Query query -> reads.read(request, query);
             case AdminOperation.ChangeMembers change ->
                     reconfiguration.changeRequested(request, change);
-            case AdminOperation.TransferLeadership _, AdminOperation.ClusterAdminOperation _ ->
+            case AdminOperation.TransferLeadership _,
+                    AdminOperation.BoundsStep _,
+                    AdminOperation.ClusterAdminOperation _ ->
                     state.refuse(
                             request.id(),
                             ErrorCode.TRANSFER_REFUSED,

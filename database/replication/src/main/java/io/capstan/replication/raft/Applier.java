@@ -10,9 +10,11 @@ import io.capstan.core.log.LogRecord;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ReplicaEvidence;
 import io.capstan.core.shard.Position;
+import io.capstan.core.shard.ShardChange;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.wire.CommandCodec;
+import io.capstan.core.wire.ConfigurationBody;
 import io.capstan.core.wire.WireReader;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -83,15 +85,18 @@ final class Applier {
                 state.out.apply(at, entry.term(), entry.stamp(), command, holders);
                 if (proposed != null) state.log.forgetProposal(entry.index());
             }
-            case CONFIGURATION ->
-                    state.out.applyConfiguration(
-                            at,
-                            entry.term(),
-                            entry.stamp(),
-                            state.configurations.at(entry.index()));
+            case CONFIGURATION -> submitConfiguration(at, entry);
         }
         state.submitted = entry.index();
         submittedStamp = entry.stamp();
+    }
+
+    private void submitConfiguration(Position at, Entry entry) {
+        ShardChange change = ConfigurationBody.decode(entry.body()).change().orElse(null);
+        if (change != null) state.out.applyShardChange(at, entry.term(), entry.stamp(), change);
+        else
+            state.out.applyConfiguration(
+                    at, entry.term(), entry.stamp(), state.configurations.at(entry.index()));
     }
 
     /// The timestamp of the last entry that was submitted since the replica started.

@@ -8,11 +8,10 @@ import io.capstan.core.log.RecoveredState;
 import io.capstan.core.quorum.Quorum;
 import io.capstan.core.shard.Configuration;
 import io.capstan.core.shard.ShardDescriptor;
-import io.capstan.core.wire.ShardDescriptorCodec;
-import io.capstan.core.wire.WireReader;
-import io.capstan.core.wire.WireWriter;
+import io.capstan.core.wire.ConfigurationBody;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// The descriptors in the log. Each is in force from the entry that carries it, committed or not,
@@ -130,15 +129,10 @@ final class ConfigurationHistory {
     }
 
     static Bytes encoded(ShardDescriptor descriptor) {
-        WireWriter out = new WireWriter();
-        ShardDescriptorCodec.INSTANCE.write(descriptor, out);
-        return out.bytes();
+        return new ConfigurationBody(descriptor, Optional.empty()).encode();
     }
 
     static ShardDescriptor decoded(Bytes body) {
-        WireReader in = new WireReader(body);
-        ShardDescriptor descriptor = ShardDescriptorCodec.INSTANCE.read(in);
-        in.requireEnd();
-        return descriptor;
+        return ConfigurationBody.decode(body).descriptor();
     }
 }

@@ -2,6 +2,7 @@ package io.capstan.replication.raft;
 
 import io.capstan.core.Invariant;
 import io.capstan.core.actor.ActorAddress;
+import io.capstan.core.actor.Timer;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.quorum.VoteResult;
 import io.capstan.core.shard.Member;
@@ -25,6 +26,8 @@ import io.capstan.core.shard.Member;
 /// Raft thesis 3.4, 3.6.1 (restriction), 3.8 (persistence), 4.2.2 (being removed), 4.2.3
 /// (disruptive servers), 6.2 (check-quorum), 9.6 (pre-vote).
 final class Election {
+    private static final int CAMPAIGNS_PER_HEARTBEAT = 5;
+
     private final RaftReplica replica;
     private final RaftState state;
     private long timeoutNanos;
@@ -51,6 +54,18 @@ final class Election {
                         ? state.random.between(heartbeat, state.electionTimeoutNanos)
                         : randomTimeout();
         state.schedule(RaftState.ELECTION, timeoutNanos);
+    }
+
+    /// The shard was just split off, and this node led its parent. The other replicas start a
+    /// moment later and drop what arrives before, so it asks again and again, for one election
+    /// timeout.
+    void campaign() {
+        boolean unopposed = shortFirstTimeout && state.hard.vote().isNone();
+        if (!unopposed || state.nanos() - mayVoteFromNanos > state.electionTimeoutNanos) return;
+        if (mayStartElection()) askForPreVotes();
+        state.schedule(
+                Timer.CAMPAIGN,
+                state.options.heartbeatInterval().toNanos() / CAMPAIGNS_PER_HEARTBEAT);
     }
 
     private long randomTimeout() {

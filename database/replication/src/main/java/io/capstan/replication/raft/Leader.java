@@ -21,6 +21,9 @@ final class Leader implements Role {
     /// The latest time that a command or read has named; further entries get later timestamps.
     HybridTime latestNamedTime = HybridTime.ZERO;
 
+    /// The index of the last `Prepare` of its term; 0 for none.
+    long lastPrepareIndex;
+
     /// When the last request or entry arrived; for quiescence.
     long lastActivityNanos;
 

@@ -12,6 +12,7 @@ import io.capstan.core.log.FetchResult;
 import io.capstan.core.log.LogRecord;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.TransactionCommand;
 import io.capstan.core.shard.Member;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.wire.CommandCodec;
@@ -86,6 +87,8 @@ final class LogReplication {
                             leader.latestNamedTime,
                             HybridTime.ofMillis(state.now.wall().latestMillis()));
         append(leader, Entry.Kind.COMMAND, writer.bytes(), command);
+        if (command instanceof TransactionCommand.Prepare)
+            leader.lastPrepareIndex = state.log.lastIndex();
     }
 
     /// Appends an empty entry with a timestamp after `time`.

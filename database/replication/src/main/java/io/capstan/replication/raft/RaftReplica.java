@@ -100,6 +100,9 @@ final class RaftReplica implements Replica<RaftMessage> {
         started = true;
         reconfiguration.opened();
         election.start();
+        // A shard that was split off has every write up to the split.
+        if (state.createdWithGroup && state.applied > 0)
+            reads.closed(state.log.lastStamp(), state.applied);
         long last = state.log.lastIndex();
         if (!state.log.stampKnown())
             stampFetch = state.out.fetch(new FetchRequest.Entries(last, last + 1, 1));
@@ -177,6 +180,9 @@ final class RaftReplica implements Replica<RaftMessage> {
             case Command command -> replication.propose(command);
             case Query query -> reads.query(request);
             case AdminOperation.ChangeMembers change -> reconfiguration.request(request, change);
+            case AdminOperation.ChangeShard step -> reconfiguration.request(request, step);
+            // The leader's host answers it.
+            case AdminOperation.FindMiddleKey _ -> state.redirect(request.id());
             case AdminOperation.TransferLeadership operation ->
                     transfer.request(request, operation);
             case AdminOperation.ClusterAdminOperation _, CommitRequest _ ->
@@ -191,6 +197,7 @@ final class RaftReplica implements Replica<RaftMessage> {
     private void fired(Timer timer) {
         switch (timer.name()) {
             case "election" -> election.timerFired();
+            case "campaign" -> election.campaign();
             case "heartbeat" -> heartbeats.timerFired();
             case "flush" -> replication.flush();
             case "reads" -> reads.timerFired();

@@ -16,6 +16,7 @@ import io.capstan.core.random.Randomness;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.time.CurrentTime;
+import io.capstan.core.time.HybridTime;
 import io.capstan.core.trace.TraceEvent;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -88,7 +89,10 @@ final class RaftState {
         electionTimeoutNanos = options.electionTimeout().toNanos();
         createdWithGroup = recovered.createdWithGroup();
         HardState read = recovered.hardState().map(HardState::decoded).orElse(HardState.NONE);
-        log = new RaftLog(recovered, read.floor());
+        // A shard that was split off begins with a state, but without entries or a hard state.
+        boolean isEmpty = recovered.lastIndex() == recovered.previousIndex();
+        HybridTime stateStamp = isEmpty ? context.appliedStamp() : HybridTime.ZERO;
+        log = new RaftLog(recovered, HybridTime.max(read.floor(), stateStamp));
         // An entry proves that its term existed, even if the term itself was not durable yet.
         hard = log.lastTerm() > read.term() ? read.withVote(log.lastTerm(), ReplicaId.NONE) : read;
         configurations = new ConfigurationHistory(recovered);

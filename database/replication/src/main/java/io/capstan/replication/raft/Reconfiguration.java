@@ -1,5 +1,6 @@
 package io.capstan.replication.raft;
 
+import io.capstan.core.Bytes;
 import io.capstan.core.actor.ActorEvent;
 import io.capstan.core.consistency.ReadPosition;
 import io.capstan.core.id.ReplicaId;
@@ -13,9 +14,12 @@ import io.capstan.core.request.Request;
 import io.capstan.core.request.Result;
 import io.capstan.core.shard.Configuration;
 import io.capstan.core.shard.Member;
+import io.capstan.core.shard.ShardChange;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.HybridTime;
+import io.capstan.core.wire.ConfigurationBody;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Changes the members, one change at a time. New replicas first become learners. Once they have
@@ -31,10 +35,13 @@ import org.jspecify.annotations.Nullable;
 ///    learner that caught up and then died would cost the new majority.
 /// 4. A leader that is not in its configuration continues until that configuration is committed,
 ///    does not count itself, and then hands over.
+/// 5. A step of a split or merge counts as a change, so it never runs beside another one. It is
+///    appended only if no transaction can have been prepared since the host checked the state.
 ///
 /// Raft thesis 4.1, 4.2.1 (catching up), 4.2.2 (removing the leader), 4.3 (joint consensus).
 final class Reconfiguration {
-    /// The requested change. `started`: an entry was appended for it.
+    /// The requested change; a step of a split or merge changes no members. `started`: an entry was
+    /// appended for it.
     private record PendingChange(
             RequestId id, HybridTime expiry, List<MemberChange> changes, boolean started) {}
 
@@ -63,13 +70,13 @@ final class Reconfiguration {
             state.redirect(request.id());
             return;
         }
-        String obstacle = findObstacle(leader, change);
+        String obstacle = findObstacle(leader, change.expectedEpoch());
+        if (obstacle == null)
+            obstacle =
+                    MembershipRequest.findProblem(
+                            state.configurations.descriptor(), change.changes());
         if (obstacle != null) {
-            state.mark(RaftMark.CHANGE_REFUSED);
-            state.refuse(
-                    request.id(),
-                    ErrorCode.MEMBER_CHANGE_REFUSED,
-                    "shard " + state.configurations.descriptor().shard() + " " + obstacle);
+            refuse(request, obstacle);
             return;
         }
         pendingChange =
@@ -77,20 +84,57 @@ final class Reconfiguration {
         advance(leader);
     }
 
-    /// Why the change cannot be made now, or null.
-    private @Nullable String findObstacle(Leader leader, AdminOperation.ChangeMembers change) {
+    void request(Request request, AdminOperation.ChangeShard step) {
+        if (!(state.role instanceof Leader leader)) {
+            state.redirect(request.id());
+            return;
+        }
+
+        String obstacle = findObstacle(leader, step);
+        if (obstacle != null) {
+            refuse(request, obstacle);
+            return;
+        }
+
+        pendingChange = new PendingChange(request.id(), request.tag().expiry(), List.of(), true);
+        if (step.change() instanceof ShardChange.Merge merge)
+            leader.latestNamedTime = HybridTime.max(leader.latestNamedTime, merge.frozenAt());
+        ShardDescriptor next = step.change().next(state.configurations.descriptor());
+        appendDescriptor(
+                leader, next, new ConfigurationBody(next, Optional.of(step.change())).encode());
+    }
+
+    private void refuse(Request request, String obstacle) {
+        state.mark(RaftMark.CHANGE_REFUSED);
+        state.refuse(
+                request.id(),
+                ErrorCode.MEMBER_CHANGE_REFUSED,
+                "shard " + state.configurations.descriptor().shard() + " " + obstacle);
+    }
+
+    private @Nullable String findObstacle(Leader leader, AdminOperation.ChangeShard step) {
+        if (step.checkedIndex() < leader.firstIndex) return "has a new leader; retry";
+        if (step.change().needsDrain() && step.checkedIndex() < leader.lastPrepareIndex)
+            return "is preparing a transaction; retry";
+        if (state.diskLevel.isFull() && !(step.change() instanceof ShardChange.Cancel))
+            return "has a leader whose disk is full; free space on " + state.node;
+        return findObstacle(leader, step.expectedEpoch());
+    }
+
+    /// Why no change can be made now, or null.
+    private @Nullable String findObstacle(Leader leader, long expectedEpoch) {
         ShardDescriptor now = state.configurations.descriptor();
-        if (change.expectedEpoch() != now.epoch())
+        if (expectedEpoch != now.epoch())
             return "is at epoch "
                     + now.epoch()
                     + ", not "
-                    + change.expectedEpoch()
+                    + expectedEpoch
                     + "; look up the shard and retry";
         if (isPending()) return "is changing its members already (epoch " + now.epoch() + ")";
         if (!replica.reads.readIndex().hasCommittedInTerm(leader))
             return "has a new leader that has committed nothing yet; retry";
         if (replica.transfer.isPending()) return "is handing its leadership over; retry";
-        return MembershipRequest.findProblem(now, change.changes());
+        return null;
     }
 
     // ------------------------------------------------------------------ steps
@@ -143,6 +187,9 @@ final class Reconfiguration {
         if (verdict instanceof ConfigurationChange.Transition.Next(Configuration next)) {
             if (next.equals(now)) {
                 finish(change);
+                // The new shard of a split can elect a leader only once the followers have applied
+                // it.
+                if (change.changes().isEmpty()) replica.heartbeats.beginRound(leader);
                 return;
             }
             if (!haveCaughtUp(leader, now, next)) return;
@@ -187,13 +234,13 @@ final class Reconfiguration {
             pendingChange = new PendingChange(one.id(), one.expiry(), one.changes(), true);
         ShardDescriptor descriptor = state.configurations.descriptor();
         List<Member> members = MembershipRequest.members(descriptor, next, changes);
-        appendDescriptor(leader, descriptor.withMembers(members, next));
+        ShardDescriptor changed = descriptor.withMembers(members, next);
+        appendDescriptor(leader, changed, ConfigurationHistory.encoded(changed));
     }
 
     /// Appends a configuration, which is in force from now on.
-    private void appendDescriptor(Leader leader, ShardDescriptor next) {
-        replica.replication.append(
-                leader, Entry.Kind.CONFIGURATION, ConfigurationHistory.encoded(next), null);
+    private void appendDescriptor(Leader leader, ShardDescriptor next, Bytes body) {
+        replica.replication.append(leader, Entry.Kind.CONFIGURATION, body, null);
         state.configurations.append(state.log.lastIndex(), next);
         replica.replication.resetPeers(leader);
         state.trace("configuration", "epoch=" + next.epoch() + " " + next.configuration());

@@ -1,0 +1,101 @@
+package io.capstan.client.net;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.catalog.CatalogKeys;
+import io.capstan.core.catalog.Job;
+import io.capstan.core.catalog.JobCodec;
+import io.capstan.core.catalog.JobKeys;
+import io.capstan.core.format.Feature;
+import io.capstan.core.id.TableId;
+import io.capstan.core.request.AdminOperation;
+import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Row;
+import io.capstan.core.shard.ShardDescriptor;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/// Splits and merges shards. Each method waits until its job has ended, and throws if that failed.
+///
+/// @param progress is shown the job at every look
+public record ShardBounds(CapstanClient client, Consumer<Job> progress) {
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+
+    public ShardBounds(CapstanClient client) {
+        this(client, job -> {});
+    }
+
+    /// Makes a shard begin at this key; in a hash table, at its hash.
+    public void splitAt(TableId table, Bytes key) {
+        run(new AdminOperation.SplitTable(table, key));
+    }
+
+    public void splitInMiddle(ShardDescriptor shard) {
+        run(new AdminOperation.SplitShard(shard.table(), shard.shard(), shard.range().until()));
+    }
+
+    /// Merges the shard that follows `left` into it.
+    public void merge(ShardDescriptor left) {
+        run(new AdminOperation.MergeShards(left.table(), left.shard(), left.range().until()));
+    }
+
+    private void run(AdminOperation.BoundsRequest request) {
+        requireVersion();
+        Outcome.Done started = new ClusterAdministration(client).run(request);
+        Job job = decode(CapstanClient.first(started).orElseThrow());
+        while (!job.hasEnded()) {
+            progress.accept(job);
+            client.runtime().sleep(POLL_INTERVAL);
+            job = latest(job);
+        }
+
+        if (job.state() == Job.State.DONE) return;
+        throw CapstanException.refused(
+                ErrorCode.ALTER_REFUSED,
+                job.state() == Job.State.CANCELLED
+                        ? "job " + job.id() + " was cancelled"
+                        : "job "
+                                + job.id()
+                                + " could not "
+                                + job.description()
+                                + ": "
+                                + job.detail());
+    }
+
+    /// A node of an earlier release would not answer the request at all.
+    private void requireVersion() {
+        int needed = Feature.SPLITS.since();
+        if (client.systemTable()
+                .get(CatalogKeys.WANTED_VERSION)
+                .filter(row -> row.value().longAt(0) >= needed)
+                .isEmpty())
+            throw CapstanException.refused(
+                    ErrorCode.INCOMPATIBLE_VERSION,
+                    "splitting or merging shards needs cluster version "
+                            + needed
+                            + "; upgrade all nodes, then run: capstan upgrade finish");
+    }
+
+    private Job latest(Job job) {
+        if (Thread.currentThread().isInterrupted()) throw notAwaited(job, "interrupted");
+        Optional<Row> row;
+        try {
+            row = client.systemTable().get(JobKeys.job(job.id()));
+        } catch (CapstanException failure) {
+            throw notAwaited(job, String.valueOf(failure.getMessage()));
+        }
+        return decode(row.orElseThrow(() -> notAwaited(job, "its row was deleted")));
+    }
+
+    /// A refusal would say that nothing has changed.
+    private static CapstanException notAwaited(Job job, String why) {
+        return CapstanException.of(
+                new Outcome.Unknown(
+                        "job " + job.id() + " has begun, but the wait for it ended: " + why));
+    }
+
+    private static Job decode(Row row) {
+        return JobCodec.INSTANCE.decode(row.value());
+    }
+}
