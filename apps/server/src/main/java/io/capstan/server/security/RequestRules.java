@@ -296,8 +296,9 @@ final class RequestRules {
     }
 
     private TableId tableOf(ShardId shard) {
-        return catalog.shard(shard)
-                .orElseThrow(() -> unknown("shard " + shard, catalog.isDropped(shard)))
+        ShardId successor = catalog.successor(shard);
+        return catalog.shard(successor)
+                .orElseThrow(() -> unknown("shard " + shard, catalog.isDropped(successor)))
                 .table();
     }
 

@@ -67,6 +67,11 @@ public record Request(
                 tag, origin, table, shard, epoch, level, replicaCount, token, context, operation);
     }
 
+    public Request withToken(SessionToken other) {
+        return new Request(
+                tag, origin, table, shard, epoch, level, replicaCount, other, trace, operation);
+    }
+
     /// The same request with another operation, usually a part of the original one.
     public Request withOperation(Operation other) {
         return new Request(

@@ -1,10 +1,12 @@
 package io.capstan.core.request;
 
+import io.capstan.core.Bytes;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.Attempt;
 import io.capstan.core.transaction.TransactionId;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 
 /// The steps of a commit, as they are stored in a shard's log.
@@ -17,9 +19,52 @@ public sealed interface TransactionCommand extends Command {
         return ReadWriteSet.EMPTY;
     }
 
+    /// The plain write that the step carries out, if any.
+    default Optional<Batch> batch() {
+        return Optional.empty();
+    }
+
+    /// A client's plain write whose keys a split has put into several shards. Every shard checks
+    /// `tag` against its dedup records, and the commit leaves one. So the write takes effect once,
+    /// however often it is sent, as a transaction or not. `failedKey`: the condition on this key
+    /// does not hold, and the transaction writes nothing.
+    record Batch(RequestTag tag, Optional<Bytes> failedKey) {
+        /// What the dedup record says.
+        public Result result() {
+            return failedKey.isEmpty()
+                    ? Result.WRITTEN
+                    : new Result.ConditionFailed(failedKey.get(), List.of());
+        }
+    }
+
     /// Checks the reads and reserves all rows until [Finish]. `decider` records the outcome.
-    record Prepare(RequestTag tag, Attempt attempt, int part, ShardId decider, ReadWriteSet rows)
-            implements TransactionCommand {}
+    record Prepare(
+            RequestTag tag,
+            Attempt attempt,
+            int part,
+            ShardId decider,
+            ReadWriteSet rows,
+            Optional<Batch> batch)
+            implements TransactionCommand {
+        public Prepare(
+                RequestTag tag, Attempt attempt, int part, ShardId decider, ReadWriteSet rows) {
+            this(tag, attempt, part, decider, rows, Optional.empty());
+        }
+
+        /// Leaves out a missing batch, as in the golden files of earlier releases.
+        @Override
+        public String toString() {
+            return String.format(
+                    Locale.ROOT,
+                    "Prepare[tag=%s, attempt=%s, part=%d, decider=%s, rows=%s%s]",
+                    tag,
+                    attempt,
+                    part,
+                    decider,
+                    rows,
+                    batch.map(write -> ", " + write).orElse(""));
+        }
+    }
 
     /// Decides the attempt: checks the deciding shard's own reads and, if they are current, writes
     /// its rows. The entry's timestamp is the commit timestamp. All of `participants` have
@@ -29,10 +74,33 @@ public sealed interface TransactionCommand extends Command {
             Attempt attempt,
             ReadWriteSet rows,
             List<ShardId> participants,
-            HybridTime after)
+            HybridTime after,
+            Optional<Batch> batch)
             implements TransactionCommand {
         public Commit {
             participants = List.copyOf(participants);
+        }
+
+        public Commit(
+                RequestTag tag,
+                Attempt attempt,
+                ReadWriteSet rows,
+                List<ShardId> participants,
+                HybridTime after) {
+            this(tag, attempt, rows, participants, after, Optional.empty());
+        }
+
+        @Override
+        public String toString() {
+            return String.format(
+                    Locale.ROOT,
+                    "Commit[tag=%s, attempt=%s, rows=%s, participants=%s, after=%s%s]",
+                    tag,
+                    attempt,
+                    rows,
+                    participants,
+                    after,
+                    batch.map(write -> ", " + write).orElse(""));
         }
     }
 

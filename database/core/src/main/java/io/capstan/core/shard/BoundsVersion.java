@@ -1,6 +1,7 @@
 package io.capstan.core.shard;
 
 import io.capstan.core.consistency.ReadPosition;
+import io.capstan.core.id.ShardId;
 
 /// Numbers the bounds that a shard has had, as a part of its epoch and of the positions in its
 /// answers. So every catalog, replica and session token has the number without a further field.
@@ -35,6 +36,13 @@ public final class BoundsVersion {
         return answered.position() instanceof Position.LogIndex(long value)
                 ? value / INDEXES_PER_VERSION
                 : 0;
+    }
+
+    /// Whether an answer that names this shard and position was given within the bounds of
+    /// `assumed`.
+    public static boolean isAnswerOf(
+            ShardDescriptor assumed, ShardId shard, ReadPosition position) {
+        return shard.equals(assumed.shard()) && of(position) == of(assumed);
     }
 
     /// The position in a log, as a replica with this version names it in its answers.

@@ -13,4 +13,12 @@ public record PageRead(KeyRange keys, KeyRange routingKeys, long hash, int exami
     public boolean covers(Bytes key, Partitioning partitioning) {
         return keys.contains(key) && routingKeys.contains(partitioning.routingKey(key));
     }
+
+    /// Whether a shard with these bounds holds the whole page. After a split it may not.
+    public boolean liesIn(KeyRange bounds) {
+        return bounds.contains(routingKeys.from())
+                && (bounds.until().isEmpty()
+                        || (!routingKeys.until().isEmpty()
+                                && routingKeys.until().compareTo(bounds.until()) <= 0));
+    }
 }

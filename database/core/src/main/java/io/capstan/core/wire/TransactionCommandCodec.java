@@ -8,6 +8,7 @@ import static io.capstan.core.wire.TransactionCodecs.SHARD;
 import static io.capstan.core.wire.TransactionCodecs.TIME;
 import static io.capstan.core.wire.TransactionCodecs.optional;
 
+import io.capstan.core.Bytes;
 import io.capstan.core.request.TransactionCommand;
 import io.capstan.core.time.HybridTime;
 import java.util.Optional;
@@ -21,14 +22,17 @@ public enum TransactionCommandCodec implements Codec<TransactionCommand> {
     private static final int ABORT = 3;
     private static final int FINISH = 4;
     private static final int COMPLETE = 5;
+    private static final int PREPARE_BATCH = 6;
+    private static final int COMMIT_BATCH = 7;
 
     private static final Codec<Optional<HybridTime>> COMMIT_TIME = optional(TIME);
+    private static final Codec<Optional<Bytes>> FAILED_KEY = optional(BytesCodec.INSTANCE);
 
     @Override
     public void write(TransactionCommand value, WireWriter out) {
         switch (value) {
             case TransactionCommand.Prepare prepare -> {
-                out.u8(PREPARE);
+                out.u8(prepare.batch().isEmpty() ? PREPARE : PREPARE_BATCH);
                 RequestTagCodec.INSTANCE.write(prepare.tag(), out);
                 ATTEMPT.write(prepare.attempt(), out);
                 out.varint(prepare.part());
@@ -36,7 +40,7 @@ public enum TransactionCommandCodec implements Codec<TransactionCommand> {
                 ROWS.write(prepare.rows(), out);
             }
             case TransactionCommand.Commit commit -> {
-                out.u8(COMMIT);
+                out.u8(commit.batch().isEmpty() ? COMMIT : COMMIT_BATCH);
                 RequestTagCodec.INSTANCE.write(commit.tag(), out);
                 ATTEMPT.write(commit.attempt(), out);
                 ROWS.write(commit.rows(), out);
@@ -61,26 +65,40 @@ public enum TransactionCommandCodec implements Codec<TransactionCommand> {
                 ListCodec.write(complete.transactions(), ID, out);
             }
         }
+        value.batch().ifPresent(batch -> writeBatch(batch, out));
+    }
+
+    private static void writeBatch(TransactionCommand.Batch batch, WireWriter out) {
+        RequestTagCodec.INSTANCE.write(batch.tag(), out);
+        FAILED_KEY.write(batch.failedKey(), out);
+    }
+
+    private static Optional<TransactionCommand.Batch> readBatch(WireReader in) {
+        return Optional.of(
+                new TransactionCommand.Batch(
+                        RequestTagCodec.INSTANCE.read(in), FAILED_KEY.read(in)));
     }
 
     @Override
     public TransactionCommand read(WireReader in) {
         int kind = in.u8();
         return switch (kind) {
-            case PREPARE ->
+            case PREPARE, PREPARE_BATCH ->
                     new TransactionCommand.Prepare(
                             RequestTagCodec.INSTANCE.read(in),
                             ATTEMPT.read(in),
                             in.varintAsInt(),
                             SHARD.read(in),
-                            ROWS.read(in));
-            case COMMIT ->
+                            ROWS.read(in),
+                            kind == PREPARE ? Optional.empty() : readBatch(in));
+            case COMMIT, COMMIT_BATCH ->
                     new TransactionCommand.Commit(
                             RequestTagCodec.INSTANCE.read(in),
                             ATTEMPT.read(in),
                             ROWS.read(in),
                             ListCodec.read(in, SHARD),
-                            TIME.read(in));
+                            TIME.read(in),
+                            kind == COMMIT ? Optional.empty() : readBatch(in));
             case ABORT ->
                     new TransactionCommand.Abort(
                             RequestTagCodec.INSTANCE.read(in), ATTEMPT.read(in), ABORTED.read(in));

@@ -1,6 +1,7 @@
 package io.capstan.node.dispatch;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.shard.ShardDescriptor;
@@ -23,8 +24,13 @@ public record CatalogShardDirectory(Catalog catalog, Runnable fetchCatalog)
     }
 
     @Override
+    public boolean hasCommitWait(TableId table) {
+        return catalog.replicaPolicy(table).filter(TablePolicy::commitWait).isPresent();
+    }
+
+    @Override
     public boolean isDropped(ShardId shard) {
-        return catalog.isDropped(shard);
+        return catalog.isDropped(catalog.successor(shard));
     }
 
     @Override

@@ -37,6 +37,7 @@ import io.capstan.transaction.coordinator.TransactionCoordinator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Dispatches requests to the router, the replicas and the node's own actors, and returns their
@@ -144,7 +145,8 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
                     RequestValidator.refusal(request, catalog)
                             .or(() -> RequestValidator.expiryRefusal(request, now.hybrid()));
             if (refused.isPresent()) refuse(request, refused.get());
-            else if (TransactionCoordinator.coordinates(request)) toCoordinator(request);
+            else if (TransactionCoordinator.coordinates(request))
+                toCoordinator(request, tracer::requestRouted);
             else route(request, remainingMillis);
         } else {
             toReplica(request);
@@ -162,7 +164,12 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
         return stopping ? Optional.of(nodeStopping()) : access.refusal(request, catalog);
     }
 
-    private void toCoordinator(Request request) {
+    @Override
+    public void coordinate(Request request) {
+        toCoordinator(request, UnaryOperator.identity());
+    }
+
+    private void toCoordinator(Request request, UnaryOperator<Request> traced) {
         if (actorRequests.isFull())
             refuse(
                     request,
@@ -173,8 +180,7 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
                                     + actorRequests.size()
                                     + " requests; try again later"));
         else if (actorRequests.add(request, now.monotonicNanos(), Long.MAX_VALUE))
-            actors.coordinatorSlot.offer(
-                    new ActorInput.RequestReceived<>(tracer.requestRouted(request)));
+            actors.coordinatorSlot.offer(new ActorInput.RequestReceived<>(traced.apply(request)));
     }
 
     private void refuse(Request request, Outcome.Refused why) {

@@ -368,7 +368,8 @@ public final class ReplicaSlot<M extends Message> {
 
     /// Sends every origin of the request its outcome, now or [later][DelayedAnswers]; there may be
     /// none.
-    public void answer(RequestId id, Outcome outcome, OutcomeReceiver outcomes) {
+    public void answer(RequestId id, Outcome unmarked, OutcomeReceiver outcomes) {
+        Outcome outcome = participant().withBoundsVersion(unmarked);
         if (outcome instanceof Outcome.Done done && delayedAnswers().concerns(done)) {
             WaitingRequests.WaitingRequest entry = waiting.get(id);
             if (entry != null) delayedAnswers().answer(entry, done, outcomes);

@@ -15,14 +15,14 @@ import io.capstan.core.time.HybridTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.TreeMap;
 
 /// A scan over several shards: reads them in the order of their routing keys until the limit is
 /// reached or the last shard is read. Each shard is read at the request's level; together they are
 /// no single point in time.
 ///
-/// The continuation is the last row's routing key, which also determines the shard.
+/// The continuation is the last row's routing key, which also determines the shard. So bounds may
+/// change between two requests. If they change within one, the router begins it again.
 ///
 /// An answer has room for the positions of [SessionToken#MAX_POSITIONS] shards, and a session that
 /// misses one could later read something older there. So it ends before that, unless there is no
@@ -50,12 +50,8 @@ final class MultiShardScan {
     }
 
     /// Adds a shard's rows. Returns the whole answer if the scan ends here; if it is empty, the
-    /// shard `nextShard` is next.
-    Optional<Outcome> addPage(
-            Outcome.Done done,
-            Result.Rows page,
-            ShardDescriptor shard,
-            Optional<ShardDescriptor> nextShard) {
+    /// shard that begins at this one's end is next.
+    Optional<Outcome> addPage(Outcome.Done done, Result.Rows page, ShardDescriptor shard) {
         evidence = first ? done.evidence() : evidence.merge(done.evidence());
         first = false;
         rows.addAll(page.rows());
@@ -64,13 +60,13 @@ final class MultiShardScan {
         boolean positionsFull =
                 positions.size() >= SessionToken.MAX_POSITIONS - 1 && !rows.isEmpty();
         boolean full = rows.size() >= limit() || bytes >= Query.MAX_BYTES / 2 || positionsFull;
-        if (page.continuation().isEmpty() && nextShard.isPresent() && !full) {
+        if (page.continuation().isEmpty() && reachesPast(shard) && !full) {
             positions.put(done.shard(), done.position());
             if (positions.size() > SessionToken.MAX_POSITIONS) positions.pollFirstEntry();
             return Optional.empty();
         }
         Bytes more = page.continuation();
-        if (more.isEmpty() && nextShard.isPresent())
+        if (more.isEmpty() && reachesPast(shard))
             more = shard.partitioning().routingKey(rows.getLast().key());
         return Optional.of(
                 new Outcome.Done(
@@ -81,16 +77,13 @@ final class MultiShardScan {
                         evidence));
     }
 
-    /// The next shard that can hold rows of the scan.
-    Optional<ShardDescriptor> nextShard(
-            ShardDescriptor shard, SortedMap<Bytes, ShardDescriptor> shards) {
+    /// Whether a later shard can hold rows of the scan.
+    boolean reachesPast(ShardDescriptor shard) {
         Bytes end = shard.range().until();
-        if (end.isEmpty()) return Optional.empty();
-        boolean past =
-                shard.partitioning() == Partitioning.RANGE
-                        && !scan.until().isEmpty()
-                        && end.compareTo(scan.until()) >= 0;
-        return past ? Optional.empty() : Optional.ofNullable(shards.get(end));
+        return !end.isEmpty()
+                && (shard.partitioning() != Partitioning.RANGE
+                        || scan.until().isEmpty()
+                        || end.compareTo(scan.until()) < 0);
     }
 
     private int limit() {

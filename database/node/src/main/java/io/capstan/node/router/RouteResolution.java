@@ -12,6 +12,7 @@ import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.TransactionQuery;
+import io.capstan.core.shard.BoundsVersion;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.node.catalog.Catalog;
@@ -27,8 +28,11 @@ sealed interface RouteResolution {
     /// Not in this catalog; a newer one may have it.
     record NotInCatalog(Outcome.Refused refusal) implements RouteResolution {}
 
-    /// The request itself is invalid.
+    /// The request is invalid, or was made for bounds that its shard no longer has.
     record Invalid(Outcome.Refused refusal) implements RouteResolution {}
+
+    /// A split has put the keys into several shards, so the request needs a transaction.
+    record Divided(ShardId first) implements RouteResolution {}
 
     static RouteResolution resolve(Request request, Catalog catalog) {
         if (!request.shard().isNone()) return resolveShard(request, catalog);
@@ -51,8 +55,10 @@ sealed interface RouteResolution {
     }
 
     private static RouteResolution resolveShard(Request request, Catalog catalog) {
-        ShardId shard = request.shard();
+        ShardId shard = catalog.successor(request.shard());
         Optional<ShardDescriptor> known = catalog.shard(shard);
+        if (known.isPresent() && !accepts(known.get(), request))
+            return new Invalid(NamedShards.moved(request.shard()));
         if (known.isPresent() && request.operation() instanceof Query.Digest digest)
             return resolveReplica(known.get(), digest.replica(), catalog);
         if (known.isPresent()) return new Found(known.get());
@@ -64,6 +70,12 @@ sealed interface RouteResolution {
                                 + " is not in the catalog of version "
                                 + catalog.version()
                                 + "; retry without naming a shard"));
+    }
+
+    private static boolean accepts(ShardDescriptor shard, Request request) {
+        return shard.shard().equals(request.shard())
+                ? NamedShards.holdsRowsOf(shard, request.operation())
+                : NamedShards.followsMerges(request.operation());
     }
 
     private static RouteResolution resolveReplica(
@@ -109,9 +121,18 @@ sealed interface RouteResolution {
         if (!(first instanceof Found one)) return first;
         for (int i = 1; i < keys.size(); i++) {
             if (!one.shard().range().contains(partitioning.routingKey(keys.get(i))))
-                return new Invalid(severalShards(keys.getFirst(), keys.get(i)));
+                return wasSplit(one.shard(), request, catalog)
+                        ? new Divided(one.shard().shard())
+                        : new Invalid(severalShards(keys.getFirst(), keys.get(i)));
         }
         return first;
+    }
+
+    /// Whether the keys may once have been in one shard, so that the request must go on working.
+    private static boolean wasSplit(ShardDescriptor first, Request request, Catalog catalog) {
+        return BoundsVersion.of(first) > 0
+                && !request.operation().isTransactional()
+                && !catalog.isLeaderless(first);
     }
 
     private static RouteResolution resolveRoutingKey(

@@ -70,6 +70,21 @@ final class RoutedRequest {
         return !(request.operation() instanceof Query);
     }
 
+    /// The next attempt goes to this shard. In another shard, a read may ask every node again.
+    void moveTo(ShardDescriptor next) {
+        if (shard != null && !shard.shard().equals(next.shard()) && !changesState())
+            askedNodes.clear();
+        shard = next;
+    }
+
+    /// A scan over several shards begins again. Until then, late answers are ignored.
+    void forgetScan() {
+        scan = null;
+        shard = null;
+        currentNode = null;
+        askedNodes.clear();
+    }
+
     /// An attempt is sent to `node`.
     void attemptStarted(NodeId node) {
         if (changesState() && (currentNode != null || askedNodes.contains(node)))

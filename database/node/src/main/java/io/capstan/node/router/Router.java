@@ -10,6 +10,8 @@ import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.Result;
+import io.capstan.core.shard.BoundsVersion;
+import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.CurrentTime;
 import io.capstan.node.actor.HostPart;
@@ -18,7 +20,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// Sends each request to a replica that can answer it, and returns the outcome to the request's
 /// origin.
@@ -27,6 +31,9 @@ import java.util.Optional;
 /// first, then to others. The router follows redirects, and repeats a request or asks another
 /// replica if one does not answer. At the deadline an open request becomes `Unknown` if an attempt
 /// may have taken effect, else the last refusal.
+///
+/// A shard that no longer has a key refuses it as moved. The router then fetches a newer catalog,
+/// and sends the same request, with the same id, to the shard that has the key now.
 ///
 /// Invariant: a command is answered `Refused` only if no attempt can have taken effect.
 public final class Router implements HostPart {
@@ -160,14 +167,18 @@ public final class Router implements HostPart {
 
     /// Finds the request's shard in the newest catalog and asks there.
     private void route(CurrentTime now, RoutedRequest each) {
-        if (each.scan != null && each.shard != null) {
-            each.shard = catalog.shard(each.shard.shard()).orElse(each.shard);
-            ask(now, each, each.shard);
+        Optional<ShardDescriptor> scanned =
+                each.scan == null ? Optional.empty() : withSameBounds(each.shard);
+        if (scanned.isPresent()) {
+            ask(now, each, scanned.get());
             return;
         }
+        if (each.scan != null) each.forgetScan();
         switch (RouteResolution.resolve(each.request, catalog)) {
             case RouteResolution.Found found -> ask(now, each, found.shard());
-            case RouteResolution.Invalid never -> finish(each, never.refusal());
+            case RouteResolution.Invalid never ->
+                    finish(each, RefusalRules.truthfulOutcome(each, never.refusal()));
+            case RouteResolution.Divided divided -> handOver(each, divided);
             case RouteResolution.NotInCatalog missing -> {
                 context.catalogIsStale();
                 each.lastRefusal = missing.refusal();
@@ -180,42 +191,89 @@ public final class Router implements HostPart {
         }
     }
 
+    /// The shard's newest descriptor; empty if its bounds have changed.
+    private Optional<ShardDescriptor> withSameBounds(@Nullable ShardDescriptor shard) {
+        if (shard == null) return Optional.empty();
+        return catalog.shard(shard.shard())
+                .filter(newest -> BoundsVersion.of(newest) == BoundsVersion.of(shard));
+    }
+
+    /// Only the client knows what its earlier attempts may have done, so it has to ask again.
+    private void handOver(RoutedRequest each, RouteResolution.Divided divided) {
+        if (each.attempts > 0 || !each.request.origin().isClient()) {
+            finish(each, RefusalRules.truthfulOutcome(each, NamedShards.moved(divided.first())));
+            return;
+        }
+        remove(each);
+        context.coordinate(each.request);
+    }
+
     private void ask(CurrentTime now, RoutedRequest each, ShardDescriptor shard) {
-        each.shard = shard;
-        if (each.scan == null && each.request.shard().isNone() && spansShards(each.request))
+        each.moveTo(shard);
+        if (each.scan == null && spansShards(each.request, shard))
             each.scan = new MultiShardScan((Query.Scan) each.request.operation());
         NodeId node = selector.select(each, shard);
         each.attemptStarted(node);
         checkAfter(now, each, ATTEMPT_TIMEOUT_NANOS);
         Request routed =
-                each.request.withShard(shard.shard(), shard.epoch()).withOrigin(context.self());
+                SessionPositions.forShard(each.request, shard.shard(), catalog)
+                        .withShard(shard.shard(), shard.epoch())
+                        .withOrigin(context.self());
         context.ask(node, each.scan == null ? routed : routed.withOperation(each.scan.next()));
     }
 
-    private boolean spansShards(Request request) {
+    private static boolean spansShards(Request request, ShardDescriptor first) {
         return request.operation() instanceof Query.Scan
-                && catalog.shardsOf(request.table()).size() > 1;
+                && request.shard().isNone()
+                && !first.range().equals(KeyRange.ALL);
     }
 
     private void done(CurrentTime now, RoutedRequest asked, NodeId from, Outcome.Done answer) {
         Outcome.Done done = answer.withEvidence(answer.evidence().withAsked(asked.askedNodes));
         if (asked.changesState()) leaders.put(done.shard(), from);
-        MultiShardScan scan = asked.scan;
         ShardDescriptor shard = asked.shard;
-        if (scan == null || shard == null || !(done.result() instanceof Result.Rows page)) {
+        if (shard == null
+                || !(asked.request.operation() instanceof Query.Scan)
+                || !(done.result() instanceof Result.Rows page)) {
             finish(asked, done);
             return;
         }
         if (!done.shard().equals(shard.shard())) return;
-        Optional<ShardDescriptor> nextShard =
-                scan.nextShard(shard, catalog.shardsOf(asked.request.table()));
-        Optional<Outcome> whole = scan.addPage(done, page, shard, nextShard);
+        if (!hasBoundsOf(shard, done)) refused(now, asked, from, NamedShards.moved(shard.shard()));
+        else if (asked.scan == null) finish(asked, done);
+        else continueScan(now, asked, asked.scan, shard, done, page);
+    }
+
+    /// A replica scans as far as its own bounds reach. If they are not those of the catalog, the
+    /// next shard would not begin where this one has ended.
+    private boolean hasBoundsOf(ShardDescriptor shard, Outcome.Done done) {
+        return BoundsVersion.isAnswerOf(shard, done.shard(), done.position())
+                || shard.shard().equals(ShardId.SYSTEM)
+                || catalog.isLeaderless(shard);
+    }
+
+    private void continueScan(
+            CurrentTime now,
+            RoutedRequest asked,
+            MultiShardScan scan,
+            ShardDescriptor shard,
+            Outcome.Done done,
+            Result.Rows page) {
+        boolean goesOn = scan.reachesPast(shard);
+        ShardDescriptor next =
+                goesOn ? catalog.shardsOf(shard.table()).get(shard.range().until()) : null;
+        if (goesOn && next == null) {
+            // The next shard was merged meanwhile.
+            asked.forgetScan();
+            pause(now, asked);
+            return;
+        }
+        Optional<Outcome> whole = scan.addPage(done, page, shard);
         if (whole.isPresent()) {
             finish(asked, whole.get());
         } else {
-            asked.askedNodes.clear();
             asked.failedCleanly();
-            ask(now, asked, nextShard.orElseThrow());
+            ask(now, asked, Objects.requireNonNull(next));
         }
     }
 
@@ -283,9 +341,13 @@ public final class Router implements HostPart {
         nextCheckNanos = Math.min(nextCheckNanos, each.nextCheckNanos);
     }
 
-    private void finish(RoutedRequest each, Outcome outcome) {
+    private void remove(RoutedRequest each) {
         pending.remove(each.request.id());
         pendingBytes -= each.bytes;
+    }
+
+    private void finish(RoutedRequest each, Outcome outcome) {
+        remove(each);
         context.finished(each.request, each.startNanos, outcome);
         for (NodeId origin : each.origins) context.deliver(origin, each.request.id(), outcome);
     }

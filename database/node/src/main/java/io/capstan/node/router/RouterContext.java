@@ -20,6 +20,9 @@ public interface RouterContext {
     /// comes back through [Router#answered].
     void ask(NodeId node, Request request);
 
+    /// Has the node's transaction coordinator carry out and answer a client's request.
+    void coordinate(Request request);
+
     /// Delivers a request's outcome to one of its origins.
     void deliver(NodeId origin, RequestId id, Outcome outcome);
 

@@ -51,9 +51,7 @@ class MultiShardScanTest {
                             here.shard(),
                             ReadPosition.atIndex(1, HybridTime.ofMillis(1)),
                             HybridTime.ofMillis(1));
-            Optional<ShardDescriptor> next =
-                    number + 1 == SHARDS ? Optional.empty() : Optional.of(shard(number + 1));
-            Optional<Outcome> whole = scan.addPage(done, (Result.Rows) done.result(), here, next);
+            Optional<Outcome> whole = scan.addPage(done, (Result.Rows) done.result(), here);
             if (whole.isPresent()) return (Outcome.Done) whole.get();
         }
     }

@@ -27,6 +27,8 @@ import io.capstan.core.request.Request;
 import io.capstan.core.request.RequestLimits;
 import io.capstan.core.request.RequestTag;
 import io.capstan.core.request.Result;
+import io.capstan.core.request.Row;
+import io.capstan.core.shard.BoundsVersion;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.shard.ShardDescriptor;
@@ -37,10 +39,12 @@ import io.capstan.core.trace.TraceContext;
 import io.capstan.core.wire.ShardDescriptorCodec;
 import io.capstan.node.catalog.BootstrapRows;
 import io.capstan.node.catalog.Catalog;
+import io.capstan.node.harness.TestClient;
 import io.capstan.node.identity.InitialCluster;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
@@ -52,10 +56,16 @@ class RouterTest {
     private static final NodeId CLIENT = NodeId.client(5);
     private static final TableId SPLIT = new TableId(7);
 
+    private static final ShardId LEFT = new ShardId(7);
+    private static final ShardId RIGHT = new ShardId(8);
+    private static final KeyRange BELOW_M = new KeyRange(Bytes.EMPTY, Bytes.utf8("m"));
+    private static final KeyRange FROM_M = new KeyRange(Bytes.utf8("m"), Bytes.EMPTY);
+
     private record SentRequest(NodeId node, Request request) {}
 
     private final List<SentRequest> sentRequests = new ArrayList<>();
     private final List<Outcome> outcomes = new ArrayList<>();
+    private final List<Request> coordinated = new ArrayList<>();
     private final List<String> finished = new ArrayList<>();
     private final Catalog catalog = new Catalog();
     private final List<NodeId> dead = new ArrayList<>();
@@ -84,6 +94,11 @@ class RouterTest {
                         @Override
                         public void ask(NodeId node, Request request) {
                             sentRequests.add(new SentRequest(node, request));
+                        }
+
+                        @Override
+                        public void coordinate(Request request) {
+                            coordinated.add(request);
                         }
 
                         @Override
@@ -369,14 +384,113 @@ class RouterTest {
                 .containsExactly(ReplicaCount.ALL, ReplicaCount.ALL);
     }
 
-    /// Adds a table of two shards with the members of the system group.
-    private void splitTheTable() {
-        Bytes middle = Bytes.utf8("m");
-        addShard(new ShardId(7), new KeyRange(Bytes.EMPTY, middle));
-        addShard(new ShardId(8), new KeyRange(middle, Bytes.EMPTY));
+    @Test
+    void aScanWaitsForTheCatalogThatHasTheBoundsOfItsAnswer() {
+        addShard(LEFT, KeyRange.ALL, 1);
+        router.requested(
+                now(),
+                inTable(
+                        Consistency.LINEARIZABLE,
+                        _ -> new Query.Scan(Bytes.EMPTY, Bytes.EMPTY, 10, Bytes.EMPTY)),
+                0);
+        answerWithRow("a", 1);
+        assertThat(outcomes).isEmpty();
+
+        addShard(LEFT, BELOW_M, 1_000);
+        addShard(RIGHT, FROM_M, 1_000);
+        advance(50);
+        answerWithRow("a", 1);
+        answerWithRow("x", 1);
+
+        assertThat(TestClient.rows(outcomes.getFirst()))
+                .extracting(row -> row.key().utf8())
+                .containsExactly("a", "x");
     }
 
-    private void addShard(ShardId shard, KeyRange range) {
+    @Test
+    void aPositionProvesNothingAfterTheSessionWasInAnUnknownHalf() {
+        addShard(LEFT, KeyRange.ALL, 1);
+        assertThat(positionsSentFor("x", wasIn(LEFT, 0, 1).merge(wasIn(RIGHT, 1, 2))))
+                .doesNotContainKey(LEFT);
+    }
+
+    @Test
+    void aPositionProvesNothingAfterTheSessionWasInAnUnknownMerge() {
+        addShard(LEFT, BELOW_M, 1_000);
+        addShard(RIGHT, FROM_M, 1_000);
+        assertThat(positionsSentFor("x", wasIn(RIGHT, 1, 1).merge(wasIn(LEFT, 2, 2))))
+                .doesNotContainKey(RIGHT);
+    }
+
+    @Test
+    void aReplicaGetsThePositionInItsLogIfTheCatalogHasAllBounds() {
+        addShard(LEFT, BELOW_M, 1_000);
+        addShard(RIGHT, FROM_M, 1_000);
+        assertThat(positionsSentFor("x", wasIn(RIGHT, 1, 1).merge(wasIn(LEFT, 1, 2))))
+                .containsEntry(RIGHT, ReadPosition.atIndex(57, HybridTime.ofMillis(1)));
+    }
+
+    @Test
+    void keysThatASplitHasDividedGoToTheCoordinator() {
+        addShard(LEFT, BELOW_M, 1_000);
+        addShard(RIGHT, FROM_M, 1_000);
+        Request both =
+                inTable(
+                        Consistency.LINEARIZABLE,
+                        _ -> new Query.Get(List.of(Bytes.utf8("a"), Bytes.utf8("x"))));
+        router.requested(now(), both, 0);
+        assertThat(coordinated).containsExactly(both);
+        assertThat(router.pending()).isZero();
+    }
+
+    private static SessionToken wasIn(ShardId shard, long boundsVersion, long atMillis) {
+        ReadPosition position = ReadPosition.atIndex(57, HybridTime.ofMillis(atMillis));
+        return SessionToken.NONE.advance(
+                shard, BoundsVersion.mark(position, boundsVersion), position.time());
+    }
+
+    private SortedMap<ShardId, ReadPosition> positionsSentFor(String key, SessionToken token) {
+        Request get =
+                inTable(Consistency.READ_YOUR_WRITES, _ -> new Query.Get(List.of(Bytes.utf8(key))));
+        router.requested(now(), get.withToken(token), 0);
+        return sentRequests.getLast().request().token().positions();
+    }
+
+    private Request inTable(Consistency level, Function<RequestTag, Operation> operation) {
+        Request any = request(level, operation);
+        return new Request(
+                any.tag(),
+                CLIENT,
+                SPLIT,
+                ShardId.NONE,
+                0,
+                level,
+                SessionToken.NONE,
+                TraceContext.NONE,
+                any.operation());
+    }
+
+    private void answerWithRow(String key, long boundsVersion) {
+        SentRequest last = sentRequests.getLast();
+        Row row = new Row(Bytes.utf8(key), Bytes.EMPTY, HybridTime.ZERO);
+        router.answered(
+                now(),
+                last.node(),
+                last.request().id(),
+                new Outcome.Done(
+                        new Result.Rows(List.of(row), Bytes.EMPTY),
+                        last.request().shard(),
+                        BoundsVersion.mark(ReadPosition.atIndex(1, HybridTime.ZERO), boundsVersion),
+                        HybridTime.ZERO));
+    }
+
+    /// Adds a table of two shards with the members of the system group.
+    private void splitTheTable() {
+        addShard(LEFT, BELOW_M, 1);
+        addShard(RIGHT, FROM_M, 1);
+    }
+
+    private void addShard(ShardId shard, KeyRange range, long epoch) {
         ShardDescriptor system = catalog.shard(ShardId.SYSTEM).orElseThrow();
         ShardDescriptor part =
                 new ShardDescriptor(
@@ -384,7 +498,7 @@ class RouterTest {
                         SPLIT,
                         Partitioning.RANGE,
                         range,
-                        1,
+                        epoch,
                         system.members(),
                         system.configuration());
         catalog.update(

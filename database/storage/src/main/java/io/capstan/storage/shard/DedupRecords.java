@@ -61,6 +61,11 @@ final class DedupRecords {
     /// Remembers how a command was answered. Of a condition that failed, without the row that it
     /// found: that may be a mebibyte, and the record may live for a day.
     void record(RequestTag tag, Outcome outcome) {
+        forgetAbandoned(tag).record(tag.id().number(), withoutRow(outcome));
+    }
+
+    /// From now on refuses the commands of this client whose answers it no longer awaits.
+    ClientRecord forgetAbandoned(RequestTag tag) {
         ClientId client = tag.id().client();
         ClientRecord record = clients.computeIfAbsent(client, _ -> new ClientRecord());
         if (tag.expiry().isAfter(record.until())) {
@@ -69,8 +74,8 @@ final class DedupRecords {
             expiring.add(new RecordExpiry(record.until(), client));
         }
         record.forgetBelow(Math.min(tag.lowestAwaited(), tag.id().number()));
-        record.record(tag.id().number(), withoutRow(outcome));
         changed.add(client);
+        return record;
     }
 
     private static Outcome withoutRow(Outcome outcome) {

@@ -241,9 +241,20 @@ public final class ShardStore {
     }
 
     private Optional<Outcome> answerWithoutApplying(long index, HybridTime stamp, Command command) {
-        if (command instanceof TransactionCommand step) return transactions.refusal(step, stamp);
+        if (command instanceof TransactionCommand step)
+            return transactions
+                    .refusal(step, stamp)
+                    .or(() ->
+                            step.batch()
+                                    .flatMap(batch ->
+                                            dedup.answerWithoutApplying(batch.tag(), stamp)));
+        // A shard answers a retry only for its own keys: the session needs a position for each.
         return dedup.answerWithoutApplying(command.tag(), stamp)
-                .map(known -> withPresentRow(known, index, stamp));
+                .map(known ->
+                        known instanceof Outcome.Done
+                                ? KeyRangeCheck.refusal(descriptor, command)
+                                        .orElseGet(() -> withPresentRow(known, index, stamp))
+                                : known);
     }
 
     /// The answer to a retry whose condition had failed shows the row as it now stands.
@@ -309,8 +320,11 @@ public final class ShardStore {
     }
 
     private Outcome execute(long index, HybridTime stamp, Command command, RunningDigest history) {
-        if (command instanceof TransactionCommand step)
-            return done(transactions.apply(step, stamp, history), index, stamp);
+        if (command instanceof TransactionCommand step) {
+            Result result = transactions.apply(step, stamp, history);
+            step.batch().ifPresent(batch -> remember(batch, result, index, stamp));
+            return done(result, index, stamp);
+        }
         // A blocked command leaves no dedup record, because it is proposed again.
         Optional<Attempt> blocker = transactions.blockerOf(command);
         if (blocker.isPresent())
@@ -322,6 +336,15 @@ public final class ShardStore {
                         stamp);
         dedup.record(command.tag(), outcome);
         return outcome;
+    }
+
+    /// A shard that only prepares must refuse the client's abandoned writes from now on, too.
+    private void remember(
+            TransactionCommand.Batch batch, Result result, long index, HybridTime stamp) {
+        if (result instanceof TransactionResult.Committed committed
+                && committed.time().equals(stamp))
+            dedup.record(batch.tag(), done(batch.result(), index, stamp));
+        else dedup.forgetAbandoned(batch.tag());
     }
 
     // ---- splits and merges ------------------------------------------------------------------

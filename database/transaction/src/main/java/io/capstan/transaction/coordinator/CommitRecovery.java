@@ -8,6 +8,7 @@ import io.capstan.core.request.Result;
 import io.capstan.core.request.TransactionCommand;
 import io.capstan.core.request.TransactionQuery;
 import io.capstan.core.request.TransactionResult;
+import io.capstan.core.shard.BoundsVersion;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.Attempt;
 import io.capstan.storage.shard.PreparedPart;
@@ -20,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Carries decisions to the prepared shards, and obtains a decision where none was made.
@@ -44,6 +46,9 @@ import org.jspecify.annotations.Nullable;
 /// If nobody reads `b`, the work starts at the other end. A keeps its commit as unfinished, and
 /// after 1 s its leader has a coordinator [#finish] it: `Finish(t)` to B, then `Complete` to A.
 /// Only then may A forget the outcome, because B will not ask any more.
+///
+/// Records name the shards that there were when they were made. If A is merged into another shard,
+/// the router sends its requests there, and that shard has its outcomes.
 ///
 /// Invariants
 /// 1. A part is resolved, and a commit is finished, by one chain of requests at a time.
@@ -77,10 +82,21 @@ final class CommitRecovery {
 
     /// The attempt is recorded as aborted.
     void discard(Attempt attempt, List<ShardId> participants) {
-        for (ShardId shard : participants) finishIn(shard, attempt, Optional.empty(), _ -> {});
+        for (ShardId shard : participants)
+            finishIn(shard, attempt, Optional.empty(), _ -> true, _ -> {});
     }
 
     void finish(ShardId decider, UnfinishedCommit commit) {
+        finish(decider, commit, _ -> true);
+    }
+
+    /// For participants that a coordinator has taken from its catalog, and not from the deciding
+    /// shard. If one of them was split, there may be others, and the commit stays unfinished.
+    void finishUnlessMoved(ShardId decider, UnfinishedCommit commit) {
+        finish(decider, commit, answer -> BoundsVersion.of(answer.position()) == 0);
+    }
+
+    private void finish(ShardId decider, UnfinishedCommit commit, Predicate<Outcome.Done> counts) {
         Invariant.check(
                 !commit.participants().isEmpty(), "%s has no shard to finish", commit.attempt());
         if (finishing.size() >= MAX_IN_PROGRESS || !finishing.add(commit.attempt())) return;
@@ -90,6 +106,7 @@ final class CommitRecovery {
                     shard,
                     commit.attempt(),
                     Optional.of(commit.time()),
+                    counts,
                     success -> {
                         successes.add(success);
                         if (successes.size() < commit.participants().size()) return;
@@ -102,6 +119,7 @@ final class CommitRecovery {
             ShardId shard,
             Attempt attempt,
             Optional<HybridTime> commitTime,
+            Predicate<Outcome.Done> counts,
             Consumer<Boolean> then) {
         if (directory.isDropped(shard)) {
             then.accept(true);
@@ -113,8 +131,8 @@ final class CommitRecovery {
                 outcome -> {
                     boolean hasMoreParts =
                             ShardCalls.resultOf(outcome) instanceof TransactionResult.Prepared;
-                    if (hasMoreParts) finishIn(shard, attempt, commitTime, then);
-                    else then.accept(outcome instanceof Outcome.Done);
+                    if (hasMoreParts) finishIn(shard, attempt, commitTime, counts, then);
+                    else then.accept(outcome instanceof Outcome.Done done && counts.test(done));
                 });
     }
 
@@ -167,9 +185,14 @@ final class CommitRecovery {
     private void resolved(PreparedAttempt prepared, @Nullable Result decision) {
         Consumer<Boolean> end = _ -> endResolving(prepared);
         if (decision instanceof TransactionResult.Committed committed)
-            finishIn(prepared.shard(), prepared.attempt(), Optional.of(committed.time()), end);
+            finishIn(
+                    prepared.shard(),
+                    prepared.attempt(),
+                    Optional.of(committed.time()),
+                    _ -> true,
+                    end);
         else if (decision instanceof TransactionResult.Aborted)
-            finishIn(prepared.shard(), prepared.attempt(), Optional.empty(), end);
+            finishIn(prepared.shard(), prepared.attempt(), Optional.empty(), _ -> true, end);
         else endResolving(prepared);
     }
 

@@ -20,12 +20,16 @@ import io.capstan.core.request.TransactionQuery;
 import io.capstan.core.time.CurrentTime;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.trace.TraceContext;
+import io.capstan.core.transaction.ReadTime;
+import io.capstan.core.transaction.RowsToRead;
+import io.capstan.core.transaction.TransactionId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -87,6 +91,11 @@ final class ShardCalls {
         return tagUntil(usual.isAfter(latest) ? latest : usual);
     }
 
+    /// For a transaction that the coordinator begins itself.
+    TransactionId newTransaction() {
+        return new TransactionId(now().hybrid().millis(), client.value() + ++lastNumber);
+    }
+
     private RequestTag tagUntil(HybridTime expiry) {
         return new RequestTag(new RequestId(client, ++lastNumber), 0, expiry);
     }
@@ -107,6 +116,17 @@ final class ShardCalls {
     /// Sends a part of a client's read, with its level, expiry and trace.
     void read(Request whole, ShardId shard, TransactionQuery query, Consumer<Outcome> then) {
         call(tagUntil(whole.tag().expiry()), shard, whole.level(), whole.trace(), query, then);
+    }
+
+    /// Sends a read that the coordinator needs for a client's request.
+    void readFor(
+            Request whole,
+            ShardId shard,
+            RowsToRead target,
+            ReadTime time,
+            Consumer<Outcome> then) {
+        var read = new TransactionQuery.Read(target, time, Optional.empty());
+        call(tag(whole.tag().expiry()), shard, Consistency.LINEARIZABLE, whole.trace(), read, then);
     }
 
     private void call(
@@ -144,6 +164,19 @@ final class ShardCalls {
         delayed.computeIfAbsent(now().monotonicNanos() + millis * 1_000_000, _ -> new ArrayList<>())
                 .add(task);
         setTimer();
+    }
+
+    /// Commit wait: passes the answer on once `time` has passed on every correct clock.
+    void whenPast(Request request, HybridTime time, Outcome answer, Consumer<Outcome> then) {
+        long millis = now().wall().commitWaitMillis(time.millis());
+        if (millis <= 0) then.accept(answer);
+        else if (!time.isAfter(request.tag().expiry()))
+            after(millis, () -> whenPast(request, time, answer, then));
+        else then.accept(new Outcome.Unknown("commit wait would end after the deadline"));
+    }
+
+    void replyWhenPast(Request request, HybridTime time, Outcome answer) {
+        whenPast(request, time, answer, outcome -> reply(request, outcome));
     }
 
     void runDue() {

@@ -14,7 +14,11 @@ public interface ShardDirectory {
 
     Optional<ShardDescriptor> shardAt(TableId table, Bytes routingKey);
 
-    /// Whether the shard's table was dropped.
+    /// Whether the answers of the table wait until their timestamps have passed.
+    boolean hasCommitWait(TableId table);
+
+    /// Whether the shard's table was dropped. A shard that was merged is not: requests for its
+    /// outcomes go to the shard that took over.
     boolean isDropped(ShardId shard);
 
     /// Asks for a newer catalog.

@@ -5,6 +5,7 @@ import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.ReadWriteSet;
+import io.capstan.core.shard.Partitioning;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.transaction.KeyRead;
 import io.capstan.core.transaction.PageRead;
@@ -15,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 
@@ -51,7 +53,17 @@ final class TableShards {
         return directory.shardAt(table, routingKey).orElseThrow().shard();
     }
 
-    /// The shard of the first write comes first.
+    /// The routing key whose shard comes first when the rows are divided; empty if there are none.
+    Optional<Bytes> firstRoutingKey(ReadWriteSet rows) {
+        Partitioning partitioning = first.partitioning();
+        if (!rows.writes().isEmpty())
+            return Optional.of(partitioning.routingKey(rows.writes().getFirst().key()));
+        if (!rows.keyReads().isEmpty())
+            return Optional.of(partitioning.routingKey(rows.keyReads().getFirst().key()));
+        return rows.pageReads().stream().findFirst().map(page -> page.routingKeys().from());
+    }
+
+    /// The shard of the first write comes first. Each page must lie in one shard ([PageDivision]).
     Map<ShardId, ReadWriteSet> divide(ReadWriteSet rows) {
         if (first.range().until().isEmpty() && !rows.writes().isEmpty())
             return Collections.singletonMap(first.shard(), rows);

@@ -1,5 +1,6 @@
 package io.capstan.transaction.coordinator;
 
+import io.capstan.core.Invariant;
 import io.capstan.core.actor.Actor;
 import io.capstan.core.actor.ActorInput;
 import io.capstan.core.actor.ActorStatus;
@@ -12,15 +13,19 @@ import io.capstan.core.id.NodeId;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
+import io.capstan.core.request.AdminOperation;
+import io.capstan.core.request.Command;
 import io.capstan.core.request.CommitRequest;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Query;
 import io.capstan.core.request.ReadWriteSet;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.TransactionQuery;
 import io.capstan.core.request.TransactionResult;
 import io.capstan.core.time.CurrentTime;
 import io.capstan.core.time.HybridTime;
+import io.capstan.core.transaction.Attempt;
 import io.capstan.storage.shard.PreparedPart;
 import io.capstan.storage.shard.UnfinishedCommit;
 import java.util.ArrayList;
@@ -52,7 +57,8 @@ public final class TransactionCoordinator<M extends Message> implements Actor<M>
         recovery = new CommitRecovery(calls, directory);
     }
 
-    /// Whether a client's request goes to the coordinator instead of the router.
+    /// Whether a client's request goes to the coordinator instead of the router. The router itself
+    /// hands over the plain requests whose keys a split has divided.
     public static boolean coordinates(Request request) {
         return request.operation() instanceof CommitRequest
                 || request.operation() instanceof TransactionQuery.Read;
@@ -85,10 +91,62 @@ public final class TransactionCoordinator<M extends Message> implements Actor<M>
     private void start(Request request, int waitsLeft) {
         Optional<TableId> unknown = unknownTable(request);
         if (unknown.isPresent()) awaitCatalog(request, unknown.get(), waitsLeft);
-        else if (request.operation() instanceof CommitRequest commit) commit(request, commit);
-        else if (request.operation() instanceof TransactionQuery.Read read)
-            new MultiShardRead(calls, new TableShards(directory, request.table()), request, read)
-                    .start();
+        else
+            PageDivision.neededBy(request, calls, directory)
+                    .ifPresentOrElse(
+                            division -> division.start(divided -> start(divided, waitsLeft)),
+                            () -> carryOut(request));
+    }
+
+    private void carryOut(Request request) {
+        switch (request.operation()) {
+            case CommitRequest commit -> commit(request, commit);
+            case TransactionQuery.Read read ->
+                    new MultiShardRead(calls, shardsOf(request), request, read).start();
+            case Query.Get get ->
+                    new DividedGet(
+                                    calls,
+                                    shardsOf(request),
+                                    request,
+                                    get.keys(),
+                                    rows -> reply(request, rows))
+                            .start();
+            case Command write ->
+                    new DividedBatch(
+                                    calls,
+                                    directory,
+                                    (rows, batch, then) ->
+                                            batchCommit(request, rows).start(batch, then),
+                                    request,
+                                    write)
+                            .start();
+            case Query _, AdminOperation _ ->
+                    throw Invariant.violation("%s needs no coordinator", request.id());
+        }
+    }
+
+    private TableShards shardsOf(Request request) {
+        return new TableShards(directory, request.table());
+    }
+
+    private void reply(Request get, Outcome outcome) {
+        if (outcome instanceof Outcome.Done done && directory.hasCommitWait(get.table()))
+            calls.replyWhenPast(get, done.stamp(), outcome);
+        else calls.reply(get, outcome);
+    }
+
+    private TwoPhaseCommit batchCommit(Request request, ReadWriteSet rows) {
+        CommitRequest commit =
+                new CommitRequest(
+                        Attempt.first(calls.newTransaction()),
+                        0,
+                        true,
+                        List.of(new CommitRequest.TablePart(request.table(), rows)),
+                        List.of(),
+                        HybridTime.ZERO,
+                        directory.hasCommitWait(request.table()));
+        return new TwoPhaseCommit(
+                calls, directory, recovery, request, commit, shardsOf(request).divide(rows));
     }
 
     private Optional<TableId> unknownTable(Request request) {
@@ -123,16 +181,14 @@ public final class TransactionCoordinator<M extends Message> implements Actor<M>
         }
         boolean onlyWaits =
                 rows.isEmpty() && commit.preparedShards().isEmpty() && commit.commitWait();
-        if (onlyWaits)
-            TwoPhaseCommit.replyWhenPast(
-                    calls, request, commit.after(), readOnlyCommit(commit.after()));
+        if (onlyWaits) calls.replyWhenPast(request, commit.after(), readOnlyCommit(commit.after()));
         else if (rows.isEmpty() || rows.size() != parts)
             calls.reply(
                     request,
                     new Outcome.Refused(
                             ErrorCode.MALFORMED,
                             "a commit needs at least one key, and must name each table once"));
-        else new TwoPhaseCommit(calls, recovery, request, commit, rows).start();
+        else new TwoPhaseCommit(calls, directory, recovery, request, commit, rows).start();
     }
 
     private static Outcome readOnlyCommit(HybridTime time) {

@@ -11,34 +11,56 @@ import io.capstan.core.request.Request;
 import io.capstan.core.request.RequestTag;
 import io.capstan.core.request.TransactionCommand;
 import io.capstan.core.request.TransactionResult;
+import io.capstan.core.shard.BoundsVersion;
+import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.HybridTime;
 import io.capstan.storage.shard.UnfinishedCommit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Commits one attempt, or prepares one part of it.
 ///
 /// All shards but the deciding one prepare. Then the deciding shard checks its own rows and decides
 /// in one log entry. So a transaction within one shard takes one replication round, any other two.
 ///
+/// If bounds change meanwhile, a shard refuses its rows and the attempt is aborted. The client's
+/// next attempt divides them again. [DecidingKey] says who decides then.
+///
 /// Invariants
 /// 1. The deciding shard is asked to commit only for the last part, and only after every other
 ///    shard of that part has prepared.
-/// 2. The deciding shard is asked to abort at most once, and never to commit after that.
+/// 2. The deciding shard is never asked to commit after it was asked to abort.
 /// 3. The client hears "aborted" only after the deciding shard has recorded it. Another coordinator
 ///    may be committing the same attempt.
 /// 4. The client is answered once.
 final class TwoPhaseCommit {
+    /// How often and how long an abort waits for the catalog that has the deciding key's shard.
+    /// Then the outcome is unknown, and the client asks another node.
+    private static final int CATALOG_WAITS = 20;
+
+    private static final long CATALOG_WAIT_MILLIS = 50;
+
     private final ShardCalls calls;
+    private final ShardDirectory directory;
     private final CommitRecovery recovery;
     private final Request request;
     private final CommitRequest commit;
     private final Map<ShardId, ReadWriteSet> toPrepare;
     private final ShardId decider;
+    private final Optional<DecidingKey> decidingKey;
     private final ReadWriteSet decidersRows;
     private final List<ShardId> participants;
     private final List<TransactionResult.ShardPosition> positions = new ArrayList<>(0);
+    private Optional<TransactionCommand.Batch> batch = Optional.empty();
+    private Consumer<Outcome> receiver;
+
+    /// What a shard's dedup record says about the batch.
+    private @Nullable Outcome earlierAnswer;
+
     private HybridTime after;
     private boolean aborting;
     private boolean mayHaveCommitted;
@@ -47,15 +69,19 @@ final class TwoPhaseCommit {
     /// `rows`: by shard, not empty; the first shard decides, unless an earlier part has chosen one.
     TwoPhaseCommit(
             ShardCalls calls,
+            ShardDirectory directory,
             CommitRecovery recovery,
             Request request,
             CommitRequest commit,
             Map<ShardId, ReadWriteSet> rows) {
         Invariant.check(!rows.isEmpty(), "%s commits no rows", commit.attempt());
         this.calls = calls;
+        this.directory = directory;
         this.recovery = recovery;
         this.request = request;
         this.commit = commit;
+        receiver = outcome -> calls.reply(request, outcome);
+        decidingKey = DecidingKey.of(commit, directory);
         toPrepare = rows;
         decider =
                 commit.preparedShards().isEmpty()
@@ -74,6 +100,14 @@ final class TwoPhaseCommit {
                         : commit.after();
     }
 
+    /// Commits a plain write. `then` gets the outcome of the attempt, or the answer that the write
+    /// has had before.
+    void start(TransactionCommand.Batch write, Consumer<Outcome> then) {
+        batch = Optional.of(write);
+        receiver = then;
+        start();
+    }
+
     void start() {
         if (toPrepare.isEmpty()) decide();
         toPrepare.forEach((shard, rows) ->
@@ -81,7 +115,7 @@ final class TwoPhaseCommit {
                         request,
                         shard,
                         new TransactionCommand.Prepare(
-                                tag(), commit.attempt(), commit.part(), decider, rows),
+                                tag(), commit.attempt(), commit.part(), decider, rows, batch),
                         this::prepared));
     }
 
@@ -92,7 +126,8 @@ final class TwoPhaseCommit {
     private void prepared(Outcome outcome) {
         if (aborting) return;
         if (!(outcome instanceof Outcome.Done done)
-                || done.result() instanceof TransactionResult.Aborted) {
+                || done.result() instanceof TransactionResult.Aborted
+                || isEarlierAnswer(done)) {
             abort(outcome);
             return;
         }
@@ -121,30 +156,56 @@ final class TwoPhaseCommit {
                 request,
                 decider,
                 new TransactionCommand.Commit(
-                        tag(), commit.attempt(), decidersRows, participants, after),
+                        tag(), commit.attempt(), decidersRows, participants, after, batch),
                 outcome -> {
                     mayHaveCommitted = !(outcome instanceof Outcome.Refused);
-                    if (outcome instanceof Outcome.Done done) decided(done);
+                    if (outcome instanceof Outcome.Done done && !isEarlierAnswer(done))
+                        decided(done);
                     else abort(outcome);
                 });
+    }
+
+    private static boolean isEarlierAnswer(Outcome.Done done) {
+        return !(done.result() instanceof TransactionResult);
     }
 
     private void abort(Outcome failure) {
         Invariant.check(!aborting, "%s is aborted twice", commit.attempt());
         aborting = true;
-        TransactionResult.Aborted reason = reasonOf(failure);
+        if (failure instanceof Outcome.Done done && isEarlierAnswer(done)) earlierAnswer = done;
+        askToAbort(reasonOf(failure), CATALOG_WAITS);
+    }
+
+    private void askToAbort(TransactionResult.Aborted reason, int waitsLeft) {
+        Optional<ShardDescriptor> holder = decidingKey.flatMap(key -> key.holder(directory));
         calls.step(
                 request,
-                decider,
+                holder.map(ShardDescriptor::shard).orElse(decider),
                 new TransactionCommand.Abort(calls.tag(), commit.attempt(), reason),
                 outcome -> {
-                    if (outcome instanceof Outcome.Done done) decided(done);
                     // A refusal speaks only for this coordinator, and never starts a new attempt.
-                    else
+                    if (!(outcome instanceof Outcome.Done done))
                         reply(
                                 RefusalCertainty.outcome(
                                         reasonOf(outcome).asRefusal(), mayHaveCommitted));
+                    else if (isDecision(done, holder)) decided(done);
+                    else abortLater(reason, waitsLeft);
                 });
+    }
+
+    private boolean isDecision(Outcome.Done answer, Optional<ShardDescriptor> holder) {
+        if (decidingKey.isEmpty() || answer.result() instanceof TransactionResult.Committed)
+            return true;
+        return holder.map(
+                        shard -> BoundsVersion.isAnswerOf(shard, answer.shard(), answer.position()))
+                .orElseGet(() -> BoundsVersion.of(answer.position()) == 0);
+    }
+
+    private void abortLater(TransactionResult.Aborted reason, int waitsLeft) {
+        directory.refresh();
+        if (waitsLeft > 0)
+            calls.after(CATALOG_WAIT_MILLIS, () -> askToAbort(reason, waitsLeft - 1));
+        else reply(new Outcome.Unknown("the shard that decides the commit was split or merged"));
     }
 
     private static TransactionResult.Aborted reasonOf(Outcome failure) {
@@ -164,11 +225,10 @@ final class TwoPhaseCommit {
             return;
         }
         // A late copy of an early part does not know all participants.
-        if (commit.isLastPart() && !participants.isEmpty())
-            recovery.finish(
-                    decider,
-                    new UnfinishedCommit(commit.attempt(), committed.time(), participants));
-        if (positions.size() < toPrepare.size()) {
+        if (commit.isLastPart() && !participants.isEmpty()) finish(decision, committed.time());
+        // After a split, the rows that were sent to the deciding shard may lie in two.
+        boolean mayLackShard = aborting && BoundsVersion.of(decision.position()) > 0;
+        if (positions.size() < toPrepare.size() || mayLackShard) {
             // The session needs its position in every shard. The client sends the request again.
             reply(
                     new Outcome.Unknown(
@@ -178,31 +238,25 @@ final class TwoPhaseCommit {
         Outcome answer =
                 new Outcome.Done(
                         new TransactionResult.Committed(committed.time(), positions),
-                        decider,
+                        decision.shard(),
                         decision.position(),
                         committed.time(),
                         decision.evidence());
-        markReplied();
-        if (commit.commitWait()) replyWhenPast(calls, request, committed.time(), answer);
-        else calls.reply(request, answer);
+        if (commit.commitWait()) calls.whenPast(request, committed.time(), answer, this::reply);
+        else reply(answer);
+    }
+
+    /// An earlier entry may have committed the attempt for a coordinator with other shards.
+    private void finish(Outcome.Done decision, HybridTime time) {
+        UnfinishedCommit unfinished = new UnfinishedCommit(commit.attempt(), time, participants);
+        if (decision.stamp().equals(time)) recovery.finish(decider, unfinished);
+        else if (BoundsVersion.of(decision.position()) == 0)
+            recovery.finishUnlessMoved(decider, unfinished);
     }
 
     private void reply(Outcome outcome) {
-        markReplied();
-        calls.reply(request, outcome);
-    }
-
-    private void markReplied() {
         Invariant.check(!replied, "the commit of %s is answered twice", commit.attempt());
         replied = true;
-    }
-
-    /// Commit wait: answers once `time` has passed on every correct clock.
-    static void replyWhenPast(ShardCalls calls, Request request, HybridTime time, Outcome answer) {
-        long millis = calls.now().wall().commitWaitMillis(time.millis());
-        if (millis <= 0) calls.reply(request, answer);
-        else if (!time.isAfter(request.tag().expiry()))
-            calls.after(millis, () -> replyWhenPast(calls, request, time, answer));
-        else calls.reply(request, new Outcome.Unknown("commit wait would end after the deadline"));
+        receiver.accept(earlierAnswer == null ? outcome : earlierAnswer);
     }
 }

@@ -90,7 +90,8 @@ public final class Participant {
     private void transactionQuery(Request request, TransactionQuery query) {
         switch (query) {
             case TransactionQuery.Read read -> {
-                Optional<Outcome> refusal = futureRefusal(read.time().time());
+                Optional<Outcome> refusal =
+                        futureRefusal(read.time().time()).or(() -> lockRefusal(read));
                 if (refusal.isPresent()) context.answer(request, refusal.get());
                 else if (read.lock().isPresent())
                     locks.lock(request, read.target(), read.lock().get());
@@ -101,6 +102,11 @@ public final class Participant {
             case TransactionQuery.FindOutcome _, TransactionQuery.ListActivity _ ->
                     context.submit(request);
         }
+    }
+
+    /// A lock on a row of another shard would protect nothing.
+    private Optional<Outcome> lockRefusal(TransactionQuery.Read read) {
+        return read.lock().flatMap(_ -> context.store().refusal(read.target()));
     }
 
     /// Only steps before the decision can be refused.
@@ -166,16 +172,21 @@ public final class Participant {
                 reply(request, Result.WRITTEN);
             }
             case TransactionQuery.FindOutcome(Attempt attempt) ->
-                    reply(
+                    context.answer(
                             request,
-                            state().outcomes()
-                                    .of(attempt, context.store().appliedStamp())
+                            context.store()
+                                    .refusalOfAll()
                                     .orElseGet(() ->
-                                            new TransactionResult.Undecided(
-                                                    locks.preparesParts(attempt))));
+                                            context.done(outcomeOf(attempt), HybridTime.ZERO)));
             case TransactionQuery.ListActivity _ ->
                     reply(request, new TransactionResult.Activities(activities()));
         }
+    }
+
+    private TransactionResult outcomeOf(Attempt attempt) {
+        return state().outcomes()
+                .of(attempt, context.store().appliedStamp())
+                .orElseGet(() -> new TransactionResult.Undecided(locks.preparesParts(attempt)));
     }
 
     private void reply(Request request, Result result) {
@@ -198,6 +209,15 @@ public final class Participant {
                 .sorted(Comparator.comparing(TransactionActivity::transaction))
                 .limit(MAX_ACTIVITIES)
                 .toList();
+    }
+
+    /// The outcome as it leaves the replica. After a split or merge it names the present position
+    /// with the version of its bounds, also if it repeats what an earlier shard has answered.
+    public Outcome withBoundsVersion(Outcome outcome) {
+        if (context.boundsVersion() == 0
+                || !(outcome instanceof Outcome.Done done)
+                || done.result() instanceof Result.AdminCompleted) return outcome;
+        return context.done(done.result(), done.stamp()).withEvidence(done.evidence());
     }
 
     /// The request's command met a prepared transaction; it is proposed again afterwards.

@@ -1,10 +1,12 @@
 package io.capstan.transaction.participant;
 
 import io.capstan.core.consistency.ReadPosition;
+import io.capstan.core.id.ShardId;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.Result;
+import io.capstan.core.shard.BoundsVersion;
 import io.capstan.core.time.CurrentTime;
 import io.capstan.core.time.HybridTime;
 import io.capstan.storage.shard.PreparedPart;
@@ -47,6 +49,18 @@ public interface ParticipantContext {
     }
 
     default ReadPosition position() {
-        return ReadPosition.atIndex(store().appliedIndex(), store().appliedStamp());
+        return BoundsVersion.mark(
+                ReadPosition.atIndex(store().appliedIndex(), store().appliedStamp()),
+                boundsVersion());
+    }
+
+    /// 0 for the shards that never split or merge, whatever their epoch.
+    default long boundsVersion() {
+        long version = BoundsVersion.of(store().descriptor());
+        return version == 0
+                        || store().mergesConcurrentWrites()
+                        || store().shard().equals(ShardId.SYSTEM)
+                ? 0
+                : version;
     }
 }

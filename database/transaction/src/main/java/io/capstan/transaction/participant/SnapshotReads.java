@@ -9,7 +9,6 @@ import io.capstan.core.request.Row;
 import io.capstan.core.request.TransactionQuery;
 import io.capstan.core.request.TransactionResult;
 import io.capstan.core.shard.Partitioning;
-import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.Attempt;
 import io.capstan.core.transaction.KeyRead;
@@ -41,29 +40,14 @@ final class SnapshotReads {
 
     /// Why this shard cannot answer the read; empty if it can.
     Optional<Outcome> refusal(RowsToRead target) {
-        ShardDescriptor shard = context.store().descriptor();
-        boolean isHere =
-                switch (target) {
-                    case RowsToRead.Keys keys ->
-                            keys.keys().stream()
-                                    .allMatch(key ->
-                                            shard.range()
-                                                    .contains(
-                                                            shard.partitioning().routingKey(key)));
-                    case RowsToRead.Page page ->
-                            shard.range().contains(page.start())
-                                    && (shard.partitioning() != Partitioning.RANGE
-                                            || page.keys().contains(page.start()));
-                    case RowsToRead.Recheck _ -> true;
-                };
-        return isHere
-                ? Optional.empty()
-                : Optional.of(
-                        new Outcome.Refused(
-                                ErrorCode.MALFORMED,
-                                "the read begins outside its range or outside "
-                                        + shard.shard()
-                                        + "; continue a scan only from its own pages"));
+        if (target instanceof RowsToRead.Page page
+                && context.store().descriptor().partitioning() == Partitioning.RANGE
+                && !page.keys().contains(page.start()))
+            return Optional.of(
+                    new Outcome.Refused(
+                            ErrorCode.MALFORMED,
+                            "the read begins outside its range; continue a scan only from its own pages"));
+        return context.store().refusal(target);
     }
 
     /// `skipped`: the keys to leave out because others have locked them.
@@ -109,6 +93,9 @@ final class SnapshotReads {
 
         private Outcome outcome() {
             ShardStore store = context.store();
+            // The bounds may have changed while the read waited.
+            Optional<Outcome> moved = store.refusal(target);
+            if (moved.isPresent()) return moved.get();
             if (store.hasPending())
                 return new Outcome.Refused(
                         ErrorCode.DISK_STALLED,

@@ -3,14 +3,12 @@ package io.capstan.transaction.coordinator;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
 import io.capstan.core.actor.Outbox;
 import io.capstan.core.consistency.ReadPosition;
 import io.capstan.core.id.ClientId;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
-import io.capstan.core.id.TableId;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.ReadWriteSet;
 import io.capstan.core.request.Request;
@@ -18,7 +16,6 @@ import io.capstan.core.request.Result;
 import io.capstan.core.request.TransactionCommand;
 import io.capstan.core.request.TransactionQuery;
 import io.capstan.core.request.TransactionResult;
-import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.CurrentTime;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.time.TimeInterval;
@@ -30,8 +27,6 @@ import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -46,7 +41,7 @@ class CommitRecoveryTest {
 
     private final List<Request> sent = new ArrayList<>();
     private final ShardCalls calls = new ShardCalls(new NodeId(1), new ClientId(1));
-    private final CommitRecovery recovery = new CommitRecovery(calls, new NothingDropped());
+    private final CommitRecovery recovery = new CommitRecovery(calls, new FixedShards());
 
     @BeforeEach
     void startStep() {
@@ -97,25 +92,5 @@ class CommitRecoveryTest {
                         new Class<?>[] {Outbox.class},
                         (_, _, arguments) ->
                                 arguments[0] instanceof Request request && sent.add(request));
-    }
-
-    private static final class NothingDropped implements ShardDirectory {
-        @Override
-        public SortedMap<Bytes, ShardDescriptor> shardsOf(TableId table) {
-            return new TreeMap<>();
-        }
-
-        @Override
-        public Optional<ShardDescriptor> shardAt(TableId table, Bytes routingKey) {
-            return Optional.empty();
-        }
-
-        @Override
-        public boolean isDropped(ShardId shard) {
-            return false;
-        }
-
-        @Override
-        public void refresh() {}
     }
 }

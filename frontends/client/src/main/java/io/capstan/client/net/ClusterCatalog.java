@@ -76,15 +76,18 @@ public final class ClusterCatalog {
     public String progress(PolicyChange change) {
         String stage = change.stage().description();
         if (!change.needsConfirmation()) {
-            long done =
+            List<ShardDescriptor> its =
                     shards().stream()
+                            .filter(shard -> shard.table().equals(change.table()))
+                            .toList();
+            long done =
+                    its.stream()
                             .filter(shard ->
-                                    shard.table().equals(change.table())
-                                            && !shard.configuration().isJoint()
+                                    !shard.configuration().isJoint()
                                             && shard.configuration().voters().size()
                                                     == change.to().replicas())
                             .count();
-            return stage + ": " + done + " of " + change.to().shards() + " shards done";
+            return stage + ": " + done + " of " + its.size() + " shards done";
         }
         List<Bytes> confirmed =
                 all(CatalogKeys.CONFIRMED, row -> row).stream()

@@ -21,6 +21,7 @@ import io.capstan.core.request.Result;
 import io.capstan.core.request.TransactionCommand;
 import io.capstan.core.request.TransactionQuery;
 import io.capstan.core.request.TransactionResult;
+import io.capstan.core.shard.BoundsVersion;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.Attempt;
@@ -47,7 +48,21 @@ public final class Transactions {
     /// The activities, the oldest transaction first, and the shards that did not answer.
     public record ActivityReport(List<ShardActivity> activities, List<ShardId> silentShards) {}
 
-    private record ShardAnswer(TableEntry table, ShardId shard, Outcome outcome) {
+    /// How often all shards are asked before a search gives up, and the pause in between.
+    private static final int MAX_LISTINGS = 20;
+
+    private static final Duration LISTING_PAUSE = Duration.ofMillis(100);
+
+    private record ShardAnswer(TableEntry table, ShardDescriptor listed, Outcome outcome) {
+        ShardId shard() {
+            return listed.shard();
+        }
+
+        boolean hasListedBounds() {
+            return !(outcome instanceof Outcome.Done done)
+                    || BoundsVersion.isAnswerOf(listed, done.shard(), done.position());
+        }
+
         @Nullable Result result() {
             return outcome instanceof Outcome.Done done ? done.result() : null;
         }
@@ -168,7 +183,7 @@ public final class Transactions {
     public ActivityReport list() {
         List<ShardActivity> activities = new ArrayList<>();
         List<ShardId> silent = new ArrayList<>();
-        for (ShardAnswer answer : askAllShards(new TransactionQuery.ListActivity())) {
+        for (ShardAnswer answer : askListedShards(new TransactionQuery.ListActivity())) {
             if (answer.result() instanceof TransactionResult.Activities found)
                 found.activities()
                         .forEach(each ->
@@ -214,7 +229,20 @@ public final class Transactions {
         return Optional.empty();
     }
 
+    /// A shard that a split has made meanwhile would be left out, so then all are asked again.
     private List<ShardAnswer> askAllShards(Operation operation) {
+        for (int round = 1; ; round++) {
+            List<ShardAnswer> answers = askListedShards(operation);
+            if (answers.stream().allMatch(ShardAnswer::hasListedBounds)) return answers;
+            if (round == MAX_LISTINGS)
+                throw CapstanException.refused(
+                        ErrorCode.SHARD_MOVED,
+                        "shards keep being split or merged; try again later");
+            connection.runtime().sleep(LISTING_PAUSE);
+        }
+    }
+
+    private List<ShardAnswer> askListedShards(Operation operation) {
         Map<TableId, TableEntry> tables = new TreeMap<>();
         for (TableEntry table : client.tables())
             if (TransactionalTables.refusal(table).isEmpty()) tables.put(table.id(), table);
@@ -228,8 +256,8 @@ public final class Transactions {
                                         shard.shard(),
                                         Consistency.LINEARIZABLE,
                                         operation)
-                                .thenApply(result ->
-                                        new ShardAnswer(table, shard.shard(), result.outcome())));
+                                .thenApply(
+                                        result -> new ShardAnswer(table, shard, result.outcome())));
         }
         return answers.stream().map(CapstanClient::await).toList();
     }

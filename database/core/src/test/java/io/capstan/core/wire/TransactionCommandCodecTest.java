@@ -1,0 +1,52 @@
+package io.capstan.core.wire;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.id.ClientId;
+import io.capstan.core.id.RequestId;
+import io.capstan.core.id.ShardId;
+import io.capstan.core.request.ReadWriteSet;
+import io.capstan.core.request.RequestTag;
+import io.capstan.core.request.TransactionCommand;
+import io.capstan.core.time.HybridTime;
+import io.capstan.core.transaction.Attempt;
+import io.capstan.core.transaction.TransactionId;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/// The steps of a batch are in logs, so their bytes never change.
+class TransactionCommandCodecTest {
+    private static final RequestTag TAG =
+            new RequestTag(new RequestId(new ClientId(1), 2), 2, new HybridTime(3));
+    private static final Attempt ATTEMPT = Attempt.first(new TransactionId(4, 5));
+    private static final Optional<TransactionCommand.Batch> BATCH =
+            Optional.of(new TransactionCommand.Batch(TAG, Optional.of(Bytes.utf8("k"))));
+
+    @Test
+    void thePrepareOfABatchKeepsItsBytes() {
+        assertBytes(
+                new TransactionCommand.Prepare(
+                        TAG, ATTEMPT, 0, new ShardId(6), ReadWriteSet.EMPTY, BATCH),
+                "060000000000000001020200000000000000000000000000000000030400"
+                        + "000000000000050100000000000000000600000000000000000000010202"
+                        + "000000000000000000000000000000000301016b");
+    }
+
+    @Test
+    void theCommitOfABatchKeepsItsBytes() {
+        assertBytes(
+                new TransactionCommand.Commit(
+                        TAG, ATTEMPT, ReadWriteSet.EMPTY, List.of(), HybridTime.ZERO, BATCH),
+                "070000000000000001020200000000000000000000000000000000030400"
+                        + "000000000000050100000000000000000000000000000000000000010202"
+                        + "000000000000000000000000000000000301016b");
+    }
+
+    private static void assertBytes(TransactionCommand step, String hex) {
+        Bytes bytes = TransactionCommandCodec.INSTANCE.encode(step);
+        assertThat(bytes.hex()).isEqualTo(hex);
+        assertThat(TransactionCommandCodec.INSTANCE.decode(bytes)).isEqualTo(step);
+    }
+}
