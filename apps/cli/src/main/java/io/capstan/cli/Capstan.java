@@ -11,6 +11,9 @@ import io.capstan.cli.config.ConfigCommand;
 import io.capstan.cli.doctor.DoctorCommand;
 import io.capstan.cli.help.CompletionCommand;
 import io.capstan.cli.help.HelpCommand;
+import io.capstan.cli.job.JobCommand;
+import io.capstan.cli.job.SettingsCommands;
+import io.capstan.cli.job.ShardMoveCommand;
 import io.capstan.cli.kv.KvCommand;
 import io.capstan.cli.logs.LogsCommand;
 import io.capstan.cli.mutant.MutantsCommand;
@@ -151,9 +154,10 @@ public final class Capstan {
                 () ->
                         KvCommand.with(terminal)
                                 .addSubcommand(new KvTxnCommand(terminal, System.in)));
-        verbs.put("shard", () -> ShardCommand.with(terminal));
+        verbs.put("shard", () -> ShardCommand.with(terminal).addSubcommand(new ShardMoveCommand(terminal)));
         verbs.put("node", () -> NodeCommand.with(terminal));
-        verbs.put("cluster", () -> ClusterCommand.with(terminal));
+        verbs.put("job", () -> new JobCommand(terminal));
+        verbs.put("cluster", () -> SettingsCommands.addTo(ClusterCommand.with(terminal), terminal));
         verbs.put("backup", () -> BackupCommand.with(terminal));
         verbs.put("upgrade", () -> new UpgradeCommand(terminal));
         verbs.put("cert", () -> new CertCommand(terminal));

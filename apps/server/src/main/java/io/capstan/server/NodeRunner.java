@@ -173,7 +173,7 @@ public final class NodeRunner implements AutoCloseable {
             metrics.registerConnections("native", sockets, NettyNetwork::connections);
             HostObserver observer =
                     telemetry.observer(clock, this::updatePeer, sockets::reportRefusedFrame);
-            ProgramVersions program = ProgramVersions.OF_THIS_PROGRAM;
+            ProgramVersions program = ProgramVersions.OF_THIS_PROGRAM.withAutomation();
             host =
                     new Host(
                             settings.host(),

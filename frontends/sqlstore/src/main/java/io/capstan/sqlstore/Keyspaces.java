@@ -3,6 +3,7 @@ package io.capstan.sqlstore;
 import io.capstan.client.ReadOptions;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
+import io.capstan.client.net.ClusterJobs;
 import io.capstan.client.net.Table;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
@@ -134,9 +135,14 @@ public final class Keyspaces {
     /// Creates the table unless it exists, and returns its guarantee card once all shards answer.
     String create(String name, Map<String, String> options) {
         try {
-            client.createTable(
-                    new AdminOperation.CreateTable(
-                            name, policy(options), options.containsKey("consistency")));
+            TablePolicy policy = policy(options);
+            var table = new AdminOperation.CreateTable(name, policy, options.containsKey("consistency"));
+            boolean grows =
+                    !options.containsKey("replicas")
+                            && policy.quorum().isEmpty()
+                            && policy.replicas() < TablePolicy.DEFAULT.replicas();
+            if (grows) new ClusterJobs(client).createGrowing(table);
+            else client.createTable(table);
         } catch (CapstanException failure) {
             // After an unknown outcome, the lookup below decides.
             if (!failure.isUnknown() && !has(failure, ErrorCode.TABLE_EXISTS)) throw failure;

@@ -50,6 +50,8 @@ public final class ServerOptions {
                     "kv txn",
                     "txn list",
                     "txn show",
+                    "shard move",
+                    "node drain",
                     "node replace",
                     "node remove");
 

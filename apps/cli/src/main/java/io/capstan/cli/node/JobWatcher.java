@@ -2,7 +2,7 @@ package io.capstan.cli.node;
 
 import io.capstan.cli.common.ExitCode;
 import io.capstan.cli.common.Terminal;
-import io.capstan.cli.status.JobFormatter;
+import io.capstan.cli.job.RemovalFormatter;
 import io.capstan.client.ReadOptions;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
@@ -28,7 +28,7 @@ final class JobWatcher {
 
     /// Prints the job's current state; empty if the catalog no longer has the job.
     private Optional<JobEntry> print(long id) {
-        JobFormatter now = JobFormatter.of(client.catalog(ReadOptions.DEFAULT));
+        RemovalFormatter now = RemovalFormatter.of(client.catalog(ReadOptions.DEFAULT));
         Optional<JobEntry> found = now.jobs().stream().filter(job -> job.id() == id).findFirst();
         found.map(job -> json ? now.json(job) : now.line(job)).ifPresent(this::print);
         return found;

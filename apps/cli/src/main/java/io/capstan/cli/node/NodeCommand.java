@@ -3,14 +3,17 @@ package io.capstan.cli.node;
 import io.capstan.cli.common.ExitCode;
 import io.capstan.cli.common.ServerOptions;
 import io.capstan.cli.common.Terminal;
-import io.capstan.cli.status.JobFormatter;
+import io.capstan.cli.job.RemovalFormatter;
+import io.capstan.cli.job.WaitOptions;
 import io.capstan.cli.status.StatusQuery;
 import io.capstan.client.ReadOptions;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
+import io.capstan.client.net.ClusterJobs;
 import io.capstan.core.catalog.JobEntry;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.id.NodeId;
+import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.server.health.ClusterReport;
 import io.capstan.server.health.UnreplicatedRows;
@@ -27,10 +30,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/// `capstan node`: lists the nodes of a cluster, replaces them and removes them permanently.
+/// `capstan node`: lists the nodes of a cluster, drains them, replaces them and removes them.
 @Command(
         name = "node",
-        description = "Lists, replaces and removes nodes.",
+        description = "Lists, drains, replaces and removes nodes.",
         mixinStandardHelpOptions = true,
         synopsisSubcommandLabel = "COMMAND")
 public final class NodeCommand implements Runnable {
@@ -54,21 +57,7 @@ public final class NodeCommand implements Runnable {
     @Override
     public void run() {
         throw new CommandLine.ParameterException(
-                spec.commandLine(), "name a command: list, replace or remove");
-    }
-
-    /// Whether and how to wait for the end of a job.
-    static final class WaitOptions {
-        @Option(
-                names = "--wait",
-                negatable = true,
-                defaultValue = "true",
-                fallbackValue = "true",
-                description = "Wait for the end, and print the progress (default).")
-        private boolean wait = true;
-
-        @Option(names = "--json", description = "Print JSON, one object per line.")
-        private boolean json;
+                spec.commandLine(), "name a command: list, drain, undrain, replace or remove");
     }
 
     @Command(
@@ -87,8 +76,8 @@ public final class NodeCommand implements Runnable {
         return server.withCatalog(
                 terminal,
                 (client, map) -> {
-                    JobFormatter jobs = JobFormatter.of(map);
-                    NodeFormatter nodes = new NodeFormatter(map.nodes(), report, jobs.jobs());
+                    RemovalFormatter jobs = RemovalFormatter.of(map);
+                    NodeFormatter nodes = new NodeFormatter(map.nodes(), report, jobs.jobs(), ClusterJobs.drainedNodes(map));
                     (json ? nodes.json() : nodes.lines()).forEach(terminal.out()::println);
                     if (!json && !jobs.lines().isEmpty()) terminal.out().println();
                     (json ? jobs.json() : jobs.lines()).forEach(terminal.out()::println);
@@ -104,10 +93,7 @@ public final class NodeCommand implements Runnable {
                 "must hold no replica of the same shards."
             },
             mixinStandardHelpOptions = true,
-            footer = {
-                "",
-                "Exit codes: 0 done (--no-wait: started), 1 failed, 2 unknown, 64 wrong usage."
-            })
+            footer = {"", WaitOptions.EXIT_CODES})
     int replace(
             @Mixin ServerOptions server,
             @Parameters(paramLabel = "OLD", description = "The name of the node to remove.")
@@ -136,10 +122,7 @@ public final class NodeCommand implements Runnable {
                 "The node may be down."
             },
             mixinStandardHelpOptions = true,
-            footer = {
-                "",
-                "Exit codes: 0 done (--no-wait: started), 1 failed, 2 unknown, 64 wrong usage."
-            })
+            footer = {"", WaitOptions.EXIT_CODES})
     int remove(
             @Mixin ServerOptions server,
             @Parameters(paramLabel = "NAME", description = "The name of the node to remove.")
@@ -150,6 +133,41 @@ public final class NodeCommand implements Runnable {
                 client -> {
                     NodeEntry leaves = client.node(name);
                     return runJob(client, leaves, () -> client.removeNode(leaves.id()), waiting);
+                });
+    }
+
+    @Command(
+            name = "drain",
+            description = {
+                "Moves all replicas of a node to other nodes. The node stays a member, still",
+                "answers clients, and gets no replicas until capstan node undrain."
+            },
+            mixinStandardHelpOptions = true,
+            footer = {"", WaitOptions.EXIT_CODES})
+    int drain(
+            @Mixin ServerOptions server,
+            @Parameters(paramLabel = "NAME", description = "The name of the node to empty.") String name,
+            @Mixin WaitOptions waiting) {
+        return server.withClient(
+                terminal,
+                "see capstan job list",
+                client -> waiting.run(client, terminal, new AdminOperation.DrainNode(client.node(name).id())));
+    }
+
+    @Command(
+            name = "undrain",
+            description = "Lets a drained node get replicas again, and ends a drain in progress.",
+            mixinStandardHelpOptions = true)
+    int undrain(
+            @Mixin ServerOptions server,
+            @Parameters(paramLabel = "NAME", description = "The name of the drained node.") String name) {
+        return server.withClient(
+                terminal,
+                "see capstan node list",
+                client -> {
+                    new ClusterJobs(client).undrain(client.node(name).id());
+                    terminal.out().println(name + " can get replicas again");
+                    return ExitCode.OK;
                 });
     }
 
@@ -181,8 +199,8 @@ public final class NodeCommand implements Runnable {
                                     + " is down and was given up; rows that only it had are lost."
                                     + " Tables that may have lost rows: "
                                     + String.join(", ", alone));
-        JobWatcher watch = new JobWatcher(client, terminal, waiting.json);
-        if (waiting.wait) return watch.awaitEnd(begun);
+        JobWatcher watch = new JobWatcher(client, terminal, waiting.json());
+        if (waiting.waits()) return watch.awaitEnd(begun);
         watch.printOnce(begun);
         return ExitCode.OK;
     }

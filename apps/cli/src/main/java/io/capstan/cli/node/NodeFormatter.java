@@ -4,6 +4,7 @@ import io.capstan.cli.common.JsonObject;
 import io.capstan.cli.common.TextTable;
 import io.capstan.core.catalog.JobEntry;
 import io.capstan.core.catalog.NodeEntry;
+import io.capstan.core.id.NodeId;
 import io.capstan.server.health.ClusterReport;
 import io.capstan.server.health.NodeState;
 import java.util.Comparator;
@@ -17,10 +18,12 @@ public final class NodeFormatter {
     private final List<NodeEntry> nodes;
     private final Optional<ClusterReport> report;
     private final List<JobEntry> jobs;
+    private final List<NodeId> drained;
 
     /// `report`: the nodes' own status; empty if none could be asked.
     public NodeFormatter(
-            List<NodeEntry> nodes, Optional<ClusterReport> report, List<JobEntry> jobs) {
+            List<NodeEntry> nodes, Optional<ClusterReport> report, List<JobEntry> jobs, List<NodeId> drained) {
+        this.drained = drained;
         this.nodes = nodes.stream().sorted(Comparator.comparing(NodeEntry::name)).toList();
         this.report = report;
         this.jobs = jobs;
@@ -39,7 +42,7 @@ public final class NodeFormatter {
                     Integer.toString(standing.replicas()),
                     Long.toString(standing.leads()),
                     job(node).map(job -> Long.toString(job.id())).orElse("-"),
-                    standing.state());
+                    standing.state() + (drained.contains(node.id()) ? ", drained" : ""));
         }
         return rows.lines();
     }
@@ -59,6 +62,7 @@ public final class NodeFormatter {
                         .put("replicas", standing.replicas())
                         .put("leads", standing.leads());
         job(node).ifPresent(job -> json.put("job", job.id()));
+        if (drained.contains(node.id())) json.put("drained", true);
         return json.put("state", standing.state()).toString();
     }
 

@@ -1,5 +1,6 @@
 package io.capstan.cli.status;
 
+import io.capstan.cli.job.RemovalFormatter;
 import io.capstan.cli.common.ExitCode;
 import io.capstan.cli.common.ServerOptions;
 import io.capstan.cli.common.Terminal;
@@ -55,15 +56,16 @@ public final class StatusCommand implements Callable<Integer> {
                 terminal,
                 (client, map) -> {
                     List<TableEntry> tables = map.tables();
-                    JobFormatter jobs = JobFormatter.of(map);
+                    RemovalFormatter removals = RemovalFormatter.of(map);
+ JobNotices jobs = JobNotices.of(map);
                     List<String> lines =
                             json
-                                    ? new StatusFormatter(report.get(), tables, jobs).json()
+                                    ? new StatusFormatter(report.get(), tables, removals, jobs).json()
                                     : new StatusFormatter(
                                                     report.get(),
                                                     SqlTableNames.renamed(client, tables),
-                                                    jobs)
-                                            .lines(map.shards());
+                                                    removals, jobs)
+                                            .lines(map.shards(), map.nodes());
                     lines.forEach(terminal.out()::println);
                     return report.get().isHealthy() ? ExitCode.OK : ExitCode.FAILED;
                 });

@@ -2,6 +2,8 @@ package io.capstan.cli.status;
 
 import io.capstan.cli.common.JsonObject;
 import io.capstan.cli.common.TextTable;
+import io.capstan.cli.job.RemovalFormatter;
+import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.server.health.ClusterProblems;
@@ -14,13 +16,14 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /// Formats the output of `capstan status`.
-record StatusFormatter(ClusterReport report, List<TableEntry> tables, JobFormatter jobs) {
+record StatusFormatter(ClusterReport report, List<TableEntry> tables, RemovalFormatter removals, JobNotices jobs) {
     /// For people: problems with advice, tables of nodes, tables and shards, and the running jobs.
-    List<String> lines(List<ShardDescriptor> shards) {
+    List<String> lines(List<ShardDescriptor> shards, List<NodeEntry> nodes) {
         List<String> lines = new ArrayList<>();
         lines.add("cluster " + report.cluster());
         lines.add(report.version().line());
         lines.addAll(ClusterProblems.of(report).problems());
+        lines.addAll(jobs.advice(report, shards, nodes));
         lines.add(FaultTolerance.describe(report, tables, shards));
         lines.add("");
         TextTable nodeRows = new TextTable("NODE", "ADDRESS", "REPLICAS", "LEADS", "STATE");
@@ -38,8 +41,9 @@ record StatusFormatter(ClusterReport report, List<TableEntry> tables, JobFormatt
             lines.addAll(suspicions.lines());
             lines.add("");
         }
-        if (!jobs.running().isEmpty()) {
-            lines.addAll(jobs.running());
+        if (!removals.running().isEmpty() || !jobs.lines().isEmpty()) {
+            lines.addAll(removals.running());
+            lines.addAll(jobs.lines());
             lines.add("");
         }
         TextTable tableRows = new TextTable("TABLE", "REPLICATION", "REPLICAS", "SHARDS", "READS");
@@ -93,6 +97,7 @@ record StatusFormatter(ClusterReport report, List<TableEntry> tables, JobFormatt
         report.nodes().forEach(node -> lines.add(json(node)));
         report.shards().forEach(shard -> lines.add(json(shard)));
         lines.addAll(new SuspicionFormatter(report).json());
+        lines.addAll(removals.json());
         lines.addAll(jobs.json());
         return lines;
     }

@@ -13,7 +13,7 @@ import picocli.CommandLine.Spec;
 /// `capstan cluster`: what concerns the cluster as a whole.
 @Command(
         name = "cluster",
-        description = "Shows and raises the version of the cluster's formats.",
+        description = "Shows and changes the cluster's settings and the version of its formats.",
         mixinStandardHelpOptions = true,
         synopsisSubcommandLabel = "COMMAND")
 public final class ClusterCommand implements Runnable {
@@ -31,7 +31,7 @@ public final class ClusterCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new CommandLine.ParameterException(spec.commandLine(), "say what to do: version");
+        throw new CommandLine.ParameterException(spec.commandLine(), "say what to do: settings, set or version");
     }
 
     @Command(

@@ -72,6 +72,10 @@ public final class ClusterSettings {
         return Duration.ofMillis(number(ClusterSetting.REPLACE_AFTER));
     }
 
+    public boolean trustsWriteQuorum() {
+        return isOn(ClusterSetting.TRUST_WRITE_QUORUM);
+    }
+
     public long splitBytes() {
         return number(ClusterSetting.SPLIT_SIZE);
     }

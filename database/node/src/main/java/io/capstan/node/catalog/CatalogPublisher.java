@@ -8,7 +8,6 @@ import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.ConfirmedSteps;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.NodeEntryCodec;
-import io.capstan.core.format.ClusterVersion;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.id.ShardId;
@@ -58,7 +57,7 @@ public final class CatalogPublisher implements CatalogActor {
     private final SystemTableRequests calls;
     private final InitialCluster initialCluster;
     private final NodeEntry self;
-    private final int firstVersion;
+    private final List<Mutation> firstRows;
     private final SortedMap<ShardId, ShardDescriptor> committed = new TreeMap<>();
     private final SortedMap<ShardId, Long> ledShards = new TreeMap<>();
     private final SortedMap<RequestId, RowChange> pending = new TreeMap<>();
@@ -69,17 +68,17 @@ public final class CatalogPublisher implements CatalogActor {
             SystemTableRequests calls,
             InitialCluster initialCluster,
             NodeEntry self) {
-        this(catalog, calls, initialCluster, self, ClusterVersion.FIRST);
+        this(catalog, calls, initialCluster, self, List.of());
     }
 
-    /// `firstVersion`: the version to which this node raises a cluster that it bootstraps.
+    /// `firstRows`: the wanted version and the settings of a cluster that this node bootstraps.
     public CatalogPublisher(
             Catalog catalog,
             SystemTableRequests calls,
             InitialCluster initialCluster,
             NodeEntry self,
-            int firstVersion) {
-        this.firstVersion = firstVersion;
+            List<Mutation> firstRows) {
+        this.firstRows = List.copyOf(firstRows);
         this.catalog = catalog;
         this.calls = calls;
         this.initialCluster = initialCluster;
@@ -213,8 +212,7 @@ public final class CatalogPublisher implements CatalogActor {
         List<Mutation> puts = new ArrayList<>();
         BootstrapRows.of(initialCluster)
                 .forEach((key, value) -> puts.add(new Mutation.Put(key, value)));
-        if (firstVersion > ClusterVersion.FIRST)
-            puts.add(new Mutation.Put(CatalogKeys.WANTED_VERSION, Bytes.ofLong(firstVersion)));
+        puts.addAll(firstRows);
         Condition never = new Condition.Absent(CatalogKeys.CLUSTER_VERSION);
         send(
                 now,

@@ -107,7 +107,7 @@ record JobRequests(Catalog catalog, CurrentTime now, Predicate<NodeId> alive) {
     private ClusterOperation move(ShardDescriptor shard, NodeId from, NodeId to) {
         Optional<String> obstacle =
                 NodeStates.hasVoter(shard, from)
-                        ? MoveJob.obstacle(catalog, shard, to, alive)
+                        ? MoveJob.obstacle(catalog, shard, from, to, alive)
                         : Optional.of(
                                 "node "
                                         + catalog.nameOf(from)

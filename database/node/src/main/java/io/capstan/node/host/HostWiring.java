@@ -365,7 +365,7 @@ final class HostWiring {
                         calls,
                         identity.initialCluster(),
                         ownEntry,
-                        program.ofNewCluster()),
+                        program.rowsOfNewCluster()),
                 new CatalogFetcher(catalog, calls),
                 new ClusterOperations(
                         catalog,

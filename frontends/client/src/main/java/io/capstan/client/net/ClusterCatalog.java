@@ -24,6 +24,8 @@ import io.capstan.core.wire.WireReader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Function;
 
 /// The catalog of a cluster: its tables, shards, nodes and jobs, as the system table has them.
@@ -130,6 +132,14 @@ public final class ClusterCatalog {
     /// The running jobs, and some finished ones, by number.
     public List<JobEntry> jobs() {
         return all(CatalogKeys.JOBS, row -> JobEntryCodec.INSTANCE.decode(row.value()));
+    }
+
+    /// The rows whose keys begin with this prefix.
+    @Internal
+    public SortedMap<Bytes, Bytes> rows(Bytes prefix) {
+        SortedMap<Bytes, Bytes> rows = new TreeMap<>();
+        for (Row row : all(prefix, each -> each)) rows.put(row.key(), row.value());
+        return rows;
     }
 
     static TableEntry table(Row row) {

@@ -61,7 +61,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -169,6 +171,9 @@ class AccessIT {
                 new AdminOperation.RemoveNode(NodeId.NONE),
                 new AdminOperation.ReplaceNode(NodeId.NONE, NodeId.NONE),
                 new AdminOperation.RaiseVersion(1),
+                new AdminOperation.ControlJob(1, AdminOperation.ControlJob.Action.CANCEL),
+                new AdminOperation.DrainNode(new NodeId(1)),
+                new AdminOperation.ChangeSettings(new TreeMap<>(Map.of("healing", "off"))),
                 new AdminOperation.DropTableWithId(TableId.SYSTEM, "events"),
                 new AdminOperation.RenameTables(List.of()),
                 new AdminOperation.ChangeRoles(

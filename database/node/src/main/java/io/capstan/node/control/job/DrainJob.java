@@ -101,8 +101,7 @@ public final class DrainJob implements JobKind, JobSource {
                         left.stream()
                                 .filter(shard -> !NodeStates.shrinksWithout(catalog, shard, node))
                                 .toList());
-        return moves.step(
-                job, left.size(), moves.obstacle().map(why -> "waiting: " + why.text()).orElse(""));
+        return moves.step(job, left.size(), why -> "waiting: " + why.text());
     }
 
     /// The moves that have begun finish by themselves.

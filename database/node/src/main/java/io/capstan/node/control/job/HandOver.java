@@ -1,48 +1,57 @@
 package io.capstan.node.control.job;
 
-import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.catalog.ClusterSettings;
 import io.capstan.core.id.NodeId;
+import io.capstan.core.id.ReplicaId;
 import io.capstan.core.policy.QuorumSizes;
 import io.capstan.core.quorum.ReplicaCount;
 import io.capstan.core.shard.Configuration;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.node.catalog.Catalog;
+import java.util.Optional;
+import java.util.SortedSet;
 import java.util.function.Predicate;
 
-/// Decides whether the replicas that answer can give a new replica every acknowledged write.
+/// Decides whether a replica can be given up without losing an acknowledged write, while some nodes
+/// are silent.
 ///
-/// | table | replicas that must answer |
-/// | --- | --- |
-/// | `raft` | a majority |
-/// | `quorum`, linearizable or conditional | one of every read quorum, write quorum and majority |
-/// | any other `quorum` table | all: any request may ask for a write quorum of one |
+/// | table, with three replicas | the leaving replica is silent | another one is |
+/// | --- | --- | --- |
+/// | `raft`; `quorum` that is linearizable or conditional | safe | safe |
+/// | `quorum` with a quorum of one, or sloppy | not safe | must wait for it |
+/// | `quorum` with majorities | not safe, because a request may ask for `one` | safe |
 final class HandOver {
     private HandOver() {}
 
-    static boolean isComplete(Catalog catalog, ShardDescriptor shard, Predicate<NodeId> answers) {
-        if (!catalog.isLeaderless(shard)) return shard.hasMajority(answers);
+    /// Empty if it can.
+    static Optional<Obstacle> obstacle(Catalog catalog, ShardDescriptor shard, NodeId leaving, Predicate<NodeId> answers) {
+        String table = "table '" + Jobs.tableName(catalog, shard) + "'";
+        if (!catalog.isLeaderless(shard))
+            return shard.hasMajority(answers)
+                    ? Optional.empty()
+                    : Optional.of(new Obstacle(Obstacle.Cause.NO_MAJORITY, table + " has a shard without a majority"));
+        if (!shard.holdsRowsOn(leaving)) return Optional.empty();
+        QuorumSizes sizes = new QuorumSizes(catalog.table(shard.table()).orElseThrow().policy());
+        long silent = silentHolders(shard, answers);
+        if (silent >= smallestQuorum(sizes))
+            return Optional.of(new Obstacle(Obstacle.Cause.SMALL_QUORUM, table + " may have acknowledged writes that no live replica holds"));
+        boolean mayHoldOnlyCopy = !answers.test(leaving) && silent >= sizes.writeQuorum(ReplicaCount.ONE);
+        if (mayHoldOnlyCopy && !ClusterSettings.of(catalog.rows()).trustsWriteQuorum())
+            return Optional.of(new Obstacle(Obstacle.Cause.WEAKER_WRITES,
+                    "only " + catalog.nameOf(leaving) + " may hold writes to " + table + " that asked for fewer replicas than its write_quorum"));
+        return Optional.empty();
+    }
+
+    /// A replica that is still catching up does not count as a holder.
+    private static long silentHolders(ShardDescriptor shard, Predicate<NodeId> answers) {
         Configuration members = shard.configuration();
-        long silent =
-                (members.isJoint() ? members.outgoing() : members.voters())
-                        .stream()
-                                .flatMap(replica -> shard.nodeOf(replica).stream())
-                                .filter(answers.negate())
-                                .count();
-        return silent < smallestQuorum(catalog.table(shard.table()).orElseThrow().policy());
+        SortedSet<ReplicaId> holders = members.isJoint() ? members.outgoing() : members.voters();
+        return holders.stream().flatMap(replica -> shard.nodeOf(replica).stream()).filter(answers.negate()).count();
     }
 
-    /// Why it is not, for people.
-    static String risk(Catalog catalog, ShardDescriptor shard) {
-        return catalog.isLeaderless(shard)
-                ? "table '"
-                        + Jobs.tableName(catalog, shard)
-                        + "' may have acknowledged writes that no live replica holds"
-                : "table '" + Jobs.tableName(catalog, shard) + "' has a shard without a majority";
-    }
-
-    private static int smallestQuorum(TablePolicy policy) {
-        QuorumSizes sizes = new QuorumSizes(policy);
-        int write = Math.min(sizes.guaranteedHolders(), sizes.writeQuorum(ReplicaCount.ONE));
-        return Math.min(Math.min(write, sizes.timestampQuorum()), policy.replicas() / 2 + 1);
+    /// A new replica takes over only after it has met every read quorum, write quorum and majority.
+    private static int smallestQuorum(QuorumSizes sizes) {
+        int majority = sizes.policy().replicas() / 2 + 1;
+        return Math.min(Math.min(sizes.guaranteedHolders(), sizes.timestampQuorum()), majority);
     }
 }

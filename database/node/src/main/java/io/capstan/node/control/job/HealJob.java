@@ -72,13 +72,15 @@ public final class HealJob implements JobKind, JobSource {
         Optional<String> needless = whyNeedless(node, context);
         if (needless.isPresent()) return JobStep.save(job.cancelled().withDetail(needless.get()));
         if (!context.isDead(node)) return new JobStep.Wait("");
-        Optional<String> outage = outage(node, context);
-        if (outage.isPresent()) return new JobStep.Wait(Job.NEEDS_DECISION + outage.get());
+        String name = catalog.nameOf(node);
         var moves = new MovesOffNode(context, node, left);
+        Optional<String> outage = outage(context);
+        if (outage.isPresent())
+            return new JobStep.Wait(Job.NEEDS_DECISION + outage.get() + "; " + wayOutOfOutage(moves, name));
         return moves.step(
                 job,
                 left.size(),
-                moves.obstacle().map(why -> detail(why, catalog.nameOf(node))).orElse(""));
+                why -> why.decision(name).map(Job.NEEDS_DECISION::concat).orElse("waiting: " + why.text()));
     }
 
     private Optional<String> whyNeedless(NodeId node, JobContext context) {
@@ -92,7 +94,7 @@ public final class HealJob implements JobKind, JobSource {
     }
 
     /// A silent node that holds nothing, because it was drained or healed, does not count.
-    private static Optional<String> outage(NodeId dead, JobContext context) {
+    private static Optional<String> outage(JobContext context) {
         Catalog catalog = context.catalog();
         long alive = catalog.nodes().stream().filter(node -> context.isAlive(node.id())).count();
         long silent =
@@ -102,25 +104,16 @@ public final class HealJob implements JobKind, JobSource {
                                         && !shardsToHeal(catalog, node.id()).isEmpty())
                         .count();
         if (3 * silent <= alive + silent) return Optional.empty();
-        return Optional.of(
-                silent
-                        + " of "
-                        + (alive + silent)
-                        + " nodes are silent, which may be the network's fault; start or reconnect them, or if "
-                        + catalog.nameOf(dead)
-                        + " is lost for good: capstan node remove "
-                        + catalog.nameOf(dead));
+        return Optional.of(silent + " of " + (alive + silent) + " nodes are silent, which may be the network's fault");
     }
 
-    private static String detail(MovesOffNode.Obstacle obstacle, String name) {
-        String question = Job.NEEDS_DECISION + obstacle.text() + "; start " + name + " again, or ";
-        return switch (obstacle.cause()) {
-            case NO_MAJORITY -> question + "drop the table and restore it from a backup";
-            case MAY_LOSE_WRITES -> question + "give up such writes: capstan node remove " + name;
-            case NO_NODE -> question + "start a new node with --join, which then gets the replicas";
-            case ALTERED -> question + "go on without it: capstan node remove " + name;
-            case BUSY -> "waiting: " + obstacle.text();
-        };
+    /// A removal would be refused without a node that takes the replicas, and would never end
+    /// without a majority.
+    private static String wayOutOfOutage(MovesOffNode moves, String name) {
+        return moves.obstacle()
+                .filter(why -> why.cause() == Obstacle.Cause.NO_MAJORITY || why.cause() == Obstacle.Cause.NO_NODE)
+                .flatMap(why -> why.decision(name))
+                .orElse("start or reconnect them, or if " + name + " is lost for good: capstan node remove " + name);
     }
 
     /// In a cluster of five, the system group keeps a dead voter: no node could take its place, and

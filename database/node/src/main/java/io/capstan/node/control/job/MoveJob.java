@@ -81,7 +81,7 @@ public final class MoveJob implements JobKind {
 
     /// Why the replica cannot go to this node; empty if it can.
     public static Optional<String> obstacle(
-            Catalog catalog, ShardDescriptor shard, NodeId to, Predicate<NodeId> answers) {
+            Catalog catalog, ShardDescriptor shard, NodeId from, NodeId to, Predicate<NodeId> answers) {
         String target = "node " + catalog.nameOf(to);
         if (!NodeStates.takesReplicas(catalog, to))
             return Optional.of(
@@ -90,9 +90,7 @@ public final class MoveJob implements JobKind {
             return Optional.of(target + " is not alive; start it, or choose another node");
         if (NodeStates.hasVoter(shard, to) && !shard.configuration().isJoint())
             return Optional.of(target + " already holds " + Jobs.nameOf(catalog, shard.shard()));
-        if (!HandOver.isComplete(catalog, shard, answers))
-            return Optional.of(HandOver.risk(catalog, shard) + "; start the nodes that are down");
-        return Optional.empty();
+        return HandOver.obstacle(catalog, shard, from, answers).map(why -> why.text() + "; start the nodes that are down");
     }
 
     @Override
@@ -129,7 +127,7 @@ public final class MoveJob implements JobKind {
         if (shard.replicaOn(from(job)).isEmpty() || (to(job).isNone() && needsSuccessor))
             return Optional.of("somebody else has changed the members of the shard");
         if (!needsSuccessor) return Optional.empty();
-        return obstacle(catalog, shard, to(job), node -> !context.isDead(node))
+        return obstacle(catalog, shard, from(job), to(job), node -> !context.isDead(node))
                 .or(() ->
                         job.step() == OFFERED
                                         && context.sinceUpdate(job).compareTo(ACCEPT_WITHIN) > 0

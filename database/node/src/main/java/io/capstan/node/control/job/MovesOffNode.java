@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 
 /// Chooses the next moves that empty a node, for a drain or for healing. Each replica goes to the
 /// live node that holds the fewest, so that the balancer has little to move afterwards.
@@ -24,19 +25,6 @@ final class MovesOffNode {
 
     /// After a move to a node has failed, that node gets no replica for this time.
     static final Duration AVOID_TARGET = Duration.ofSeconds(30);
-
-    /// Why a shard does not move now.
-    record Obstacle(Cause cause, String text) {}
-
-    /// The most serious one comes first.
-    enum Cause {
-        NO_MAJORITY,
-        MAY_LOSE_WRITES,
-        NO_NODE,
-        ALTERED,
-        /// It will pass by itself.
-        BUSY
-    }
 
     private final JobContext context;
     private final Catalog catalog;
@@ -61,14 +49,19 @@ final class MovesOffNode {
         shards.forEach(this::plan);
     }
 
-    /// The most serious obstacle; empty while something moves.
+    /// Whether a move is in progress or can start.
+    private boolean isMoving() {
+        return running > 0 || !moves.isEmpty();
+    }
+
+    /// The most serious obstacle of any shard.
     Optional<Obstacle> obstacle() {
-        if (running > 0 || !moves.isEmpty()) return Optional.empty();
         return obstacles.stream().min(Comparator.comparing(Obstacle::cause));
     }
 
     /// Starts the moves, and stores the progress of the job that has `left` shards to move.
-    JobStep step(Job job, int left, String detail) {
+    JobStep step(Job job, int left, Function<Obstacle, String> describe) {
+        String detail = isMoving() ? "" : obstacle().map(describe).orElse("");
         long total = Math.max(job.total(), job.done() + left);
         Job next = job.withProgress(total - left, total).withDetail(detail);
         if (!moves.isEmpty())
@@ -90,57 +83,34 @@ final class MovesOffNode {
     }
 
     private void plan(ShardDescriptor shard) {
-        if (running + moves.size() >= MAX_MOVES) return;
-        Optional<Obstacle> obstacle = obstacleOf(shard);
-        if (obstacle.isPresent()) obstacles.add(obstacle.get());
-        else if (NodeStates.hasVoter(shard, node)) planSuccessor(shard);
+        boolean needsSuccessor = NodeStates.hasVoter(shard, node);
+        List<NodeId> free = replicaCounts.keySet().stream().filter(other -> !NodeStates.hasVoter(shard, other)).toList();
+        int before = obstacles.size();
+        HandOver.obstacle(catalog, shard, node, context::isAlive).ifPresent(obstacles::add);
+        otherChange(shard).ifPresent(obstacles::add);
+        if (needsSuccessor && free.isEmpty() && !shard.configuration().isJoint())
+            obstacles.add(new Obstacle(Obstacle.Cause.NO_NODE, "no other live node can take a replica of table '" + Jobs.tableName(catalog, shard) + "'"));
+        if (obstacles.size() > before || running + moves.size() >= MAX_MOVES) return;
+        if (needsSuccessor) moveToOneOf(free, shard);
         else moves.add(MoveJob.of(catalog, shard, node, NodeId.NONE, true));
     }
 
-    private Optional<Obstacle> obstacleOf(ShardDescriptor shard) {
-        boolean leaderless = catalog.isLeaderless(shard);
-        boolean isSpare = !shard.holdsRowsOn(node);
-        if (!isSpare && !HandOver.isComplete(catalog, shard, context::isAlive))
-            return Optional.of(
-                    new Obstacle(
-                            leaderless ? Cause.MAY_LOSE_WRITES : Cause.NO_MAJORITY,
-                            HandOver.risk(catalog, shard)));
-        boolean altered =
-                catalog.policyChange(shard.table()).filter(PolicyChange::isRunning).isPresent();
-        return Jobs.busyReason(catalog, shard.shard())
-                .or(() ->
-                        shard.configuration().isJoint()
-                                ? Optional.of(
-                                        Jobs.nameOf(catalog, shard.shard())
-                                                + " is changing its members")
-                                : Optional.empty())
-                .map(why -> new Obstacle(altered ? Cause.ALTERED : Cause.BUSY, why));
+    private Optional<Obstacle> otherChange(ShardDescriptor shard) {
+        boolean altered = catalog.policyChange(shard.table()).filter(PolicyChange::isRunning).isPresent();
+        Optional<String> reason = Jobs.busyReason(catalog, shard.shard());
+        if (reason.isEmpty() && shard.configuration().isJoint())
+            reason = Optional.of(Jobs.nameOf(catalog, shard.shard()) + " is changing its members");
+        return reason.map(why -> new Obstacle(altered ? Obstacle.Cause.ALTERED : Obstacle.Cause.BUSY, why));
     }
 
-    private void planSuccessor(ShardDescriptor shard) {
-        List<NodeId> free =
-                replicaCounts.keySet().stream()
-                        .filter(other -> !NodeStates.hasVoter(shard, other))
-                        .sorted(Comparator.comparing(replicaCounts::get))
-                        .toList();
-        Optional<NodeId> to =
-                free.stream().filter(other -> !recentFailures.containsKey(other)).findFirst();
+    private void moveToOneOf(List<NodeId> free, ShardDescriptor shard) {
+        Optional<NodeId> to = free.stream().filter(other -> !recentFailures.containsKey(other)).min(Comparator.comparing(replicaCounts::get));
         if (to.isPresent()) {
             moves.add(MoveJob.of(catalog, shard, node, to.get(), true));
             count(to.get());
-        } else if (free.isEmpty()) {
-            obstacles.add(
-                    new Obstacle(
-                            Cause.NO_NODE,
-                            "no other live node can take a replica of table '"
-                                    + Jobs.tableName(catalog, shard)
-                                    + "'"));
         } else {
             Job failed = Objects.requireNonNull(recentFailures.get(free.getFirst()));
-            obstacles.add(
-                    new Obstacle(
-                            Cause.BUSY,
-                            "a move has failed, and is tried again: " + failed.detail()));
+            obstacles.add(new Obstacle(Obstacle.Cause.BUSY, "a move has failed, and will be tried again: " + failed.detail()));
         }
     }
 

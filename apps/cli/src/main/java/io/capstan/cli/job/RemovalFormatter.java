@@ -1,4 +1,4 @@
-package io.capstan.cli.status;
+package io.capstan.cli.job;
 
 import io.capstan.cli.common.JsonObject;
 import io.capstan.client.net.ClusterCatalog;
@@ -12,26 +12,26 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Formats the cluster's jobs with their progress and the names of nodes, as of one version of the
-/// catalog.
-public final class JobFormatter {
+/// Formats the jobs that remove or replace a node, with their progress and the names of nodes, as
+/// of one version of the catalog.
+public final class RemovalFormatter {
     private final Map<NodeId, String> names = new TreeMap<>();
     private final List<JobEntry> jobs;
     private final List<ShardDescriptor> shards;
 
-    private JobFormatter(List<JobEntry> jobs, List<ShardDescriptor> shards, List<NodeEntry> nodes) {
+    private RemovalFormatter(List<JobEntry> jobs, List<ShardDescriptor> shards, List<NodeEntry> nodes) {
         this.jobs = jobs;
         this.shards = shards;
         nodes.forEach(node -> names.put(node.id(), node.name()));
     }
 
     /// Requests from the cluster only what the jobs need.
-    public static JobFormatter of(ClusterCatalog catalog) {
+    public static RemovalFormatter of(ClusterCatalog catalog) {
         List<JobEntry> jobs = catalog.jobs();
-        if (jobs.isEmpty()) return new JobFormatter(jobs, List.of(), List.of());
+        if (jobs.isEmpty()) return new RemovalFormatter(jobs, List.of(), List.of());
         boolean runs = jobs.stream().anyMatch(JobEntry::isRunning);
-        JobFormatter lines =
-                new JobFormatter(jobs, runs ? catalog.shards() : List.of(), catalog.removedNodes());
+        RemovalFormatter lines =
+                new RemovalFormatter(jobs, runs ? catalog.shards() : List.of(), catalog.removedNodes());
         catalog.nodes().forEach(node -> lines.names.put(node.id(), node.name()));
         return lines;
     }
@@ -60,13 +60,15 @@ public final class JobFormatter {
         return shards.stream().filter(s -> s.replicaOn(job.work().node()).isPresent()).count();
     }
 
+    String description(JobEntry job) {
+        return switch (job.work()) {
+            case Work.Replace(NodeId node, NodeId replacement) ->
+                    "replace " + name(node) + " with " + name(replacement);
+            case Work.Remove(NodeId node) -> "remove " + name(node);
+        };
+    }
+
     public String line(JobEntry job) {
-        String what =
-                switch (job.work()) {
-                    case Work.Replace(NodeId node, NodeId replacement) ->
-                            "replace " + name(node) + " with " + name(replacement);
-                    case Work.Remove(NodeId node) -> "remove " + name(node);
-                };
         String state =
                 switch (job.state()) {
                     case RUNNING ->
@@ -77,7 +79,7 @@ public final class JobFormatter {
                     case FAILED -> "failed";
                 };
         String detail = job.detail().isEmpty() ? "" : "; " + job.detail();
-        return "job " + job.id() + ": " + what + ": " + state + detail;
+        return "job " + job.id() + ": " + description(job) + ": " + state + detail;
     }
 
     public String json(JobEntry job) {
