@@ -154,7 +154,9 @@ public final class Capstan {
                 () ->
                         KvCommand.with(terminal)
                                 .addSubcommand(new KvTxnCommand(terminal, System.in)));
-        verbs.put("shard", () -> ShardCommand.with(terminal).addSubcommand(new ShardMoveCommand(terminal)));
+        verbs.put(
+                "shard",
+                () -> ShardCommand.with(terminal).addSubcommand(new ShardMoveCommand(terminal)));
         verbs.put("node", () -> NodeCommand.with(terminal));
         verbs.put("job", () -> new JobCommand(terminal));
         verbs.put("cluster", () -> SettingsCommands.addTo(ClusterCommand.with(terminal), terminal));

@@ -136,7 +136,9 @@ public final class Keyspaces {
     String create(String name, Map<String, String> options) {
         try {
             TablePolicy policy = policy(options);
-            var table = new AdminOperation.CreateTable(name, policy, options.containsKey("consistency"));
+            var table =
+                    new AdminOperation.CreateTable(
+                            name, policy, options.containsKey("consistency"));
             boolean grows =
                     !options.containsKey("replicas")
                             && policy.quorum().isEmpty()

@@ -4,6 +4,7 @@ import io.capstan.core.random.Randomness;
 import io.capstan.core.trace.CoverageMark;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.sim.simulation.ExternalWorkload;
+import io.capstan.sim.simulation.HealingPlan;
 import io.capstan.sim.simulation.NodesPlan;
 import io.capstan.sim.swarm.CampaignOverrides;
 import io.capstan.sim.swarm.SimulationConfig;
@@ -22,10 +23,12 @@ import java.util.stream.Stream;
 public record SqlPlan(Optional<Isolation> isolation) implements ExternalWorkload {
     private static final String NAME = "sql";
 
-    /// Like [CampaignOverrides#withTransactions], and also accepts the workloads `sql` and `nodes`.
+    /// Like [CampaignOverrides#withTransactions], and also accepts `sql`, `nodes` and
+    /// `nodes-healing`.
     public static CampaignOverrides withWorkload(
             CampaignOverrides overrides, String workload, String level) {
         if (workload.equals(NodesPlan.NAME)) return overrides.withWorkload(new NodesPlan());
+        if (workload.equals(HealingPlan.NAME)) return overrides.withWorkload(new HealingPlan());
         if (!workload.equals(NAME)) return overrides.withTransactions(workload, level);
         return overrides.withWorkload(
                 new SqlPlan(

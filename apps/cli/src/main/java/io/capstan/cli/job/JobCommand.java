@@ -47,27 +47,40 @@ public final class JobCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new CommandLine.ParameterException(spec.commandLine(), "name a command: list, show, pause, resume or cancel");
+        throw new CommandLine.ParameterException(
+                spec.commandLine(), "name a command: list, show, pause, resume or cancel");
     }
 
-    @Command(name = "list", description = "Lists the unfinished jobs and the latest finished ones.", mixinStandardHelpOptions = true)
+    @Command(
+            name = "list",
+            description = "Lists the unfinished jobs and the latest finished ones.",
+            mixinStandardHelpOptions = true)
     int list(
             @Mixin ServerOptions server,
-            @Option(names = "--all", description = "List every finished job that the cluster remembers.") boolean all,
-            @Option(names = "--json", description = "Print all jobs as JSON, one object per line.") boolean json) {
+            @Option(
+                            names = "--all",
+                            description = "List every finished job that the cluster remembers.")
+                    boolean all,
+            @Option(names = "--json", description = "Print all jobs as JSON, one object per line.")
+                    boolean json) {
         return server.withCatalog(
                 terminal,
                 (_, catalog) -> {
                     List<JobView> jobs = JobView.all(catalog);
                     if (json) jobs.forEach(job -> terminal.out().println(job.json()));
-                    else lines(all ? jobs : withoutOldAutomatic(jobs)).forEach(terminal.out()::println);
+                    else
+                        lines(all ? jobs : withoutOldAutomatic(jobs))
+                                .forEach(terminal.out()::println);
                     return ExitCode.OK;
                 });
     }
 
     private static List<JobView> withoutOldAutomatic(List<JobView> jobs) {
         List<JobView> shown = new ArrayList<>(jobs);
-        jobs.reversed().stream().filter(job -> job.isAutomatic() && job.hasEnded()).skip(MAX_AUTOMATIC_SHOWN).forEach(shown::remove);
+        jobs.reversed().stream()
+                .filter(job -> job.isAutomatic() && job.hasEnded())
+                .skip(MAX_AUTOMATIC_SHOWN)
+                .forEach(shown::remove);
         return shown;
     }
 
@@ -76,7 +89,9 @@ public final class JobCommand implements Runnable {
         TextTable rows = new TextTable("JOB", "KIND", "STATE", "PROGRESS", "BY", "DESCRIPTION");
         for (JobView job : jobs)
             rows.row(
-                    job.id(), job.kind(), job.stateText(),
+                    job.id(),
+                    job.kind(),
+                    job.stateText(),
                     job.progress().isEmpty() ? "-" : job.progress(),
                     job.isAutomatic() ? "cluster" : "user",
                     job.description() + (job.detail().isEmpty() ? "" : "; " + job.detail()));
@@ -88,40 +103,59 @@ public final class JobCommand implements Runnable {
         return server.withCatalog(
                 terminal,
                 (_, catalog) -> {
-                    JobView job = JobView.all(catalog).stream()
-                            .filter(each -> each.id().equals(wanted.id))
-                            .findFirst()
-                            .orElseThrow(() -> CapstanException.refused(ErrorCode.MALFORMED, "there is no job " + wanted.id + "; see capstan job list"));
+                    JobView job =
+                            JobView.all(catalog).stream()
+                                    .filter(each -> each.id().equals(wanted.id))
+                                    .findFirst()
+                                    .orElseThrow(() ->
+                                            CapstanException.refused(
+                                                    ErrorCode.MALFORMED,
+                                                    "there is no job "
+                                                            + wanted.id
+                                                            + "; see capstan job list"));
                     if (wanted.json) terminal.out().println(job.json());
                     else job.facts().forEach(terminal.out()::println);
                     return ExitCode.OK;
                 });
     }
 
-    @Command(name = "pause", description = "Lets a job take no further step. What it has started goes on.", mixinStandardHelpOptions = true)
+    @Command(
+            name = "pause",
+            description = "Lets a job take no further step. What it has started goes on.",
+            mixinStandardHelpOptions = true)
     int pause(@Mixin ServerOptions server, @Mixin OneJob job) {
         return control(server, job, ControlJob.Action.PAUSE);
     }
 
-    @Command(name = "resume", description = "Continues a paused job.", mixinStandardHelpOptions = true)
+    @Command(
+            name = "resume",
+            description = "Continues a paused job.",
+            mixinStandardHelpOptions = true)
     int resume(@Mixin ServerOptions server, @Mixin OneJob job) {
         return control(server, job, ControlJob.Action.RESUME);
     }
 
-    @Command(name = "cancel", description = "Ends a job, which first undoes what is half done.", mixinStandardHelpOptions = true)
+    @Command(
+            name = "cancel",
+            description = "Ends a job, which first undoes what is half done.",
+            mixinStandardHelpOptions = true)
     int cancel(@Mixin ServerOptions server, @Mixin OneJob job) {
         return control(server, job, ControlJob.Action.CANCEL);
     }
 
     private int control(ServerOptions server, OneJob job, ControlJob.Action action) {
         if (job.id.startsWith("alter-"))
-            throw server.usage("the change of a policy cannot be paused or cancelled; when it is done, capstan table alter can change it back");
-        if (!job.id.matches("\\d{1,18}")) throw server.usage("'" + job.id + "' is not the number of a job; see capstan job list");
+            throw server.usage(
+                    "the change of a policy cannot be paused or cancelled; when it is done, capstan table alter can change it back");
+        if (!job.id.matches("\\d{1,18}"))
+            throw server.usage("'" + job.id + "' is not the number of a job; see capstan job list");
         return server.withClient(
                 terminal,
                 "see capstan job show " + job.id,
                 client -> {
-                    Job now = new ClusterJobs(client).start(new ControlJob(Long.parseLong(job.id), action));
+                    Job now =
+                            new ClusterJobs(client)
+                                    .start(new ControlJob(Long.parseLong(job.id), action));
                     new JobWaiter(client, terminal, job.json).print(now);
                     return ExitCode.OK;
                 });

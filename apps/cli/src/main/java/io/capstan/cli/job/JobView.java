@@ -27,7 +27,13 @@ import java.util.stream.Stream;
 /// `id`: a number, or `alter-TABLE` for the change of a policy, which has none. `progress`: in
 /// words; may be empty. `record`: present for the jobs that can be paused and cancelled.
 public record JobView(
-        String id, String kind, String description, Job.State state, String progress, String detail, Optional<Job> record) {
+        String id,
+        String kind,
+        String description,
+        Job.State state,
+        String progress,
+        String detail,
+        Optional<Job> record) {
     /// All jobs, by number, and then the running changes of policies.
     public static List<JobView> all(ClusterCatalog catalog) {
         RemovalFormatter removals = RemovalFormatter.of(catalog);
@@ -39,9 +45,13 @@ public record JobView(
 
     public static JobView of(Job job) {
         return new JobView(
-                Long.toString(job.id()), job.kind(), job.description(), job.state(),
+                Long.toString(job.id()),
+                job.kind(),
+                job.description(),
+                job.state(),
                 job.total() == 0 ? "" : job.done() + " of " + job.total(),
-                job.detail(), Optional.of(job));
+                job.detail(),
+                Optional.of(job));
     }
 
     private static JobView of(JobEntry job, RemovalFormatter removals) {
@@ -69,11 +79,18 @@ public record JobView(
                         .toList();
         List<TableEntry> tables = running.isEmpty() ? List.of() : catalog.tables();
         return running.stream()
-                .flatMap(change -> tables.stream()
-                        .filter(table -> table.id().equals(change.table()))
-                        .map(table -> new JobView(
-                                "alter-" + table.name(), "alter", "change the policy of " + table.name(),
-                                Job.State.RUNNING, "", catalog.progress(change), Optional.empty())));
+                .flatMap(change ->
+                        tables.stream()
+                                .filter(table -> table.id().equals(change.table()))
+                                .map(table ->
+                                        new JobView(
+                                                "alter-" + table.name(),
+                                                "alter",
+                                                "change the policy of " + table.name(),
+                                                Job.State.RUNNING,
+                                                "",
+                                                catalog.progress(change),
+                                                Optional.empty())));
     }
 
     boolean hasEnded() {
@@ -90,7 +107,12 @@ public record JobView(
 
     /// `job 7: drain node n3: running, 4 of 13`.
     public String line() {
-        return "job " + id + ": " + description + ": " + stateText()
+        return "job "
+                + id
+                + ": "
+                + description
+                + ": "
+                + stateText()
                 + (progress.isEmpty() ? "" : ", " + progress)
                 + (detail.isEmpty() ? "" : "; " + detail);
     }
@@ -105,8 +127,14 @@ public record JobView(
         if (!detail.isEmpty()) facts.row("detail", detail);
         record.ifPresent(job -> {
             if (!job.shards().isEmpty())
-                facts.row("shards", job.shards().stream().map(ShardId::toString).collect(Collectors.joining(" ")));
-            facts.row("started", instant(job.started()) + (job.automatic() ? " by the cluster" : " by a user"));
+                facts.row(
+                        "shards",
+                        job.shards().stream()
+                                .map(ShardId::toString)
+                                .collect(Collectors.joining(" ")));
+            facts.row(
+                    "started",
+                    instant(job.started()) + (job.automatic() ? " by the cluster" : " by a user"));
             facts.row(job.hasEnded() ? "ended" : "updated", instant(job.updated()));
         });
         if (!hasEnded()) facts.row("can stop", canStop() ? "yes" : "no");
@@ -135,7 +163,8 @@ public record JobView(
     }
 
     private boolean canStop() {
-        return record.filter(job -> job.cancellable() && !job.hasEnded() && !job.isUndoing()).isPresent();
+        return record.filter(job -> job.cancellable() && !job.hasEnded() && !job.isUndoing())
+                .isPresent();
     }
 
     private static String instant(HybridTime time) {

@@ -52,7 +52,14 @@ public final class JobWaiter {
     }
 
     private int stopWaiting(Job job, String why) {
-        terminal.err().println("capstan: the state of job " + job.id() + " is unknown (" + why + "); check it with: capstan job show " + job.id());
+        terminal.err()
+                .println(
+                        "capstan: the state of job "
+                                + job.id()
+                                + " is unknown ("
+                                + why
+                                + "); check it with: capstan job show "
+                                + job.id());
         return ExitCode.UNKNOWN;
     }
 }

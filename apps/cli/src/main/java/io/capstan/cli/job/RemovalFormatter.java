@@ -19,7 +19,8 @@ public final class RemovalFormatter {
     private final List<JobEntry> jobs;
     private final List<ShardDescriptor> shards;
 
-    private RemovalFormatter(List<JobEntry> jobs, List<ShardDescriptor> shards, List<NodeEntry> nodes) {
+    private RemovalFormatter(
+            List<JobEntry> jobs, List<ShardDescriptor> shards, List<NodeEntry> nodes) {
         this.jobs = jobs;
         this.shards = shards;
         nodes.forEach(node -> names.put(node.id(), node.name()));
@@ -31,7 +32,8 @@ public final class RemovalFormatter {
         if (jobs.isEmpty()) return new RemovalFormatter(jobs, List.of(), List.of());
         boolean runs = jobs.stream().anyMatch(JobEntry::isRunning);
         RemovalFormatter lines =
-                new RemovalFormatter(jobs, runs ? catalog.shards() : List.of(), catalog.removedNodes());
+                new RemovalFormatter(
+                        jobs, runs ? catalog.shards() : List.of(), catalog.removedNodes());
         catalog.nodes().forEach(node -> lines.names.put(node.id(), node.name()));
         return lines;
     }

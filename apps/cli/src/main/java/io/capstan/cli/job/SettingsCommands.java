@@ -26,10 +26,14 @@ public final class SettingsCommands {
     private SettingsCommands() {}
 
     public static CommandLine addTo(CommandLine cluster, Terminal terminal) {
-        return cluster.addSubcommand(new ListSettings(terminal)).addSubcommand(new ChangeSettings(terminal));
+        return cluster.addSubcommand(new ListSettings(terminal))
+                .addSubcommand(new ChangeSettings(terminal));
     }
 
-    @Command(name = "settings", description = "Lists the settings of the cluster.", mixinStandardHelpOptions = true)
+    @Command(
+            name = "settings",
+            description = "Lists the settings of the cluster.",
+            mixinStandardHelpOptions = true)
     static final class ListSettings implements Callable<Integer> {
         private final Terminal terminal;
 
@@ -55,24 +59,36 @@ public final class SettingsCommands {
 
         private static List<String> lines(ClusterSettings settings) {
             TextTable rows = new TextTable("SETTING", "VALUE", "MEANING");
-            for (ClusterSetting each : ClusterSetting.values()) rows.row(each.settingName(), settings.text(each), each.meaning());
+            for (ClusterSetting each : ClusterSetting.values())
+                rows.row(each.settingName(), settings.text(each), each.meaning());
             return rows.lines();
         }
 
         private static List<String> json(ClusterSettings settings) {
             return Stream.of(ClusterSetting.values())
-                    .map(each -> new JsonObject().put("setting", each.settingName()).put("value", settings.text(each)).put("meaning", each.meaning()).toString())
+                    .map(each ->
+                            new JsonObject()
+                                    .put("setting", each.settingName())
+                                    .put("value", settings.text(each))
+                                    .put("meaning", each.meaning())
+                                    .toString())
                     .toList();
         }
     }
 
-    @Command(name = "set", description = "Changes settings of the cluster, all or none. They apply at once.", mixinStandardHelpOptions = true)
+    @Command(
+            name = "set",
+            description = "Changes settings of the cluster, all or none. They apply at once.",
+            mixinStandardHelpOptions = true)
     static final class ChangeSettings implements Callable<Integer> {
         private final Terminal terminal;
 
         @Mixin private ServerOptions server = new ServerOptions();
 
-        @Parameters(arity = "1..*", paramLabel = "NAME=VALUE", description = "Such as healing=on or node.replace_after=30m.")
+        @Parameters(
+                arity = "1..*",
+                paramLabel = "NAME=VALUE",
+                description = "Such as healing=on or node.replace_after=30m.")
         private List<String> assignments = new ArrayList<>();
 
         ChangeSettings(Terminal terminal) {
@@ -84,7 +100,8 @@ public final class SettingsCommands {
             Map<String, String> values = new LinkedHashMap<>();
             for (String assignment : assignments) {
                 String[] parts = assignment.split("=", 2);
-                if (parts.length < 2) throw server.usage("'" + assignment + "' is not of the form NAME=VALUE");
+                if (parts.length < 2)
+                    throw server.usage("'" + assignment + "' is not of the form NAME=VALUE");
                 Optional<String> problem = ClusterSetting.problem(parts[0], parts[1]);
                 if (problem.isPresent()) throw server.usage(problem.get());
                 values.put(parts[0], parts[1]);
@@ -94,7 +111,8 @@ public final class SettingsCommands {
                     "see capstan cluster settings",
                     client -> {
                         new ClusterJobs(client).set(values);
-                        values.forEach((name, value) -> terminal.out().println(name + " = " + value));
+                        values.forEach(
+                                (name, value) -> terminal.out().println(name + " = " + value));
                         return ExitCode.OK;
                     });
         }

@@ -26,13 +26,20 @@ public final class ShardMoveCommand implements Callable<Integer> {
     @Parameters(paramLabel = "SHARD", description = "The shard, such as s7.")
     private String shard = "";
 
-    @Option(names = "--from", paramLabel = "NODE", description = "The node that gives up its replica.")
+    @Option(
+            names = "--from",
+            paramLabel = "NODE",
+            description = "The node that gives up its replica.")
     private String from = "";
 
     @Option(names = "--leader", description = "Move only the leadership, instead of --from.")
     private boolean leader;
 
-    @Option(names = "--to", required = true, paramLabel = "NODE", description = "The node that gets it.")
+    @Option(
+            names = "--to",
+            required = true,
+            paramLabel = "NODE",
+            description = "The node that gets it.")
     private String to = "";
 
     public ShardMoveCommand(Terminal terminal) {
@@ -42,7 +49,9 @@ public final class ShardMoveCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         if (leader != from.isEmpty()) throw server.usage("name either --from NODE or --leader");
-        if (!shard.matches("s?\\d{1,18}")) throw server.usage("'" + shard + "' is not a shard; write s7, as capstan shard list does");
+        if (!shard.matches("s?\\d{1,18}"))
+            throw server.usage(
+                    "'" + shard + "' is not a shard; write s7, as capstan shard list does");
         ShardId id = new ShardId(Long.parseLong(shard.replace("s", "")));
         return server.withClient(
                 terminal,
@@ -52,7 +61,10 @@ public final class ShardMoveCommand implements Callable<Integer> {
                     return waiting.run(
                             client,
                             terminal,
-                            leader ? new AdminOperation.MoveLeader(id, target) : new AdminOperation.MoveReplica(id, client.node(from).id(), target));
+                            leader
+                                    ? new AdminOperation.MoveLeader(id, target)
+                                    : new AdminOperation.MoveReplica(
+                                            id, client.node(from).id(), target));
                 });
     }
 }

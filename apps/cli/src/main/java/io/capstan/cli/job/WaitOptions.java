@@ -33,7 +33,8 @@ public final class WaitOptions {
     }
 
     /// Starts a job and follows it as asked. Returns the exit code.
-    public int run(CapstanClient client, Terminal terminal, AdminOperation.ClusterAdminOperation start) {
+    public int run(
+            CapstanClient client, Terminal terminal, AdminOperation.ClusterAdminOperation start) {
         Job job = new ClusterJobs(client).start(start);
         JobWaiter waiter = new JobWaiter(client, terminal, json);
         if (wait) return waiter.awaitEnd(job);

@@ -77,7 +77,12 @@ public final class NodeCommand implements Runnable {
                 terminal,
                 (client, map) -> {
                     RemovalFormatter jobs = RemovalFormatter.of(map);
-                    NodeFormatter nodes = new NodeFormatter(map.nodes(), report, jobs.jobs(), ClusterJobs.drainedNodes(map));
+                    NodeFormatter nodes =
+                            new NodeFormatter(
+                                    map.nodes(),
+                                    report,
+                                    jobs.jobs(),
+                                    ClusterJobs.drainedNodes(map));
                     (json ? nodes.json() : nodes.lines()).forEach(terminal.out()::println);
                     if (!json && !jobs.lines().isEmpty()) terminal.out().println();
                     (json ? jobs.json() : jobs.lines()).forEach(terminal.out()::println);
@@ -146,12 +151,17 @@ public final class NodeCommand implements Runnable {
             footer = {"", WaitOptions.EXIT_CODES})
     int drain(
             @Mixin ServerOptions server,
-            @Parameters(paramLabel = "NAME", description = "The name of the node to empty.") String name,
+            @Parameters(paramLabel = "NAME", description = "The name of the node to empty.")
+                    String name,
             @Mixin WaitOptions waiting) {
         return server.withClient(
                 terminal,
                 "see capstan job list",
-                client -> waiting.run(client, terminal, new AdminOperation.DrainNode(client.node(name).id())));
+                client ->
+                        waiting.run(
+                                client,
+                                terminal,
+                                new AdminOperation.DrainNode(client.node(name).id())));
     }
 
     @Command(
@@ -160,7 +170,8 @@ public final class NodeCommand implements Runnable {
             mixinStandardHelpOptions = true)
     int undrain(
             @Mixin ServerOptions server,
-            @Parameters(paramLabel = "NAME", description = "The name of the drained node.") String name) {
+            @Parameters(paramLabel = "NAME", description = "The name of the drained node.")
+                    String name) {
         return server.withClient(
                 terminal,
                 "see capstan node list",

@@ -22,7 +22,10 @@ public final class NodeFormatter {
 
     /// `report`: the nodes' own status; empty if none could be asked.
     public NodeFormatter(
-            List<NodeEntry> nodes, Optional<ClusterReport> report, List<JobEntry> jobs, List<NodeId> drained) {
+            List<NodeEntry> nodes,
+            Optional<ClusterReport> report,
+            List<JobEntry> jobs,
+            List<NodeId> drained) {
         this.drained = drained;
         this.nodes = nodes.stream().sorted(Comparator.comparing(NodeEntry::name)).toList();
         this.report = report;

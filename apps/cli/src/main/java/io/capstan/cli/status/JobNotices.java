@@ -21,7 +21,11 @@ record JobNotices(List<Job> unfinished, List<String> drained, ClusterSettings se
         List<NodeEntry> nodes = drained.isEmpty() ? List.of() : catalog.nodes();
         return new JobNotices(
                 ClusterJobs.all(catalog).stream().filter(job -> !job.hasEnded()).toList(),
-                nodes.stream().filter(node -> drained.contains(node.id())).map(NodeEntry::name).sorted().toList(),
+                nodes.stream()
+                        .filter(node -> drained.contains(node.id()))
+                        .map(NodeEntry::name)
+                        .sorted()
+                        .toList(),
                 ClusterJobs.settings(catalog));
     }
 
@@ -29,29 +33,50 @@ record JobNotices(List<Job> unfinished, List<String> drained, ClusterSettings se
     List<String> advice(ClusterReport report, List<ShardDescriptor> shards, List<NodeEntry> nodes) {
         List<String> lines = new ArrayList<>();
         for (Job job : unfinished)
-            if (job.needsDecision()) lines.add("job " + job.id() + " (" + job.description() + ") " + job.detail());
+            if (job.needsDecision())
+                lines.add("job " + job.id() + " (" + job.description() + ") " + job.detail());
         for (NodeEntry node : nodes)
-            if (isDown(report, node) && shards.stream().noneMatch(shard -> shard.replicaOn(node.id()).isPresent()))
-                lines.add(node.name() + " holds no replicas; if it will not return: capstan node remove " + node.name());
+            if (isDown(report, node)
+                    && shards.stream().noneMatch(shard -> shard.replicaOn(node.id()).isPresent()))
+                lines.add(
+                        node.name()
+                                + " holds no replicas; if it will not return: capstan node remove "
+                                + node.name());
         for (String name : drained)
-            lines.add(name + " is drained and gets no replicas; to undo that: capstan node undrain " + name);
+            lines.add(
+                    name
+                            + " is drained and gets no replicas; to undo that: capstan node undrain "
+                            + name);
         suggestion().ifPresent(lines::add);
         return lines;
     }
 
     private static boolean isDown(ClusterReport report, NodeEntry node) {
-        return report.nodes().stream().anyMatch(each -> each.name().equals(node.name()) && !each.isAlive());
+        return report.nodes().stream()
+                .anyMatch(each -> each.name().equals(node.name()) && !each.isAlive());
     }
 
     /// A switch that somebody has set, also to `off`, is not suggested again.
     private Optional<String> suggestion() {
-        List<String> unset = ClusterSettings.AUTOMATION.stream().filter(setting -> !settings.isSet(setting)).map(ClusterSetting::settingName).toList();
+        List<String> unset =
+                ClusterSettings.AUTOMATION.stream()
+                        .filter(setting -> !settings.isSet(setting))
+                        .map(ClusterSetting::settingName)
+                        .toList();
         if (unset.isEmpty() || !settings.areAvailable()) return Optional.empty();
-        return Optional.of("off since the upgrade: " + String.join(", ", unset) + "; to switch on: capstan cluster set " + String.join("=on ", unset) + "=on");
+        return Optional.of(
+                "off since the upgrade: "
+                        + String.join(", ", unset)
+                        + "; to switch on: capstan cluster set "
+                        + String.join("=on ", unset)
+                        + "=on");
     }
 
     List<String> lines() {
-        return unfinished.stream().filter(job -> !job.needsDecision()).map(job -> JobView.of(job).line()).toList();
+        return unfinished.stream()
+                .filter(job -> !job.needsDecision())
+                .map(job -> JobView.of(job).line())
+                .toList();
     }
 
     List<String> json() {

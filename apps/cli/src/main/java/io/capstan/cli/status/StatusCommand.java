@@ -1,9 +1,9 @@
 package io.capstan.cli.status;
 
-import io.capstan.cli.job.RemovalFormatter;
 import io.capstan.cli.common.ExitCode;
 import io.capstan.cli.common.ServerOptions;
 import io.capstan.cli.common.Terminal;
+import io.capstan.cli.job.RemovalFormatter;
 import io.capstan.client.net.Address;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.server.health.ClusterReport;
@@ -57,14 +57,16 @@ public final class StatusCommand implements Callable<Integer> {
                 (client, map) -> {
                     List<TableEntry> tables = map.tables();
                     RemovalFormatter removals = RemovalFormatter.of(map);
- JobNotices jobs = JobNotices.of(map);
+                    JobNotices jobs = JobNotices.of(map);
                     List<String> lines =
                             json
-                                    ? new StatusFormatter(report.get(), tables, removals, jobs).json()
+                                    ? new StatusFormatter(report.get(), tables, removals, jobs)
+                                            .json()
                                     : new StatusFormatter(
                                                     report.get(),
                                                     SqlTableNames.renamed(client, tables),
-                                                    removals, jobs)
+                                                    removals,
+                                                    jobs)
                                             .lines(map.shards(), map.nodes());
                     lines.forEach(terminal.out()::println);
                     return report.get().isHealthy() ? ExitCode.OK : ExitCode.FAILED;

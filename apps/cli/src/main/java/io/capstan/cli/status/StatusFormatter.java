@@ -16,7 +16,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /// Formats the output of `capstan status`.
-record StatusFormatter(ClusterReport report, List<TableEntry> tables, RemovalFormatter removals, JobNotices jobs) {
+record StatusFormatter(
+        ClusterReport report, List<TableEntry> tables, RemovalFormatter removals, JobNotices jobs) {
     /// For people: problems with advice, tables of nodes, tables and shards, and the running jobs.
     List<String> lines(List<ShardDescriptor> shards, List<NodeEntry> nodes) {
         List<String> lines = new ArrayList<>();

@@ -31,7 +31,8 @@ public final class ClusterCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new CommandLine.ParameterException(spec.commandLine(), "say what to do: settings, set or version");
+        throw new CommandLine.ParameterException(
+                spec.commandLine(), "say what to do: settings, set or version");
     }
 
     @Command(

@@ -29,7 +29,12 @@ public enum ClusterSetting {
             "10m",
             "1s",
             "how long a node is dead before it is healed"),
-    TRUST_WRITE_QUORUM("healing.trust_write_quorum", Type.SWITCH, "off", "off", "give up writes that asked for fewer replicas than their table's write_quorum"),
+    TRUST_WRITE_QUORUM(
+            "healing.trust_write_quorum",
+            Type.SWITCH,
+            "off",
+            "off",
+            "give up writes that asked for fewer replicas than their table's write_quorum"),
     SPLIT_SIZE("split.size", Type.SIZE, "256MiB", "1KiB", "a larger shard is split"),
     SPLIT_LOAD(
             "split.load",

@@ -15,7 +15,8 @@ import java.util.List;
 /// - `ofNewCluster`: the version to which a cluster is raised that this program founds. Nothing was
 ///   stored there by an older program, so nobody needs a way back.
 /// - `automatesNewCluster`: whether such a cluster splits, balances and heals from the start.
-public record ProgramVersions(SupportedVersions supported, int ofNewCluster, boolean automatesNewCluster) {
+public record ProgramVersions(
+        SupportedVersions supported, int ofNewCluster, boolean automatesNewCluster) {
     /// This program; clusters that it founds begin with its newest version.
     public static final ProgramVersions OF_THIS_PROGRAM =
             new ProgramVersions(

@@ -66,12 +66,14 @@ class DrainAndHealTest {
     void aDrainNeedsAnotherNodeWaitsForItsDiskAndCanBeCancelled() {
         var cluster = new JobCluster(3, RAFT);
         var request = new DrainNode(cluster.id("n3"));
-        assertThat(cluster.refusal(request)).startsWith("no other live node can take the replica of table 'carts'");
+        assertThat(cluster.refusal(request))
+                .startsWith("no other live node can take the replica of table 'carts'");
 
         cluster.world.start("n4").disk.setFreeBytes(8 << 20);
         cluster.world.run(Duration.ofSeconds(2));
         Job drain = cluster.start(request);
-        cluster.awaitJob(DrainJob.KIND, job -> job.detail().contains("the disk of node n4 is full"));
+        cluster.awaitJob(
+                DrainJob.KIND, job -> job.detail().contains("the disk of node n4 is full"));
 
         cluster.control(drain, ControlJob.Action.CANCEL);
         assertThat(cluster.awaitEnd(drain).state()).isEqualTo(State.CANCELLED);
@@ -100,7 +102,10 @@ class DrainAndHealTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"write_quorum=one, capstan node remove n3", "write_quorum=majority, healing.trust_write_quorum=on"})
+    @CsvSource({
+        "write_quorum=one, capstan node remove n3",
+        "write_quorum=majority, healing.trust_write_quorum=on"
+    })
     void theOnlyCopyOfAWriteIsNotGivenUp(String quorum, String advice) {
         var cluster = new JobCluster(4, QUORUM + " " + quorum);
         cluster.set(HEALING);
@@ -153,11 +158,13 @@ class DrainAndHealTest {
         cluster.world.kill("n3");
         cluster.world.kill("n5");
 
-        assertThat(awaitDecision(cluster).detail()).contains("2 of 5 nodes are silent", "capstan node remove");
+        assertThat(awaitDecision(cluster).detail())
+                .contains("2 of 5 nodes are silent", "capstan node remove");
         assertThat(Jobs.ofKind(cluster.catalog(), MoveJob.KIND)).hasSize(1);
 
         cluster.ask(new AdminOperation.RemoveNode(dead));
-        cluster.await("n5 is healed", _ -> cluster.holders(SHARD).equals(List.of("n1", "n2", "n4")));
+        cluster.await(
+                "n5 is healed", _ -> cluster.holders(SHARD).equals(List.of("n1", "n2", "n4")));
     }
 
     @Test
@@ -181,8 +188,13 @@ class DrainAndHealTest {
         TestClient client = world.client();
         TestNode first = world.node("n1");
         TablePolicy single = JobCluster.policy("replicas=1");
-        client.administer(first, ShardId.NONE, new ChangeSettings(new TreeMap<>(Map.of("balancing", "on"))));
-        client.administer(first, ShardId.NONE, new AdminOperation.CreateGrowingTable(new AdminOperation.CreateTable("grows", single)));
+        client.administer(
+                first, ShardId.NONE, new ChangeSettings(new TreeMap<>(Map.of("balancing", "on"))));
+        client.administer(
+                first,
+                ShardId.NONE,
+                new AdminOperation.CreateGrowingTable(
+                        new AdminOperation.CreateTable("grows", single)));
         client.createTable(first, "stays", single);
         TestNode second = world.start("n2");
         world.start("n3");

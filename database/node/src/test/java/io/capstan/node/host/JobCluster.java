@@ -62,7 +62,8 @@ final class JobCluster {
 
     private static SortedMap<String, String> pairs(String text) {
         SortedMap<String, String> pairs = new TreeMap<>();
-        for (String pair : text.split(" ", -1)) pairs.put(pair.split("=", 2)[0], pair.split("=", 2)[1]);
+        for (String pair : text.split(" ", -1))
+            pairs.put(pair.split("=", 2)[0], pair.split("=", 2)[1]);
         return pairs;
     }
 
@@ -103,9 +104,13 @@ final class JobCluster {
     /// The system table as it is now.
     Catalog catalog() {
         Query all = new Query.Scan(Bytes.EMPTY, Bytes.EMPTY, Query.MAX_ROWS, Bytes.EMPTY);
-        Outcome rows = client.ask(contact(), client.request(TableId.SYSTEM, Consistency.LINEARIZABLE, _ -> all));
+        Outcome rows =
+                client.ask(
+                        contact(),
+                        client.request(TableId.SYSTEM, Consistency.LINEARIZABLE, _ -> all));
         Catalog catalog = new Catalog();
-        for (Row row : TestClient.rows(rows)) catalog.update(row.key(), Optional.of(row.value()), 1);
+        for (Row row : TestClient.rows(rows))
+            catalog.update(row.key(), Optional.of(row.value()), 1);
         return catalog;
     }
 
@@ -116,12 +121,17 @@ final class JobCluster {
     /// The names of the nodes with any member of the shard.
     List<String> holders(ShardId shard) {
         Catalog catalog = catalog();
-        return catalog.shard(shard).orElseThrow().members().stream().map(member -> catalog.nameOf(member.node())).sorted().toList();
+        return catalog.shard(shard).orElseThrow().members().stream()
+                .map(member -> catalog.nameOf(member.node()))
+                .sorted()
+                .toList();
     }
 
     void await(String what, Predicate<Catalog> condition) {
         for (int tries = 0; !condition.test(catalog()); tries++) {
-            assertThat(tries).as(() -> what + ": " + Jobs.all(catalog()) + catalog().shards()).isLessThan(300);
+            assertThat(tries)
+                    .as(() -> what + ": " + Jobs.all(catalog()) + catalog().shards())
+                    .isLessThan(300);
             world.run(Duration.ofMillis(200));
         }
     }
@@ -143,7 +153,8 @@ final class JobCluster {
     void write(int count) {
         for (int i = 0; i < count; i++) {
             String key = "k" + ++writes;
-            if (client.put(contact(), table, key, key) instanceof Outcome.Done done && done.result() instanceof Result.Written) acknowledged.add(key);
+            if (client.put(contact(), table, key, key) instanceof Outcome.Done done
+                    && done.result() instanceof Result.Written) acknowledged.add(key);
         }
     }
 
@@ -159,6 +170,7 @@ final class JobCluster {
     void assertNothingIsLost(String name) {
         world.run(Duration.ofSeconds(3));
         assertThat(acknowledged).isNotEmpty();
-        for (String key : acknowledged) assertThat(client.get(node(name), table, key, Consistency.EVENTUAL)).isEqualTo(key);
+        for (String key : acknowledged)
+            assertThat(client.get(node(name), table, key, Consistency.EVENTUAL)).isEqualTo(key);
     }
 }

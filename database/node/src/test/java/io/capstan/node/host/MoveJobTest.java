@@ -55,8 +55,9 @@ class MoveJobTest {
             Job job = cluster.start(new MoveReplica(SHARD, cluster.id(from), cluster.id(to)));
             TestNode runner = cluster.node(cluster.world.leaderOf(ShardId.SYSTEM));
             long version = runner.host().status().catalogVersion() + step;
-            for (int millis = 0; millis < 1_000 && runner.host().status().catalogVersion() < version; millis++)
-                cluster.world.run(Duration.ofMillis(1));
+            for (int millis = 0;
+                    millis < 1_000 && runner.host().status().catalogVersion() < version;
+                    millis++) cluster.world.run(Duration.ofMillis(1));
             cluster.world.kill(runner.name);
             cluster.world.run(Duration.ofSeconds(1));
             cluster.world.start(runner.name);
@@ -120,10 +121,12 @@ class MoveJobTest {
 
         assertThat(cluster.shard().configuration().learners()).hasSize(1);
         assertThat(move(cluster).id()).isEqualTo(job.id());
-        assertThat(cluster.refusal(new MoveLeader(SHARD, cluster.id("n1")))).startsWith("job 1 is changing shard s2 of carts");
+        assertThat(cluster.refusal(new MoveLeader(SHARD, cluster.id("n1"))))
+                .startsWith("job 1 is changing shard s2 of carts");
         cluster.control(job, ControlJob.Action.RESUME);
         assertThat(cluster.awaitEnd(job).state()).isEqualTo(State.DONE);
-        assertThat(cluster.refusal(new ControlJob(job.id(), ControlJob.Action.CANCEL))).contains("has ended");
+        assertThat(cluster.refusal(new ControlJob(job.id(), ControlJob.Action.CANCEL)))
+                .contains("has ended");
     }
 
     @Test
@@ -136,7 +139,8 @@ class MoveJobTest {
         assertThat(cluster.awaitEnd(job).detail()).isEqualTo("node n2 is being removed");
         cluster.await("n2 is removed", catalog -> catalog.isRemoved(cluster.id("n2")));
         assertThat(cluster.holders(SHARD)).containsExactly("n1", "n3", "n5");
-        assertThat(cluster.refusal(new ControlJob(2, ControlJob.Action.PAUSE))).startsWith("job 2 removes a node");
+        assertThat(cluster.refusal(new ControlJob(2, ControlJob.Action.PAUSE)))
+                .startsWith("job 2 removes a node");
     }
 
     @Test
@@ -159,6 +163,10 @@ class MoveJobTest {
             assertThat(job.state()).isEqualTo(State.DONE);
             assertThat(cluster.world.leaderOf(SHARD)).isEqualTo(leader);
         }
-        assertThat(Jobs.all(cluster.catalog())).hasSize(33).first().extracting(Job::id).isEqualTo(3L);
+        assertThat(Jobs.all(cluster.catalog()))
+                .hasSize(33)
+                .first()
+                .extracting(Job::id)
+                .isEqualTo(3L);
     }
 }

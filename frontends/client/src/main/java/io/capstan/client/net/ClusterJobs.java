@@ -23,11 +23,15 @@ import java.util.TreeMap;
 public record ClusterJobs(CapstanClient client) {
     /// The unfinished jobs and the latest finished ones, by id, without those that remove a node.
     public static List<Job> all(ClusterCatalog catalog) {
-        return catalog.rows(JobKeys.JOBS).values().stream().flatMap(row -> JobCodec.decodeIfKnown(row).stream()).toList();
+        return catalog.rows(JobKeys.JOBS).values().stream()
+                .flatMap(row -> JobCodec.decodeIfKnown(row).stream())
+                .toList();
     }
 
     public static List<NodeId> drainedNodes(ClusterCatalog catalog) {
-        return JobKeys.idsUnder(JobKeys.DRAINED, catalog.rows(JobKeys.DRAINED)).stream().map(NodeId::new).toList();
+        return JobKeys.idsUnder(JobKeys.DRAINED, catalog.rows(JobKeys.DRAINED)).stream()
+                .map(NodeId::new)
+                .toList();
     }
 
     public static ClusterSettings settings(ClusterCatalog catalog) {
@@ -41,13 +45,17 @@ public record ClusterJobs(CapstanClient client) {
     }
 
     public Optional<Job> job(long id) {
-        return client.systemTable().get(JobKeys.job(id)).map(Row::value).flatMap(JobCodec::decodeIfKnown);
+        return client.systemTable()
+                .get(JobKeys.job(id))
+                .map(Row::value)
+                .flatMap(JobCodec::decodeIfKnown);
     }
 
     /// Sends a request that starts or controls a job, and returns that job.
     public Job start(AdminOperation.ClusterAdminOperation operation) {
         Outcome.Done done = run(operation);
-        return JobCodec.INSTANCE.decode(CapstanClient.first(done).orElseThrow(() -> CapstanException.of(done)).value());
+        return JobCodec.INSTANCE.decode(
+                CapstanClient.first(done).orElseThrow(() -> CapstanException.of(done)).value());
     }
 
     public void undrain(NodeId node) {
@@ -61,14 +69,17 @@ public record ClusterJobs(CapstanClient client) {
     /// Creates a table that gets three replicas when the system group does. In a cluster of an
     /// earlier version it keeps those that it has.
     public void createGrowing(AdminOperation.CreateTable table) {
-        new ClusterAdministration(client).run(isSupported() ? new AdminOperation.CreateGrowingTable(table) : table);
+        new ClusterAdministration(client)
+                .run(isSupported() ? new AdminOperation.CreateGrowingTable(table) : table);
     }
 
     private Outcome.Done run(AdminOperation.ClusterAdminOperation operation) {
         if (isSupported()) return new ClusterAdministration(client).run(operation);
         throw CapstanException.refused(
                 ErrorCode.INCOMPATIBLE_VERSION,
-                "this needs cluster version " + Feature.JOBS.since() + "; upgrade all nodes, then run: capstan upgrade finish");
+                "this needs cluster version "
+                        + Feature.JOBS.since()
+                        + "; upgrade all nodes, then run: capstan upgrade finish");
     }
 
     /// A node of an earlier release would not answer such a request at all.

@@ -132,6 +132,7 @@ public final class Simulation {
                                     operationCounts,
                                     what -> observer.eventOccurred(0, what));
                     case ExternalWorkload external -> external.newLoad(run);
+                    case HealingPlan _ -> new HealingLoad(run, admin, clients);
                     case NodesPlan _ -> new CatalogLoad(run, admin, clients);
                     case null, default ->
                             new Workload(

@@ -24,21 +24,35 @@ final class HandOver {
     private HandOver() {}
 
     /// Empty if it can.
-    static Optional<Obstacle> obstacle(Catalog catalog, ShardDescriptor shard, NodeId leaving, Predicate<NodeId> answers) {
+    static Optional<Obstacle> obstacle(
+            Catalog catalog, ShardDescriptor shard, NodeId leaving, Predicate<NodeId> answers) {
         String table = "table '" + Jobs.tableName(catalog, shard) + "'";
         if (!catalog.isLeaderless(shard))
             return shard.hasMajority(answers)
                     ? Optional.empty()
-                    : Optional.of(new Obstacle(Obstacle.Cause.NO_MAJORITY, table + " has a shard without a majority"));
+                    : Optional.of(
+                            new Obstacle(
+                                    Obstacle.Cause.NO_MAJORITY,
+                                    table + " has a shard without a majority"));
         if (!shard.holdsRowsOn(leaving)) return Optional.empty();
         QuorumSizes sizes = new QuorumSizes(catalog.table(shard.table()).orElseThrow().policy());
         long silent = silentHolders(shard, answers);
         if (silent >= smallestQuorum(sizes))
-            return Optional.of(new Obstacle(Obstacle.Cause.SMALL_QUORUM, table + " may have acknowledged writes that no live replica holds"));
-        boolean mayHoldOnlyCopy = !answers.test(leaving) && silent >= sizes.writeQuorum(ReplicaCount.ONE);
+            return Optional.of(
+                    new Obstacle(
+                            Obstacle.Cause.SMALL_QUORUM,
+                            table + " may have acknowledged writes that no live replica holds"));
+        boolean mayHoldOnlyCopy =
+                !answers.test(leaving) && silent >= sizes.writeQuorum(ReplicaCount.ONE);
         if (mayHoldOnlyCopy && !ClusterSettings.of(catalog.rows()).trustsWriteQuorum())
-            return Optional.of(new Obstacle(Obstacle.Cause.WEAKER_WRITES,
-                    "only " + catalog.nameOf(leaving) + " may hold writes to " + table + " that asked for fewer replicas than its write_quorum"));
+            return Optional.of(
+                    new Obstacle(
+                            Obstacle.Cause.WEAKER_WRITES,
+                            "only "
+                                    + catalog.nameOf(leaving)
+                                    + " may hold writes to "
+                                    + table
+                                    + " that asked for fewer replicas than its write_quorum"));
         return Optional.empty();
     }
 
@@ -46,7 +60,10 @@ final class HandOver {
     private static long silentHolders(ShardDescriptor shard, Predicate<NodeId> answers) {
         Configuration members = shard.configuration();
         SortedSet<ReplicaId> holders = members.isJoint() ? members.outgoing() : members.voters();
-        return holders.stream().flatMap(replica -> shard.nodeOf(replica).stream()).filter(answers.negate()).count();
+        return holders.stream()
+                .flatMap(replica -> shard.nodeOf(replica).stream())
+                .filter(answers.negate())
+                .count();
     }
 
     /// A new replica takes over only after it has met every read quorum, write quorum and majority.

@@ -76,11 +76,15 @@ public final class HealJob implements JobKind, JobSource {
         var moves = new MovesOffNode(context, node, left);
         Optional<String> outage = outage(context);
         if (outage.isPresent())
-            return new JobStep.Wait(Job.NEEDS_DECISION + outage.get() + "; " + wayOutOfOutage(moves, name));
+            return new JobStep.Wait(
+                    Job.NEEDS_DECISION + outage.get() + "; " + wayOutOfOutage(moves, name));
         return moves.step(
                 job,
                 left.size(),
-                why -> why.decision(name).map(Job.NEEDS_DECISION::concat).orElse("waiting: " + why.text()));
+                why ->
+                        why.decision(name)
+                                .map(Job.NEEDS_DECISION::concat)
+                                .orElse("waiting: " + why.text()));
     }
 
     private Optional<String> whyNeedless(NodeId node, JobContext context) {
@@ -104,16 +108,26 @@ public final class HealJob implements JobKind, JobSource {
                                         && !shardsToHeal(catalog, node.id()).isEmpty())
                         .count();
         if (3 * silent <= alive + silent) return Optional.empty();
-        return Optional.of(silent + " of " + (alive + silent) + " nodes are silent, which may be the network's fault");
+        return Optional.of(
+                silent
+                        + " of "
+                        + (alive + silent)
+                        + " nodes are silent, which may be the network's fault");
     }
 
     /// A removal would be refused without a node that takes the replicas, and would never end
     /// without a majority.
     private static String wayOutOfOutage(MovesOffNode moves, String name) {
         return moves.obstacle()
-                .filter(why -> why.cause() == Obstacle.Cause.NO_MAJORITY || why.cause() == Obstacle.Cause.NO_NODE)
+                .filter(why ->
+                        why.cause() == Obstacle.Cause.NO_MAJORITY
+                                || why.cause() == Obstacle.Cause.NO_NODE)
                 .flatMap(why -> why.decision(name))
-                .orElse("start or reconnect them, or if " + name + " is lost for good: capstan node remove " + name);
+                .orElse(
+                        "start or reconnect them, or if "
+                                + name
+                                + " is lost for good: capstan node remove "
+                                + name);
     }
 
     /// In a cluster of five, the system group keeps a dead voter: no node could take its place, and

@@ -81,7 +81,11 @@ public final class MoveJob implements JobKind {
 
     /// Why the replica cannot go to this node; empty if it can.
     public static Optional<String> obstacle(
-            Catalog catalog, ShardDescriptor shard, NodeId from, NodeId to, Predicate<NodeId> answers) {
+            Catalog catalog,
+            ShardDescriptor shard,
+            NodeId from,
+            NodeId to,
+            Predicate<NodeId> answers) {
         String target = "node " + catalog.nameOf(to);
         if (!NodeStates.takesReplicas(catalog, to))
             return Optional.of(
@@ -90,7 +94,8 @@ public final class MoveJob implements JobKind {
             return Optional.of(target + " is not alive; start it, or choose another node");
         if (NodeStates.hasVoter(shard, to) && !shard.configuration().isJoint())
             return Optional.of(target + " already holds " + Jobs.nameOf(catalog, shard.shard()));
-        return HandOver.obstacle(catalog, shard, from, answers).map(why -> why.text() + "; start the nodes that are down");
+        return HandOver.obstacle(catalog, shard, from, answers)
+                .map(why -> why.text() + "; start the nodes that are down");
     }
 
     @Override

@@ -84,33 +84,49 @@ final class MovesOffNode {
 
     private void plan(ShardDescriptor shard) {
         boolean needsSuccessor = NodeStates.hasVoter(shard, node);
-        List<NodeId> free = replicaCounts.keySet().stream().filter(other -> !NodeStates.hasVoter(shard, other)).toList();
+        List<NodeId> free =
+                replicaCounts.keySet().stream()
+                        .filter(other -> !NodeStates.hasVoter(shard, other))
+                        .toList();
         int before = obstacles.size();
         HandOver.obstacle(catalog, shard, node, context::isAlive).ifPresent(obstacles::add);
         otherChange(shard).ifPresent(obstacles::add);
         if (needsSuccessor && free.isEmpty() && !shard.configuration().isJoint())
-            obstacles.add(new Obstacle(Obstacle.Cause.NO_NODE, "no other live node can take a replica of table '" + Jobs.tableName(catalog, shard) + "'"));
+            obstacles.add(
+                    new Obstacle(
+                            Obstacle.Cause.NO_NODE,
+                            "no other live node can take a replica of table '"
+                                    + Jobs.tableName(catalog, shard)
+                                    + "'"));
         if (obstacles.size() > before || running + moves.size() >= MAX_MOVES) return;
         if (needsSuccessor) moveToOneOf(free, shard);
         else moves.add(MoveJob.of(catalog, shard, node, NodeId.NONE, true));
     }
 
     private Optional<Obstacle> otherChange(ShardDescriptor shard) {
-        boolean altered = catalog.policyChange(shard.table()).filter(PolicyChange::isRunning).isPresent();
+        boolean altered =
+                catalog.policyChange(shard.table()).filter(PolicyChange::isRunning).isPresent();
         Optional<String> reason = Jobs.busyReason(catalog, shard.shard());
         if (reason.isEmpty() && shard.configuration().isJoint())
             reason = Optional.of(Jobs.nameOf(catalog, shard.shard()) + " is changing its members");
-        return reason.map(why -> new Obstacle(altered ? Obstacle.Cause.ALTERED : Obstacle.Cause.BUSY, why));
+        return reason.map(
+                why -> new Obstacle(altered ? Obstacle.Cause.ALTERED : Obstacle.Cause.BUSY, why));
     }
 
     private void moveToOneOf(List<NodeId> free, ShardDescriptor shard) {
-        Optional<NodeId> to = free.stream().filter(other -> !recentFailures.containsKey(other)).min(Comparator.comparing(replicaCounts::get));
+        Optional<NodeId> to =
+                free.stream()
+                        .filter(other -> !recentFailures.containsKey(other))
+                        .min(Comparator.comparing(replicaCounts::get));
         if (to.isPresent()) {
             moves.add(MoveJob.of(catalog, shard, node, to.get(), true));
             count(to.get());
         } else {
             Job failed = Objects.requireNonNull(recentFailures.get(free.getFirst()));
-            obstacles.add(new Obstacle(Obstacle.Cause.BUSY, "a move has failed, and will be tried again: " + failed.detail()));
+            obstacles.add(
+                    new Obstacle(
+                            Obstacle.Cause.BUSY,
+                            "a move has failed, and will be tried again: " + failed.detail()));
         }
     }
 

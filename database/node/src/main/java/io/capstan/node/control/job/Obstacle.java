@@ -23,10 +23,21 @@ record Obstacle(Cause cause, String text) {
         String question = text + "; start " + node + " again, or ";
         String remove = "capstan node remove " + node;
         return switch (cause) {
-            case NO_MAJORITY -> Optional.of(text + "; start the nodes that are down, or drop the table and restore it from a backup");
-            case NO_NODE -> Optional.of(question + "start a new node with --join, which then gets the replicas");
+            case NO_MAJORITY ->
+                    Optional.of(
+                            text
+                                    + "; start the nodes that are down, or drop the table and restore it from a backup");
+            case NO_NODE ->
+                    Optional.of(
+                            question
+                                    + "start a new node with --join, which then gets the replicas");
             case SMALL_QUORUM -> Optional.of(question + "give up such writes: " + remove);
-            case WEAKER_WRITES -> Optional.of(question + "give up such writes, now and in future: capstan cluster set " + ClusterSetting.TRUST_WRITE_QUORUM.settingName() + "=on");
+            case WEAKER_WRITES ->
+                    Optional.of(
+                            question
+                                    + "give up such writes, now and in future: capstan cluster set "
+                                    + ClusterSetting.TRUST_WRITE_QUORUM.settingName()
+                                    + "=on");
             case ALTERED -> Optional.of(question + "go on without it: " + remove);
             case BUSY -> Optional.empty();
         };
