@@ -74,7 +74,7 @@ public final class TestCluster implements Clock {
                 new TestCluster(
                         founders,
                         ReplicationOptions.DEFAULT,
-                        new LogOptions(1 << 20, 16, 4_096, 1 << 20, 1 << 20, 16L << 20),
+                        new LogOptions(1 << 20, 16, 4_096, 1 << 20, 1 << 20, 16L << 20, 512 << 20),
                         ProgramVersions.OF_THIS_PROGRAM);
         cluster.awaitCatalog();
         cluster.run(Duration.ofSeconds(3));
