@@ -2,12 +2,13 @@ package io.capstan.server.telemetry;
 
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
-import io.capstan.core.shard.ShardDescriptor;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.regex.MatchResult;
@@ -31,7 +32,9 @@ public final class DisplayNames {
     private final Map<String, String> nodes = new ConcurrentHashMap<>();
     private final SqlNameCache sqlNames = new SqlNameCache();
 
-    /// By the id of a table, and by that of each of its shards.
+    private final Map<String, String> tableIdsByShard = new ConcurrentHashMap<>();
+
+    /// By the id of a table.
     private volatile Map<String, String> tables = Map.of();
 
     /// `reader` gives the names of the SQL tables in these key-value tables, and may wait.
@@ -43,15 +46,16 @@ public final class DisplayNames {
         nodes.put(node.id().toString(), node.name());
     }
 
-    void tablesChanged(Collection<TableEntry> entries, Collection<ShardDescriptor> shards) {
+    void tablesChanged(Collection<TableEntry> entries) {
         Map<String, String> byId = new HashMap<>();
         for (TableEntry table : entries) byId.put(table.id().toString(), table.name());
-        for (ShardDescriptor shard : shards) {
-            String name = byId.get(shard.table().toString());
-            if (name != null) byId.put(shard.shard().toString(), name);
-        }
         tables = byId;
         sqlNames.tablesChanged(entries);
+    }
+
+    void shardChanged(ShardId shard, Optional<TableId> table) {
+        tableIdsByShard.compute(
+                shard.toString(), (_, _) -> table.map(TableId::toString).orElse(null));
     }
 
     /// The SQL tables in the key-value tables `sql.NAME.*`, by the names of those.
@@ -66,7 +70,7 @@ public final class DisplayNames {
 
     /// `id`: of a table or of a shard.
     String tableOf(String id) {
-        String name = tables.getOrDefault(id, "");
+        String name = tables.getOrDefault(tableIdsByShard.getOrDefault(id, id), "");
         return sqlNames.names().getOrDefault(name, name);
     }
 

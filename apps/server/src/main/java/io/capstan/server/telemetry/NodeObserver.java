@@ -7,12 +7,12 @@ import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
+import io.capstan.core.id.TableId;
 import io.capstan.core.port.Clock;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.OperationKind;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Request;
-import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.trace.TraceContext;
 import io.capstan.core.trace.TraceStage;
@@ -20,6 +20,7 @@ import io.capstan.node.actor.HostObserver;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -104,8 +105,13 @@ final class NodeObserver implements HostObserver {
     }
 
     @Override
-    public void tablesChanged(Collection<TableEntry> tables, Collection<ShardDescriptor> shards) {
-        names.tablesChanged(tables, shards);
+    public void tablesChanged(Collection<TableEntry> tables) {
+        names.tablesChanged(tables);
+    }
+
+    @Override
+    public void shardChanged(ShardId shard, Optional<TableId> table) {
+        names.shardChanged(shard, table);
     }
 
     @Override

@@ -241,8 +241,7 @@ class NodeMetricsTest {
     @Test
     void theLargestAndBusiestTablesHaveSeriesAndTheRestOneSum() {
         names.tablesChanged(
-                List.of(new TableEntry(new TableId(100), "orders", TablePolicy.DEFAULT)),
-                List.of());
+                List.of(new TableEntry(new TableId(100), "orders", TablePolicy.DEFAULT)));
         latestStatus.publish(tables(100));
         assertThat(series())
                 .contains(

@@ -47,6 +47,10 @@ public enum Feature {
     /// Jobs of every kind, which can be paused and cancelled. An older node would not run them.
     JOBS(8),
 
+    /// The file with the latest changes of a large catalog. An older program would start with an
+    /// earlier catalog than the node has confirmed.
+    CATALOG_CHANGE_LOG(8),
+
     /// The reports in which nodes tell the sizes and loads of their shards.
     SHARD_STATISTICS(8);
 

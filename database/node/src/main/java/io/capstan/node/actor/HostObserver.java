@@ -7,15 +7,17 @@ import io.capstan.core.actor.ActorInput;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.id.NodeId;
+import io.capstan.core.id.ShardId;
+import io.capstan.core.id.TableId;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Request;
 import io.capstan.core.shard.Position;
-import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.trace.TraceContext;
 import io.capstan.core.trace.TraceStage;
 import java.util.Collection;
+import java.util.Optional;
 
 /// Observes a host: for the simulator's invariants, for traces and for metrics. Called on the
 /// host's thread in the middle of a turn. Must not call back into the host and must not throw,
@@ -46,8 +48,11 @@ public interface HostObserver {
     /// whenever they may have changed.
     default void nodesChanged(Collection<NodeEntry> nodes) {}
 
-    /// Called together with [#nodesChanged]. The collections are valid only during the call.
-    default void tablesChanged(Collection<TableEntry> tables, Collection<ShardDescriptor> shards) {}
+    /// All tables, when one has changed. The collection is valid only during the call.
+    default void tablesChanged(Collection<TableEntry> tables) {}
+
+    /// The shard's row is new or has changed; without a table, it is gone.
+    default void shardChanged(ShardId shard, Optional<TableId> table) {}
 
     /// `witness` has proved that this node's data folder is an old copy.
     default void folderIsOutdated(NodeId witness) {}

@@ -60,6 +60,13 @@ public final class Catalog {
     private final SortedMap<Long, JobEntry> jobs = new TreeMap<>();
     private final SortedMap<TableId, PolicyChange> policyChanges = new TreeMap<>();
     private final AnsweredRows answered = new AnsweredRows();
+    private final ShardsByNode shardsByNode = new ShardsByNode();
+
+    /// The keys that the system table has changed, by the index of its log.
+    private final KeyJournal tableChanges = new KeyJournal();
+
+    /// The keys that have changed in this object, by [#changes].
+    private final KeyJournal ownChanges = new KeyJournal();
 
     /// Ids that have lost their row or their reservation while their table exists. The row that
     /// says what became of them may arrive later, so they do not count as dropped.
@@ -67,6 +74,7 @@ public final class Catalog {
 
     private long version;
     private long changes;
+    private long scans;
 
     public long version() {
         return version;
@@ -75,6 +83,19 @@ public final class Catalog {
     /// The number of changes to this object, so that others can tell whether to look again.
     public long changes() {
         return changes;
+    }
+
+    /// The keys that have changed since [#changes] had this value; empty if they are too many.
+    public Optional<SortedSet<Bytes>> keysChangedSince(long earlierChanges) {
+        return ownChanges.keysAfter(earlierChanges);
+    }
+
+    /// What brings a catalog of that version to this one's; empty if that is not known.
+    Optional<CatalogChanges> rowsChangedAfter(long earlierVersion) {
+        return tableChanges
+                .keysAfter(earlierVersion)
+                .map(keys ->
+                        CatalogChanges.of(version, keys, key -> answered.atVersion(key, row(key))));
     }
 
     /// All rows as the system table has them.
@@ -245,8 +266,19 @@ public final class Catalog {
         return rows.containsKey(BoundsKeys.manualBoundary(table, routingKey));
     }
 
+    /// How often all shards were asked for or replaced. What follows every change must do neither.
+    public long scans() {
+        return scans;
+    }
+
     public Collection<ShardDescriptor> shards() {
+        scans++;
         return Collections.unmodifiableCollection(shards.values());
+    }
+
+    /// The shards that have a member on this node.
+    public SortedMap<ShardId, ShardDescriptor> shardsOn(NodeId node) {
+        return shardsByNode.on(node);
     }
 
     /// The table's shards by the first routing key of each; empty if the table is not known.
@@ -322,6 +354,7 @@ public final class Catalog {
     /// Everything applied before `at` must already be known.
     public void update(Bytes key, Optional<Bytes> value, long at) {
         if (at < version) return;
+        tableChanges.add(at, key);
         setRowAt(key, value, at);
         advanceTo(at);
     }
@@ -336,11 +369,29 @@ public final class Catalog {
     /// than what is known.
     public void replaceAll(SortedMap<Bytes, Bytes> all, long at) {
         if (at < version) return;
+        scans++;
+        if (at > version) tableChanges.skipTo(at);
         SortedSet<Bytes> absent = new TreeSet<>(rows.keySet());
         absent.addAll(answered.keys());
         absent.removeIf(all::containsKey);
         for (Bytes key : absent) setRowAt(key, Optional.empty(), at);
         all.forEach((key, value) -> setRowAt(key, Optional.of(value), at));
+        advanceTo(at);
+    }
+
+    /// Applies all changes after a version that is not newer than this catalog's.
+    void apply(CatalogChanges later) {
+        long at = later.version();
+        if (at < version) return;
+        later.rows()
+                .forEach((key, value) -> {
+                    tableChanges.add(at, key);
+                    if (value.isEmpty()) setRowAt(key, value, at);
+                });
+        later.rows()
+                .forEach((key, value) -> {
+                    if (value.isPresent()) setRowAt(key, value, at);
+                });
         advanceTo(at);
     }
 
@@ -355,7 +406,8 @@ public final class Catalog {
 
     private void setRow(Bytes key, Optional<Bytes> value) {
         if (value.equals(row(key))) return;
-        if (value.isPresent() ? putRow(key, value.get()) : removeRow(key)) changes++;
+        if (value.isPresent() ? putRow(key, value.get()) : removeRow(key))
+            ownChanges.add(++changes, key);
     }
 
     /// A malformed row is kept but has no effect: the system table can hold rows of a newer
@@ -383,6 +435,7 @@ public final class Catalog {
         if (known != null && known.epoch() > descriptor.epoch()) return false;
         if (known != null) removeRange(known);
         shards.put(descriptor.shard(), descriptor);
+        shardsByNode.add(descriptor);
         ranges.computeIfAbsent(descriptor.table(), t -> new TreeMap<>())
                 .put(descriptor.range().from(), descriptor);
         return true;
@@ -474,6 +527,7 @@ public final class Catalog {
     }
 
     private void removeRange(ShardDescriptor shard) {
+        shardsByNode.remove(shard);
         TreeMap<Bytes, ShardDescriptor> its = ranges.get(shard.table());
         if (its == null) return;
         its.remove(shard.range().from(), shard);

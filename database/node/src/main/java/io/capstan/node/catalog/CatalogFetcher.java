@@ -12,6 +12,7 @@ import io.capstan.core.request.Request;
 import io.capstan.core.request.Result;
 import io.capstan.core.time.CurrentTime;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +20,9 @@ import org.jspecify.annotations.Nullable;
 /// Reads the catalog from the system group, page by page, if this node holds no replica of it: when
 /// a peer knows a newer version, when a request did not fit the catalog, and at the first start.
 ///
-/// A catalog read in pages is as new as its first page. Rows that changed during the read have a
+/// Of a large catalog it reads only the changes ([CatalogChangeReads]), after one whole read.
+///
+/// A catalog read in pages is as new as its oldest page. Rows that changed during the read have a
 /// newer version, and are read again once a peer reports it.
 public final class CatalogFetcher implements CatalogActor {
     /// Starts a read.
@@ -35,7 +38,9 @@ public final class CatalogFetcher implements CatalogActor {
     private final SystemTableRequests calls;
     private final SortedMap<Bytes, Bytes> rows = new TreeMap<>();
     private @Nullable RequestId pendingCall;
-    private long firstPageIndex;
+    private long oldestPageIndex;
+    private boolean readingChanges;
+    private boolean hasReadAll;
     private long peerVersionSeen;
     private boolean newestRequired;
     private boolean systemReplicaHere;
@@ -115,15 +120,20 @@ public final class CatalogFetcher implements CatalogActor {
             return;
         }
         rows.clear();
-        firstPageIndex = 0;
-        fetchPage(now, Bytes.EMPTY, out);
+        oldestPageIndex = Long.MAX_VALUE;
+        readingChanges = hasReadAll && catalog.rows().size() >= CatalogChanges.LARGE_CATALOG;
+        if (readingChanges) read(now, CatalogChangeReads.since(catalog.version()), out);
+        else fetchPage(now, Bytes.EMPTY, out);
     }
 
     private void fetchPage(CurrentTime now, Bytes after, Outbox<NoMessage> out) {
-        Query page = new Query.Scan(Bytes.EMPTY, Bytes.EMPTY, Query.MAX_ROWS, after);
+        read(now, new Query.Scan(Bytes.EMPTY, Bytes.EMPTY, Query.MAX_ROWS, after), out);
+    }
+
+    private void read(CurrentTime now, Query query, Outbox<NoMessage> out) {
         boolean newest = newestRequired || peerVersionSeen <= catalog.version();
         Request request =
-                newest ? calls.read(now, page) : calls.readAtLeast(now, page, peerVersionSeen);
+                newest ? calls.read(now, query) : calls.readAtLeast(now, query, peerVersionSeen);
         pendingCall = request.id();
         out.call(request);
     }
@@ -136,25 +146,44 @@ public final class CatalogFetcher implements CatalogActor {
         boolean read =
                 outcome instanceof Outcome.Done done
                         && done.result() instanceof Result.Rows page
-                        && addPage(now, done, page, out);
+                        && (readingChanges
+                                ? addChanges(now, page, out)
+                                : addPage(now, done, page, out));
         if (!read) out.schedule(FETCH, PAUSE_AFTER_FAILURE);
+    }
+
+    private boolean addChanges(CurrentTime now, Result.Rows answer, Outbox<NoMessage> out) {
+        readingChanges = false;
+        Optional<CatalogChanges> changes = CatalogChangeReads.in(answer);
+        if (changes.isEmpty()) {
+            fetchPage(now, Bytes.EMPTY, out);
+        } else {
+            catalog.apply(changes.get());
+            finishRead(out);
+        }
+        return true;
     }
 
     private boolean addPage(
             CurrentTime now, Outcome.Done done, Result.Rows page, Outbox<NoMessage> out) {
-        if (firstPageIndex == 0) firstPageIndex = done.position().position().index();
+        oldestPageIndex = Math.min(oldestPageIndex, done.position().position().index());
         page.rows().forEach(row -> rows.put(row.key(), row.value()));
         if (!page.continuation().isEmpty()) {
             fetchPage(now, page.continuation(), out);
             return true;
         }
         if (rows.isEmpty()) return false;
+        catalog.replaceAll(rows, oldestPageIndex);
+        rows.clear();
+        hasReadAll = true;
+        finishRead(out);
+        return true;
+    }
+
+    private void finishRead(Outbox<NoMessage> out) {
         newestRequired = false;
         if (refreshing) refreshWanted = false;
-        catalog.replaceAll(rows, firstPageIndex);
-        rows.clear();
         if (isFetchDue()) out.schedule(FETCH, Duration.ZERO);
-        return true;
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.ClusterSettings;
 import io.capstan.core.catalog.JobKeys;
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.consistency.QuorumPolicy;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.TableId;
@@ -20,6 +21,7 @@ import io.capstan.node.catalog.SystemTableRequests;
 import io.capstan.node.control.job.Jobs;
 import io.capstan.node.control.job.NodeWatch;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -54,8 +56,17 @@ final class ClusterUpkeep {
     boolean hasWork() {
         return !catalog.runningPolicyChanges().isEmpty()
                 || catalog.wantedVersion() > catalog.clusterVersion()
-                || catalog.shards().stream()
-                        .anyMatch(shard -> SparePlacement.isSpareMissing(catalog, shard));
+                || !lackingSpares().isEmpty();
+    }
+
+    /// It runs after every change of the catalog, so it looks only at tables with spares.
+    private List<ShardDescriptor> lackingSpares() {
+        return catalog.tables().stream()
+                .filter(table -> table.policy().quorum().filter(QuorumPolicy::sloppy).isPresent())
+                .flatMap(table -> catalog.shardsOf(table.id()).values().stream())
+                .filter(shard -> SparePlacement.isSpareMissing(catalog, shard))
+                .sorted(Comparator.comparing(ShardDescriptor::shard))
+                .toList();
     }
 
     /// Whether something can become due without a change of the catalog.
@@ -132,10 +143,7 @@ final class ClusterUpkeep {
     }
 
     private void addSpares(Turn turn) {
-        List<ShardDescriptor> lacking =
-                catalog.shards().stream()
-                        .filter(shard -> SparePlacement.isSpareMissing(catalog, shard))
-                        .toList();
+        List<ShardDescriptor> lacking = lackingSpares();
         if (lacking.isEmpty()) return;
         ReplicaPlacement placement = ReplicaPlacement.of(catalog, nodes::isAlive);
         for (ShardDescriptor shard : lacking)

@@ -20,6 +20,7 @@ import io.capstan.node.actor.ActorSlot;
 import io.capstan.node.actor.HostObserver;
 import io.capstan.node.actor.Timers;
 import io.capstan.node.catalog.Catalog;
+import io.capstan.node.catalog.CatalogChangeReads;
 import io.capstan.node.catalog.CatalogCopyReads;
 import io.capstan.node.catalog.CatalogFetcher;
 import io.capstan.node.message.MessageSender;
@@ -54,6 +55,7 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
     private final Timers timers;
     private final Catalog catalog;
     private final CatalogCopyReads catalogCopy;
+    private final CatalogChangeReads catalogChanges;
     private final HostObserver observer;
     private final RequestTracer tracer;
     private final Router router;
@@ -87,6 +89,7 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
         catalogCopy =
                 new CatalogCopyReads(
                         catalog, node -> actors.liveness.liveness(node) == Liveness.ALIVE);
+        catalogChanges = new CatalogChangeReads(catalog);
         this.observer = observer;
         this.tracer = tracer;
         this.statistics = statistics;
@@ -226,6 +229,7 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
         tracer.replicaReceived(request, slot.actor.address);
         if (slot.waiting.add(request, now.monotonicNanos(), remaining)) {
             statistics.count(slot, request.operation(), now);
+            catalogChanges.requested(request);
             slot.requested(request);
         }
     }
@@ -297,7 +301,8 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
 
     /// Returns the answer of a replica, or of the node if it has none, to the relaying node.
     @Override
-    public void replicaAnswered(NodeId relay, RequestId id, Outcome outcome) {
+    public void replicaAnswered(NodeId relay, RequestId id, Outcome answer) {
+        Outcome outcome = catalogChanges.completed(id, answer);
         if (!tracer.isIdle()) {
             tracer.replicaAnswered(id, outcome);
             if (relay.equals(self)) tracer.answerReceived(id, self);

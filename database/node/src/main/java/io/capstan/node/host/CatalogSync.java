@@ -1,5 +1,7 @@
 package io.capstan.node.host;
 
+import io.capstan.core.Bytes;
+import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
@@ -25,11 +27,14 @@ import io.capstan.node.replica.ReplicaSlot;
 import io.capstan.node.replica.Replicas;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
 /// Applies catalog changes to the rest of the node, once per turn: to the replicas, the peers, the
 /// rows to publish, and the copy on disk.
+///
+/// Nothing here looks at every shard, so the cost of a change does not grow with their number.
 final class CatalogSync implements HostPart {
     /// The ticket of the catalog file's sync; the log's tickets are positive.
     static final long TICKET = -2;
@@ -54,6 +59,7 @@ final class CatalogSync implements HostPart {
     private final HostObserver observer;
     private long changesSeen = -1;
     private long nodeChangesSeen = -1;
+    private long changesReported = -1;
     private long savedChanges;
     private long saveAtNanos = Long.MAX_VALUE;
     private boolean saving;
@@ -97,8 +103,21 @@ final class CatalogSync implements HostPart {
         long changes = catalog.changes() + peers.changes();
         if (changes == nodeChangesSeen) return;
         observer.nodesChanged(peers.nodes());
-        observer.tablesChanged(catalog.tables(), catalog.shards());
+        catalog.keysChangedSince(changesReported)
+                .ifPresentOrElse(this::reportTables, () -> reportTables(catalog.rows().keySet()));
+        changesReported = catalog.changes();
         nodeChangesSeen = changes;
+    }
+
+    private void reportTables(Set<Bytes> changedKeys) {
+        boolean tablesChanged = false;
+        for (Bytes key : changedKeys) {
+            tablesChanged |= CatalogKeys.isTable(key);
+            if (!CatalogKeys.isShard(key)) continue;
+            ShardId shard = new ShardId(key.longAt(CatalogKeys.SHARDS.length()));
+            observer.shardChanged(shard, catalog.shard(shard).map(ShardDescriptor::table));
+        }
+        if (tablesChanged) observer.tablesChanged(catalog.tables());
     }
 
     @Override
@@ -154,9 +173,8 @@ final class CatalogSync implements HostPart {
         SortedSet<NodeId> partners = new TreeSet<>();
         if (catalog.nodes().size() <= LivenessActor.SMALL_CLUSTER) return partners;
         NodeId self = actors.livenessSlot.address.node();
-        for (ShardDescriptor shard : catalog.shards())
-            if (shard.replicaOn(self).isPresent())
-                for (Member member : shard.members()) partners.add(member.node());
+        for (ShardDescriptor shard : catalog.shardsOn(self).values())
+            for (Member member : shard.members()) partners.add(member.node());
         return partners;
     }
 
@@ -200,6 +218,7 @@ final class CatalogSync implements HostPart {
     }
 
     void saveFailed() {
+        file.syncFailed();
         saving = false;
     }
 

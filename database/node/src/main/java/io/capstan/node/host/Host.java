@@ -7,6 +7,7 @@ import io.capstan.core.statistics.NodeStatistics;
 import io.capstan.core.time.CurrentTime;
 import io.capstan.node.actor.HostObserver;
 import io.capstan.node.actor.HostPart;
+import io.capstan.node.catalog.Catalog;
 import io.capstan.node.dispatch.AccessControl;
 import io.capstan.node.dispatch.RequestDispatcher;
 import io.capstan.node.handshake.StartOptions;
@@ -43,6 +44,7 @@ public final class Host {
     private final StatusBuilder status;
     private final MetricsBuilder metrics;
     private final LocalStatistics statistics;
+    private final Catalog catalog;
     private long turns;
 
     /// Recovers everything from disk and store before it returns. Throws
@@ -85,6 +87,7 @@ public final class Host {
         status = wiring.status();
         metrics = wiring.metrics();
         statistics = wiring.statistics();
+        catalog = wiring.catalog();
         wiring.recover();
     }
 
@@ -191,6 +194,11 @@ public final class Host {
     /// The sizes and loads of the node's replicas, without keys; call it between turns.
     public NodeStatistics statistics(long nowNanos) {
         return statistics.report(nowNanos);
+    }
+
+    /// How often the node has gone through all shards of the cluster.
+    public long catalogScans() {
+        return catalog.scans();
     }
 
     /// Makes the node secure. Call it before the first turn.

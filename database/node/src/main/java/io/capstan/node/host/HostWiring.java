@@ -151,7 +151,7 @@ final class HostWiring {
                         log,
                         options.replication().snapshotChunkBytes());
         versionGc = new VersionGc(store, catalog, this::activeVersion);
-        CatalogFile file = new CatalogFile(ports.disk());
+        CatalogFile file = new CatalogFile(ports.disk(), this::activeVersion);
         catalog.replaceAll(BootstrapRows.of(identity.initialCluster()), 0);
         file.load(catalog);
         MemberVersions members = new MemberVersions();
@@ -438,6 +438,10 @@ final class HostWiring {
 
     LocalStatistics statistics() {
         return statistics.local();
+    }
+
+    Catalog catalog() {
+        return catalog;
     }
 
     NodeId id() {

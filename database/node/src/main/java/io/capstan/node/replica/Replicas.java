@@ -220,12 +220,20 @@ public final class Replicas implements ReplicaReplacer.LocalReplicas {
         if (catalog.changes() == catalogChangesSeen) return List.of();
         catalogChangesSeen = catalog.changes();
         List<ReplicaSlot<?>> closed = closeRemoved();
-        for (ShardDescriptor row : catalog.shards()) {
+        for (ShardDescriptor row : ownRows()) {
             for (Member member : row.members())
                 if (member.node().equals(self)) createReplica(row, member.replica());
             sendDescriptorToLeaderless(row);
         }
         return closed;
+    }
+
+    /// The rows that name this node, and those of its open replicas, by shard.
+    private Collection<ShardDescriptor> ownRows() {
+        SortedMap<ShardId, ShardDescriptor> own = new TreeMap<>(catalog.shardsOn(self));
+        for (ShardId shard : open.keySet())
+            catalog.shard(shard).ifPresent(row -> own.put(shard, row));
+        return own.values();
     }
 
     /// Replicas without a log of their own take their members from the catalog.

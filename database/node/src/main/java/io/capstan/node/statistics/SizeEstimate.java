@@ -9,15 +9,20 @@ final class SizeEstimate {
     /// Compactions change the size of an idle replica too.
     private static final long MAX_AGE_NANOS = 60_000_000_000L;
 
+    /// The store finds no middle key while it is writing a split.
+    private static final long RETRY_NANOS = 5_000_000_000L;
+
     private long bytes;
     private long atIndex = -1;
     private long atNanos;
+    private long lookedAtNanos;
     private Optional<Bytes> middleKey = Optional.empty();
     private long bytesAtMiddleKey;
     private long middleKeyNanos;
     private long middleKeyIndex;
 
     long bytes(ShardStore store, long nowNanos) {
+        lookedAtNanos = nowNanos;
         if (store.writtenIndex() != atIndex || nowNanos - atNanos >= MAX_AGE_NANOS) {
             bytes = store.estimatedBytes();
             atIndex = store.writtenIndex();
@@ -29,16 +34,17 @@ final class SizeEstimate {
     /// Whether the size has changed by an eighth, or other rows may have replaced those that were
     /// there a while ago.
     boolean needsMiddleKey() {
-        return Math.abs(bytes - bytesAtMiddleKey) > bytesAtMiddleKey / 8
-                || (bytes > 0
-                        && atIndex != middleKeyIndex
-                        && atNanos - middleKeyNanos >= MAX_AGE_NANOS);
+        if (Math.abs(bytes - bytesAtMiddleKey) > bytesAtMiddleKey / 8) return true;
+        long maxAgeNanos = middleKey.isEmpty() ? RETRY_NANOS : MAX_AGE_NANOS;
+        return bytes > 0
+                && atIndex != middleKeyIndex
+                && lookedAtNanos - middleKeyNanos >= maxAgeNanos;
     }
 
     void findMiddleKey(ShardStore store) {
         middleKey = store.middleKey();
         bytesAtMiddleKey = bytes;
-        middleKeyNanos = atNanos;
+        middleKeyNanos = lookedAtNanos;
         middleKeyIndex = atIndex;
     }
 

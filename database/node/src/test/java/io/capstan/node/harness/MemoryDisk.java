@@ -17,6 +17,7 @@ public final class MemoryDisk implements Disk {
     private final SortedMap<String, byte[]> durable = new TreeMap<>();
     private final List<PendingSync> syncs = new ArrayList<>();
     private boolean full;
+    private long writtenBytes;
     private Space space = Space.UNLIMITED;
 
     /// What the disk reports as free; writes succeed nevertheless.
@@ -32,6 +33,11 @@ public final class MemoryDisk implements Disk {
     /// From now on the disk accepts no more bytes, or does again.
     public void setFull(boolean isFull) {
         full = isFull;
+    }
+
+    /// How much was ever written to the files of the catalog.
+    public long catalogBytesWritten() {
+        return writtenBytes;
     }
 
     public List<PendingSync> takeSyncs() {
@@ -79,6 +85,7 @@ public final class MemoryDisk implements Disk {
     @Override
     public WriteResult write(String file, long offset, Bytes data) {
         if (full) return WriteResult.FULL;
+        if (file.startsWith("catalog")) writtenBytes += data.length();
         byte[] content = current.getOrDefault(file, new byte[0]);
         int end = (int) Math.max(content.length, offset + data.length());
         byte[] grown = Arrays.copyOf(content, end);

@@ -113,6 +113,16 @@ public final class TestClient {
 
     /// Sends without waiting.
     public void send(TestNode to, Request request) {
+        send(endpoint, clusterId, to, request);
+    }
+
+    /// Sends like another node's router, which may write the system table. No answer arrives.
+    public void sendAsNode(TestNode to, Request request) {
+        NodeId peer = new NodeId(id.value());
+        send(peer, cluster.founding().id(), to, request.withOrigin(peer));
+    }
+
+    private void send(NodeId from, ClusterId ofCluster, TestNode to, Request request) {
         Envelope envelope =
                 new Envelope(
                         Envelope.REQUEST,
@@ -124,10 +134,10 @@ public final class TestClient {
                         20_000,
                         RequestCodec.INSTANCE.encode(request));
         Frame.Header header =
-                new Frame.Header(Priority.DATA, clusterId, endpoint, 1, HybridTime.ZERO, ++lamport);
+                new Frame.Header(Priority.DATA, ofCluster, from, 1, HybridTime.ZERO, ++lamport);
         Bytes frame = FrameCodec.encode(new Frame(header, List.of(envelope)));
-        cluster.schedule(() -> cluster.deliver(endpoint, to, frame));
-        if (repeating) cluster.schedule(() -> cluster.deliver(endpoint, to, frame));
+        cluster.schedule(() -> cluster.deliver(from, to, frame));
+        if (repeating) cluster.schedule(() -> cluster.deliver(from, to, frame));
     }
 
     /// From now on every frame is delivered twice.

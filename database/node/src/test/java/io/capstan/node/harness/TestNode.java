@@ -57,6 +57,8 @@ public final class TestNode implements HostObserver {
     /// Inputs delivered to actors so far.
     public long steps;
 
+    public long receivedBytes;
+
     public long replicaSteps;
 
     /// Where the machine listens, and what its next start is told.
@@ -222,6 +224,7 @@ public final class TestNode implements HostObserver {
     }
 
     void receive(NodeId from, Bytes frame) {
+        receivedBytes += frame.length();
         if (host != null) host.received(from, frame);
     }
 
