@@ -6,6 +6,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
+import io.capstan.core.request.AdminOperation.SplitShard;
 import io.capstan.core.request.AdminOperation.StatisticsRequest;
 import io.capstan.core.request.AdminOperation.StatisticsRequest.ReadSize;
 import io.capstan.core.request.AdminOperation.StatisticsRequest.ReadStatistics;
@@ -95,6 +96,19 @@ class StatisticsTest {
         assertThat(shard.bytes()).isBetween(40_000L, 50_000L);
         assertThat(size(left, left)).isBetween(15_000L, 27_000L);
         assertThat(size(left, new KeyRange(middle, Bytes.EMPTY))).isEqualTo(shard.bytes());
+    }
+
+    @Test
+    void theHalvesOfASplitShareTheSizeAndStartWithoutLoad() {
+        for (int i = 0; i < 40; i++) client.put(n1, table, "k" + i, "v".repeat(1_000));
+        world.run(Duration.ofSeconds(1));
+        ShardStatistics whole = shard(false);
+        client.administer(n1, ShardId.NONE, new SplitShard(table, whole.shard(), Bytes.EMPTY));
+        world.run(Duration.ofSeconds(5));
+        assertThat(statistics(false).shards().values())
+                .hasSize(2)
+                .allMatch(half -> half.bytes() > whole.bytes() / 4 && half.load().perSecond() == 0);
+        assertThat(size(KeyRange.ALL)).isEqualTo(whole.bytes());
     }
 
     private long size(KeyRange... ranges) {
