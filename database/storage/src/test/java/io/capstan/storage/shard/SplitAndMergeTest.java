@@ -57,6 +57,23 @@ class SplitAndMergeTest {
     }
 
     @Test
+    void aLaterReplicaOfTheLeftHalfAvoidsTheSpaceThatTheRightStillUses() {
+        cluster.result("z", put(TAG, "z", "right"));
+        cluster.split("m");
+        LaggingNode node = new LaggingNode(cluster, Partitioning.RANGE);
+        for (int entry = 0; entry < 2; entry++) {
+            node.applyEntries(node.replicas.firstEntry().getValue(), 1);
+            node.endTurn();
+        }
+        node.drop(ShardFixtures.SHARD);
+        node.endTurn();
+        node.assertNoOrphanRows();
+        assertThat(StateGenerations.nextNumber(node.store.latest(), ShardFixtures.SHARD))
+                .isEqualTo(2);
+        assertThat(value(node.replicas.firstEntry().getValue(), "z")).isEqualTo("right");
+    }
+
+    @Test
     void aPageThatCrossesTheNewBoundIsRefusedAsMoved() {
         RowsToRead.Page all = new RowsToRead.Page(KeyRange.ALL, Bytes.EMPTY, 10);
         List<PageRead> pages =
