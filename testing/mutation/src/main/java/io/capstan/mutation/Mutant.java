@@ -28,6 +28,7 @@ import java.util.Set;
 /// - `policy`, `level`: the policy of every table and the level of every read, as in `sim --policy`
 ///   and `sim --level` (default: random).
 /// - `workload`: as in `sim --workload`; then `level` is the isolation level.
+/// - `reshard`: `on` to split and merge shards, as in `sim --reshard`.
 /// - `invariants`: `off` if a law that clients can observe must catch it, `on` if an invariant may.
 /// - `seed`: the recorded seed that catches it; `./capstan mutants --record` updates it. A mutant
 ///   without one has not been caught yet ([#UNRECORDED]), and its replay fails.
@@ -39,8 +40,7 @@ public record Mutant(
         String faults,
         String policy,
         String level,
-        String workload,
-        int operations,
+        String workload, boolean reshard, int operations,
         boolean invariantsOff,
         long seed,
         UnifiedDiff diff) {
@@ -56,8 +56,7 @@ public record Mutant(
                     "faults",
                     "policy",
                     "level",
-                    "workload",
-                    "operations",
+                    "workload", "reshard", "operations",
                     "invariants",
                     "seed");
 
@@ -77,9 +76,9 @@ public record Mutant(
                 header.getOrDefault("faults", "all"),
                 header.getOrDefault("policy", ""),
                 header.getOrDefault("level", ""),
-                header.getOrDefault("workload", ""),
+                header.getOrDefault("workload", ""), header.containsKey("reshard") && isOn(name, header, "reshard"),
                 Math.toIntExact(number(name, header, "operations")),
-                invariantsOff(name, header),
+                !isOn(name, header, "invariants"),
                 header.containsKey("seed") ? number(name, header, "seed") : UNRECORDED,
                 UnifiedDiff.parse(name, text.substring(body)));
     }
@@ -92,10 +91,7 @@ public record Mutant(
                 protocol,
                 faults,
                 policy,
-                level,
-                workload,
-                operations,
-                true,
+                level, workload, reshard, operations, true,
                 seed,
                 diff);
     }
@@ -140,14 +136,12 @@ public record Mutant(
         return Long.parseLong(value);
     }
 
-    private static boolean invariantsOff(String name, Map<String, String> header)
-            throws InvalidMutant {
-        String value = required(name, header, "invariants");
+    private static boolean isOn(String name, Map<String, String> header, String field) throws InvalidMutant {
+        String value = required(name, header, field);
         return switch (value) {
-            case "off" -> true;
-            case "on" -> false;
-            default ->
-                    throw new InvalidMutant(name + ": 'invariants' is 'on' or 'off', not " + value);
+            case "on" -> true;
+            case "off" -> false;
+            default -> throw new InvalidMutant(name + ": '" + field + "' is 'on' or 'off', not " + value);
         };
     }
 }

@@ -31,7 +31,7 @@ public final class MutantProbe {
             String faults,
             String policy,
             String level,
-            String workload,
+            String workload, boolean reshard,
             long fromSeed,
             long toSeed,
             int operations,
@@ -39,8 +39,8 @@ public final class MutantProbe {
         List<FaultKind> kinds = ToleratedFaults.of(protocol, FaultKind.parse(faults));
         CampaignOverrides terms =
                 workload.isEmpty()
-                        ? CampaignOverrides.of(policy, level)
-                        : SqlPlan.withWorkload(CampaignOverrides.NONE, workload, level);
+                        ? CampaignOverrides.of(policy, level).withReshard(reshard)
+                        : SqlPlan.withWorkload(CampaignOverrides.NONE.withReshard(reshard), workload, level);
         for (long seed = fromSeed; seed <= toSeed; seed++) {
             SimulationPlan plan =
                     SimulationPlan.generate(seed, protocol, operations, kinds, !invariantsOff)

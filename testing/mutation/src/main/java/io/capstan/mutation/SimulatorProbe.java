@@ -39,8 +39,7 @@ interface SimulatorProbe {
                                         String.class,
                                         String.class,
                                         String.class,
-                                        String.class,
-                                        long.class,
+                                        String.class, boolean.class, long.class,
                                         long.class,
                                         int.class,
                                         boolean.class);
@@ -52,7 +51,7 @@ interface SimulatorProbe {
                                         mutant.faults(),
                                         mutant.policy(),
                                         mutant.level(),
-                                        mutant.workload(),
+                                        mutant.workload(), mutant.reshard(),
                                         fromSeed,
                                         toSeed,
                                         mutant.operations(),

@@ -7,12 +7,12 @@ import org.junit.jupiter.api.Test;
 class MutantProbeTest {
     @Test
     void unmodifiedSourcesPass() {
-        assertThat(MutantProbe.run("raft", "all", "", "", "", 1, 2, 100, true)).isEmpty();
+        assertThat(MutantProbe.run("raft", "all", "", "", "", false, 1, 2, 100, true)).isEmpty();
     }
 
     @Test
     void anExceptionCountsAsADefect() {
-        assertThat(MutantProbe.run("telepathy", "all", "", "", "", 7, 9, 100, false))
+        assertThat(MutantProbe.run("telepathy", "all", "", "", "", false, 7, 9, 100, false))
                 .startsWith("7", "defect")
                 .last()
                 .asString()

@@ -108,6 +108,9 @@ final class SimOptions {
                             + " the original guarantees.")
     private String alter = "";
 
+    @Option(names = "--reshard", description = "Split, merge and move shards at random, and check scans and batches beside the workload.")
+    private boolean reshard;
+
     @Option(
             names = "--claim",
             paramLabel = "KEY=VALUE,...",
@@ -176,7 +179,7 @@ final class SimOptions {
         try {
             CampaignOverrides terms =
                     SqlPlan.withWorkload(
-                            CampaignOverrides.of(policy, level).withClaim(claim).withAlter(alter),
+                            CampaignOverrides.of(policy, level).withClaim(claim).withAlter(alter).withReshard(reshard),
                             workload,
                             isolation);
             terms.check(protocol);

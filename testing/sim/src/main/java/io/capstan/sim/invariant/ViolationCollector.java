@@ -29,6 +29,12 @@ public final class ViolationCollector {
     /// A sequence gave out a value twice.
     public static final String SEQUENCE = "sequence";
 
+    /// A scan skipped or repeated a row.
+    public static final String SCAN = "scan";
+
+    /// The shards of a table leave a gap or overlap.
+    public static final String BOUNDS = "bounds";
+
     /// The system group has a size that it must not have.
     public static final String SYSTEM_GROUP = "system-group";
 
@@ -57,8 +63,7 @@ public final class ViolationCollector {
                     LOST_WRITE,
                     INDEX,
                     CONSTRAINT,
-                    SEQUENCE,
-                    SYSTEM_GROUP,
+                    SEQUENCE, SCAN, BOUNDS, SYSTEM_GROUP,
                     LIVENESS,
                     CONVERGENCE,
                     AGREEMENT,

@@ -10,6 +10,7 @@ import io.capstan.sim.simulation.RunCounters;
 import io.capstan.sim.swarm.WorkloadPlan;
 import io.capstan.sim.transaction.TransactionLoad;
 import io.capstan.sim.workload.OperationCounts;
+import io.capstan.sim.workload.ReshardMark;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -47,7 +48,8 @@ public final class CoverageCheck {
         atLeast(missing, "operations that overlap another", tally.overlapShare(), MIN_OVERLAP);
         Optional<String> level = report.options().overrides().level().map(RunCounters::levelName);
         boolean full = report.options().seeds() >= FULL_SEEDS;
-        Optional<WorkloadPlan> workload = report.options().overrides().transactions();
+        if (full && report.options().overrides().reshard()) checkMarks(missing, report, Stream.of(ReshardMark.values()));
+Optional<WorkloadPlan> workload = report.options().overrides().transactions();
         if (workload.isPresent()) {
             if (full) {
                 checkFaultCoverage(missing, report);

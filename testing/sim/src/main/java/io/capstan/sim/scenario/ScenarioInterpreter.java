@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 /// | `elect nX`, `transfer nX` | transfers leadership to a node, with or without waiting until it leads |
 /// | `add-member nX`, `add-learner nX`, `remove-member nX`, `replace-member nX nY` | changes the members |
 /// | `join nX [through nY]`, `remove-node nX`, `create-table NAME [POLICY]`, `system-group` | starts one of the nodes that are no founders; starts to remove a node; creates another table; shows the members of the system group |
+/// | `split KEY`, `merge`, `shards` | splits the table at the key; merges its first two shards; shows its shards. The cluster needs `version=newest` |
 /// | `leader`, `members`, `status`, `agree` | shows the leader, the members, the state of each replica, and whether all replicas have applied everything |
 public final class ScenarioInterpreter {
     private @Nullable RunningCluster cluster;
@@ -44,6 +45,10 @@ public final class ScenarioInterpreter {
             ClientSteps asking = new ClientSteps(setting, group);
             return new RunningCluster(
                     setting, group, asking, new AdminSteps(setting, group, asking));
+        }
+
+        BoundsSteps bounds() {
+            return new BoundsSteps(world, shard, clients);
         }
 
         NodeSteps nodes() {
@@ -118,6 +123,9 @@ public final class ScenarioInterpreter {
             case "remove-member" -> List.of(cluster().admin.remove(words.next("a node")));
             case "replace-member" ->
                     List.of(cluster().admin.replace(words.next("a node"), words.next("a node")));
+            case "split" -> cluster().bounds().split(words.next("a key"));
+            case "merge" -> cluster().bounds().merge();
+            case "shards" -> cluster().bounds().shards();
             case "leader" -> List.of(cluster().shard.leadership());
             case "members" -> cluster().shard.members();
             case "status" -> cluster().shard.status();

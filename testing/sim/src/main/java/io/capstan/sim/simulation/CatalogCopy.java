@@ -1,6 +1,10 @@
 package io.capstan.sim.simulation;
 
+import io.capstan.core.Bytes;
 import io.capstan.core.catalog.CatalogKeys;
+import io.capstan.core.catalog.Job;
+import io.capstan.core.catalog.JobCodec;
+import io.capstan.core.catalog.JobKeys;
 import io.capstan.core.catalog.PolicyChangeCodec;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.catalog.TableEntryCodec;
@@ -13,11 +17,16 @@ import io.capstan.core.policy.QuorumSizes;
 import io.capstan.core.request.Row;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.wire.ShardDescriptorCodec;
+import io.capstan.node.catalog.Catalog;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// The tables, shards and nodes in the catalog when it was last read.
 final class CatalogCopy {
@@ -28,6 +37,7 @@ final class CatalogCopy {
     private final Map<TableId, TablePolicy> quorumTables = new TreeMap<>();
     private final Map<TableId, PolicyChange> policyChanges = new TreeMap<>();
     private final List<NodeId> nodes = new ArrayList<>();
+    private final SortedMap<Bytes, Bytes> rows = new TreeMap<>();
 
     private CatalogCopy() {}
 
@@ -38,6 +48,7 @@ final class CatalogCopy {
     }
 
     private void addRow(Row row) {
+ rows.put(row.key(), row.value());
         if (CatalogKeys.isShard(row.key())) {
             ShardDescriptor shard = ShardDescriptorCodec.INSTANCE.decode(row.value());
             shards.put(shard.shard(), shard);
@@ -55,6 +66,22 @@ final class CatalogCopy {
 
     List<ShardDescriptor> shards() {
         return List.copyOf(shards.values());
+    }
+
+    /// The shards of the tables that can be split, in the order of their keys.
+    SortedMap<TableId, List<ShardDescriptor>> shardsByTable() {
+        return shards.values().stream()
+                .filter(shard -> !shard.table().equals(TableId.SYSTEM) && !isLeaderless(shard.table()))
+                .sorted(Comparator.comparing(shard -> shard.range().from()))
+                .collect(Collectors.groupingBy(ShardDescriptor::table, TreeMap::new, Collectors.toList()));
+    }
+
+    /// Describes the splits, merges and jobs that are under way.
+    List<String> unfinishedChanges() {
+        Catalog whole = new Catalog();
+        whole.replaceAll(rows, 1);
+        Stream<Job> jobs = rows.subMap(JobKeys.JOBS, JobKeys.JOBS.prefixEnd()).values().stream().map(JobCodec.INSTANCE::decode).filter(job -> !job.hasEnded());
+        return Stream.concat(whole.intents().stream(), jobs).map(Object::toString).toList();
     }
 
     Optional<ShardDescriptor> shard(ShardId id) {

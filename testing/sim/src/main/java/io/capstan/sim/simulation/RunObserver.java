@@ -146,7 +146,8 @@ final class RunObserver implements WorldObserver, OperationObserver {
                 Outcome outcome) {
             if (agreement.isPresent())
                 agreement.get().applied(replica, at, stamp, command, outcome);
-            if (allowedAnomalies.isPresent() && command instanceof Command.Merge merge)
+            Resharding.commandApplied(replica.shard(), outcome, counters);
+if (allowedAnomalies.isPresent() && command instanceof Command.Merge merge)
                 allowedAnomalies.get().applied(merge);
             if (triggeredFaults.isPresent()) triggeredFaults.get().commandApplied(replica);
         }

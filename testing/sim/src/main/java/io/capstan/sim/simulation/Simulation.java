@@ -69,11 +69,13 @@ public final class Simulation {
     private final IsolationCheck isolation;
     private final FaultInjector faults;
     private final TableAlterations alterations;
+    private final Optional<Resharding> resharding;
     private final OperationCounts operationCounts = new OperationCounts();
     private final LinearizabilityCheck linearizability;
     private final List<SimClient> clients = new ArrayList<>();
     private final List<SimClient> readers = new ArrayList<>();
-    private int tablesMade;
+    private final List<SimClient> batchClients = new ArrayList<>();
+private int tablesMade;
 
     private Simulation(SimulationPlan plan, TraceHash hash, Optional<TraceFormatter> lines) {
         this.plan = plan;
@@ -105,7 +107,8 @@ public final class Simulation {
             NodeId home = nodes.get(readers.size() % nodes.size());
             readers.add(client(settled++, List.of(home), random));
         }
-        Optional<Consistency> claimed = plan.overrides().claimedLevel();
+        while (batchClients.size() < batchClientCount()) batchClients.add(client(settled++, nodes, random));
+Optional<Consistency> claimed = plan.overrides().claimedLevel();
         this.linearizability =
                 new LinearizabilityCheck(
                         violations, claimed.filter(Consistency.LINEARIZABLE::equals).isPresent());
@@ -153,7 +156,8 @@ public final class Simulation {
                 };
         this.faults = new FaultInjector(world, plan, admin, workload, counters);
         this.alterations = new TableAlterations(world, admin, plan.overrides().alter());
-        if (alterations.areWanted() && workload instanceof Workload plain)
+        this.resharding = plan.overrides().reshard() ? Optional.of(new Resharding(run, admin, workload, faults.dataLoss(), counters)) : Optional.empty();
+if (alterations.areWanted() && workload instanceof Workload plain)
             plain.useOnlyTableQuorums();
         observer.forwardTo(allowedAnomalies);
         observer.setExpectedFailures(faults.dataLoss()::isExpectedFailure);
@@ -169,11 +173,15 @@ public final class Simulation {
         }
     }
 
+    private int batchClientCount() {
+        return plan.overrides().reshard() ? Resharding.CLIENTS : 0;
+    }
+
     private WorldOptions options() {
         return new WorldOptions(
                 plan.seed(),
                 config.nodes(),
-                config.workload().clients() + config.workload().readers() + EXTRA_CLIENTS,
+                config.workload().clients() + config.workload().readers() + EXTRA_CLIENTS + batchClientCount(),
                 config.linkProfile(),
                 config.replication(),
                 config.flushAfterBytes(),
@@ -247,8 +255,7 @@ public final class Simulation {
     private boolean bootstrap() {
         // Clusters of the first and of the newest version must both keep their guarantees.
         if (plan.seed() % 2 == 0
-                || alterations.areWanted()
-                || plan.overrides().transactions().isPresent()
+                || alterations.areWanted() || resharding.isPresent() || plan.overrides().transactions().isPresent()
                 || config.faultKinds().contains(FaultKind.RESTORE)) world.useNewestVersion();
         for (int place = 1; place <= config.nodes(); place++) world.startNode(place, "n" + place);
         for (TableSpec table : config.tables()) {
@@ -260,9 +267,10 @@ public final class Simulation {
                         tablesMade++;
                     });
         }
-        return awaitOrReport(
+        resharding.ifPresent(changes -> changes.createTable(batchClients));
+return awaitOrReport(
                 BOOTSTRAP_TIMEOUT_NANOS,
-                () -> tablesMade == config.tables().size() && workload.isReady(),
+                () -> tablesMade == config.tables().size() && workload.isReady() && resharding.map(Resharding::isReady).orElse(true),
                 () -> "after a minute without faults the cluster had not created its tables");
     }
 
@@ -270,6 +278,7 @@ public final class Simulation {
         workload.start(config.faultPeriodMillis() * MILLI);
         faults.start();
         alterations.start(config.tables());
+resharding.ifPresent(Resharding::start);
         long horizon = Math.max(config.faultPeriodMillis() * MILLI, lastFaultNanos() - world.now());
         world.runUntil(
                 () ->
@@ -287,6 +296,7 @@ public final class Simulation {
     private void recoverAndCheck() {
         faults.stop();
         alterations.stop();
+resharding.ifPresent(Resharding::stop);
         workload.stop();
         world.heal();
         operationCounts.stopCountingAt(world.now());
@@ -298,7 +308,7 @@ public final class Simulation {
                                 workload::isDone,
                                 () -> "requests were still pending long after all faults had ended")
                         && awaitReplacements()
-                        && awaitAlterations();
+                        && awaitAlterations() && awaitResharding();
         if (answered && config.protocol().equals("quorum")) answered = awaitQuiescence(rest);
         if (answered) answered = readAllKeys() && learnTablesOfWorkload();
         if (answered) {
@@ -342,6 +352,10 @@ public final class Simulation {
                         () ->
                                 "tables were still being altered after all faults had ended: "
                                         + alterations);
+    }
+
+    private boolean awaitResharding() {
+        return resharding.isEmpty() || awaitOrReport(RECOVERY_TIMEOUT_NANOS, resharding.get()::isDone, () -> "splits, merges or jobs had not ended long after all faults had: " + resharding.get());
     }
 
     /// An external workload creates and drops tables that the administrator has not heard of.

@@ -5,6 +5,7 @@ import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.LevelChoice;
 import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.policy.AlterRules;
+import io.capstan.core.random.Randomness;
 import io.capstan.sim.fault.FaultKind;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -25,12 +26,13 @@ import java.util.stream.Collectors;
 /// - `transactions`: if present, clients run transactions instead of single requests.
 /// - `alter`: options that every table gets and loses again, in turns, during the run. The checks
 ///   keep the original guarantees, so the altered table must have them too.
+/// - `reshard`: whether shards are split, merged and moved during the run.
 public record CampaignOverrides(
         SortedMap<String, String> policy,
         Optional<Consistency> level,
         SortedMap<String, String> claim,
         Optional<WorkloadPlan> transactions,
-        SortedMap<String, String> alter) {
+        SortedMap<String, String> alter, boolean reshard) {
     /// Overrides nothing.
     public static final CampaignOverrides NONE =
             new CampaignOverrides(
@@ -38,7 +40,7 @@ public record CampaignOverrides(
                     Optional.empty(),
                     new TreeMap<>(),
                     Optional.empty(),
-                    new TreeMap<>());
+                    new TreeMap<>(), false);
 
     /// Every policy that quorum tables can get, as options.
     public static final List<String> GENERATED_POLICIES = TablePolicyGenerator.allPolicies();
@@ -61,7 +63,7 @@ public record CampaignOverrides(
                 Optional.empty(),
                 new TreeMap<>(),
                 Optional.empty(),
-                new TreeMap<>());
+                new TreeMap<>(), false);
     }
 
     /// Uses these options for every table and this level for every read; an empty text overrides
@@ -73,17 +75,22 @@ public record CampaignOverrides(
 
     /// The same overrides, with the claim that tables have these options.
     public CampaignOverrides withClaim(String options) {
-        return new CampaignOverrides(policy, level, parseOptions(options), transactions, alter);
+        return new CampaignOverrides(policy, level, parseOptions(options), transactions, alter, reshard);
     }
 
     /// The same overrides, with tables that are altered to these options and back.
     public CampaignOverrides withAlter(String options) {
-        return new CampaignOverrides(policy, level, claim, transactions, parseOptions(options));
+        return new CampaignOverrides(policy, level, claim, transactions, parseOptions(options), reshard);
+    }
+
+    /// The same overrides, with or without splits and merges.
+    public CampaignOverrides withReshard(boolean isOn) {
+        return new CampaignOverrides(policy, level, claim, transactions, alter, isOn);
     }
 
     /// The same overrides, with every read at this level.
     public CampaignOverrides withLevel(Consistency all) {
-        return new CampaignOverrides(policy, Optional.of(all), claim, transactions, alter);
+        return new CampaignOverrides(policy, Optional.of(all), claim, transactions, alter, reshard);
     }
 
     /// The same overrides with a workload of transactions; an empty name changes nothing.
@@ -95,7 +102,7 @@ public record CampaignOverrides(
 
     /// The same overrides with this workload.
     public CampaignOverrides withWorkload(WorkloadPlan workload) {
-        return new CampaignOverrides(policy, level, claim, Optional.of(workload), alter);
+        return new CampaignOverrides(policy, level, claim, Optional.of(workload), alter, reshard);
     }
 
     /// Whether the workload allows faults of this kind.
@@ -149,6 +156,8 @@ public record CampaignOverrides(
                 && (!protocol.equals("raft") || level.isPresent() || !policy.isEmpty()))
             throw new IllegalArgumentException(
                     "--workload needs the protocol raft, and takes neither --level nor --policy");
+        if (reshard && !protocol.equals("raft"))
+            throw new IllegalArgumentException("--reshard needs the protocol raft");
         if (claimedIsolation().isPresent() && transactions.isEmpty())
             throw new IllegalArgumentException("a claim of isolation needs --workload");
         claimedLevel();
@@ -161,7 +170,17 @@ public record CampaignOverrides(
     public SimulationConfig applyTo(SimulationConfig drawn) {
         if (transactions.isPresent()) return drawn.with(transactions.get().tables(drawn));
         SimulationConfig with = policy.isEmpty() ? drawn : drawn.with(tables(drawn));
-        return level.isEmpty() ? with : with.with(with.workload().withLevel(level));
+        if (reshard) with = with.with(someByRange(with));
+return level.isEmpty() ? with : with.with(with.workload().withLevel(level));
+    }
+
+    /// Seeds generate only hashed tables. A table by range begins with one shard.
+    private static List<TableSpec> someByRange(SimulationConfig drawn) {
+        Randomness random = new Randomness(drawn.seed()).stream("partitioning");
+        SortedMap<String, String> byRange = parseOptions("partitioning=range,shards=1");
+        return drawn.tables().stream()
+                .map(table -> table.policy().quorum().isEmpty() && random.nextBoolean() ? table.withOptions(byRange) : table)
+                .toList();
     }
 
     private List<TableSpec> tables(SimulationConfig drawn) {
@@ -192,7 +211,8 @@ public record CampaignOverrides(
         transactions.ifPresent(plan -> words.add(plan.toString()));
         if (!claim.isEmpty()) words.add("--claim '" + text(claim) + "'");
         if (!alter.isEmpty()) words.add("--alter '" + text(alter) + "'");
-        return String.join(" ", words);
+        if (reshard) words.add("--reshard");
+return String.join(" ", words);
     }
 
     private static String text(SortedMap<String, String> options) {

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /// Bursts of transactions: in each, some clients run the same program on the same few keys.
@@ -108,6 +109,13 @@ public final class TransactionLoad implements ClientLoad {
                             groups.size(),
                             tables));
         for (int i = 0; i < 4; i++) startIfIdle(random.pick(clients), random.chance(READS));
+    }
+
+    @Override
+    public Optional<HotKey> hotKey(Randomness choice) {
+        if (groups.isEmpty()) return Optional.empty();
+        KeyGroup.TableKey key = choice.pick(groups.getLast().keys());
+        return Optional.of(new HotKey(key.table().id(), key.key()));
     }
 
     @Override

@@ -1,11 +1,16 @@
 package io.capstan.sim.workload;
 
+import io.capstan.core.Bytes;
 import io.capstan.core.id.TableId;
 import io.capstan.core.policy.Guarantees;
+import io.capstan.core.random.Randomness;
 import io.capstan.sim.swarm.TableSpec;
+import java.util.Optional;
 
 /// What the clients of a run do, as the simulation and its faults see it.
 public interface ClientLoad {
+    record HotKey(TableId table, Bytes key) {}
+
     /// Clients may use this table from now on, and the checks expect the guarantees `promised`.
     void addTable(TableSpec table, TableId id, Guarantees promised);
 
@@ -23,6 +28,11 @@ public interface ClientLoad {
     /// Idle clients read the keys of the latest burst again, so that a lost write is noticed before
     /// another one overwrites it.
     void rereadHotKeys();
+
+    /// A key of the latest burst, at which a split would disturb the clients most.
+    default Optional<HotKey> hotKey(Randomness random) {
+        return Optional.empty();
+    }
 
     /// Starts no further operations.
     void stop();

@@ -1,5 +1,6 @@
 package io.capstan.sim.workload;
 
+import io.capstan.core.Bytes;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.id.TableId;
 import io.capstan.core.policy.Guarantees;
@@ -15,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /// The clients of one run and their bursts of operations.
@@ -150,6 +152,13 @@ public final class Workload implements ClientLoad {
             remaining[client] = 1 + random.below(options.maxOperationsPerBurst());
             if (idle) scheduleNext(client);
         }
+    }
+
+    @Override
+    public Optional<HotKey> hotKey(Randomness choice) {
+        if (latestHotKeys.isEmpty()) return Optional.empty();
+        String place = choice.pick(latestHotKeys);
+        return Optional.of(new HotKey(tableOf(place).id(), Bytes.utf8(place.substring(place.indexOf('/') + 1))));
     }
 
     @Override
