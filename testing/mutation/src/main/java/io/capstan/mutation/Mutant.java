@@ -40,7 +40,9 @@ public record Mutant(
         String faults,
         String policy,
         String level,
-        String workload, boolean reshard, int operations,
+        String workload,
+        boolean reshard,
+        int operations,
         boolean invariantsOff,
         long seed,
         UnifiedDiff diff) {
@@ -56,7 +58,9 @@ public record Mutant(
                     "faults",
                     "policy",
                     "level",
-                    "workload", "reshard", "operations",
+                    "workload",
+                    "reshard",
+                    "operations",
                     "invariants",
                     "seed");
 
@@ -76,7 +80,8 @@ public record Mutant(
                 header.getOrDefault("faults", "all"),
                 header.getOrDefault("policy", ""),
                 header.getOrDefault("level", ""),
-                header.getOrDefault("workload", ""), header.containsKey("reshard") && isOn(name, header, "reshard"),
+                header.getOrDefault("workload", ""),
+                header.containsKey("reshard") && isOn(name, header, "reshard"),
                 Math.toIntExact(number(name, header, "operations")),
                 !isOn(name, header, "invariants"),
                 header.containsKey("seed") ? number(name, header, "seed") : UNRECORDED,
@@ -91,7 +96,11 @@ public record Mutant(
                 protocol,
                 faults,
                 policy,
-                level, workload, reshard, operations, true,
+                level,
+                workload,
+                reshard,
+                operations,
+                true,
                 seed,
                 diff);
     }
@@ -136,12 +145,15 @@ public record Mutant(
         return Long.parseLong(value);
     }
 
-    private static boolean isOn(String name, Map<String, String> header, String field) throws InvalidMutant {
+    private static boolean isOn(String name, Map<String, String> header, String field)
+            throws InvalidMutant {
         String value = required(name, header, field);
         return switch (value) {
             case "on" -> true;
             case "off" -> false;
-            default -> throw new InvalidMutant(name + ": '" + field + "' is 'on' or 'off', not " + value);
+            default ->
+                    throw new InvalidMutant(
+                            name + ": '" + field + "' is 'on' or 'off', not " + value);
         };
     }
 }

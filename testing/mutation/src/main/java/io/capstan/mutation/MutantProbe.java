@@ -31,7 +31,8 @@ public final class MutantProbe {
             String faults,
             String policy,
             String level,
-            String workload, boolean reshard,
+            String workload,
+            boolean reshard,
             long fromSeed,
             long toSeed,
             int operations,
@@ -40,7 +41,8 @@ public final class MutantProbe {
         CampaignOverrides terms =
                 workload.isEmpty()
                         ? CampaignOverrides.of(policy, level).withReshard(reshard)
-                        : SqlPlan.withWorkload(CampaignOverrides.NONE.withReshard(reshard), workload, level);
+                        : SqlPlan.withWorkload(
+                                CampaignOverrides.NONE.withReshard(reshard), workload, level);
         for (long seed = fromSeed; seed <= toSeed; seed++) {
             SimulationPlan plan =
                     SimulationPlan.generate(seed, protocol, operations, kinds, !invariantsOff)

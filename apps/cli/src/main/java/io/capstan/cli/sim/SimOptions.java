@@ -108,7 +108,10 @@ final class SimOptions {
                             + " the original guarantees.")
     private String alter = "";
 
-    @Option(names = "--reshard", description = "Split, merge and move shards at random, and check scans and batches beside the workload.")
+    @Option(
+            names = "--reshard",
+            description =
+                    "Split, merge and move shards at random, and check scans and batches beside the workload.")
     private boolean reshard;
 
     @Option(
@@ -179,7 +182,10 @@ final class SimOptions {
         try {
             CampaignOverrides terms =
                     SqlPlan.withWorkload(
-                            CampaignOverrides.of(policy, level).withClaim(claim).withAlter(alter).withReshard(reshard),
+                            CampaignOverrides.of(policy, level)
+                                    .withClaim(claim)
+                                    .withAlter(alter)
+                                    .withReshard(reshard),
                             workload,
                             isolation);
             terms.check(protocol);

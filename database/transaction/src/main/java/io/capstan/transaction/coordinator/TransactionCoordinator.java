@@ -162,6 +162,14 @@ public final class TransactionCoordinator<M extends Message> implements Actor<M>
     private void awaitCatalog(Request request, TableId table, int waitsLeft) {
         directory.refresh();
         if (waitsLeft > 0) calls.after(CATALOG_WAIT_MILLIS, () -> start(request, waitsLeft - 1));
+        else if (!directory.shardsOf(table).isEmpty())
+            calls.reply(
+                    request,
+                    new Outcome.Refused(
+                            ErrorCode.SHARD_MOVED,
+                            "this node does not know all shards of table "
+                                    + table
+                                    + " yet; retry"));
         else
             calls.reply(
                     request,

@@ -48,8 +48,9 @@ public final class CoverageCheck {
         atLeast(missing, "operations that overlap another", tally.overlapShare(), MIN_OVERLAP);
         Optional<String> level = report.options().overrides().level().map(RunCounters::levelName);
         boolean full = report.options().seeds() >= FULL_SEEDS;
-        if (full && report.options().overrides().reshard()) checkMarks(missing, report, Stream.of(ReshardMark.values()));
-Optional<WorkloadPlan> workload = report.options().overrides().transactions();
+        if (full && report.options().overrides().reshard())
+            checkMarks(missing, report, Stream.of(ReshardMark.values()));
+        Optional<WorkloadPlan> workload = report.options().overrides().transactions();
         if (workload.isPresent()) {
             if (full) {
                 checkFaultCoverage(missing, report);

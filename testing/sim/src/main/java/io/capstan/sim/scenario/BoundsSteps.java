@@ -40,7 +40,8 @@ final class BoundsSteps {
     /// Merges the first two shards.
     List<String> merge() {
         ShardDescriptor left = inCatalog().getFirst();
-        return change(new AdminOperation.MergeShards(left.table(), left.shard(), left.range().until()));
+        return change(
+                new AdminOperation.MergeShards(left.table(), left.shard(), left.range().until()));
     }
 
     List<String> shards() {
@@ -51,15 +52,21 @@ final class BoundsSteps {
     private List<String> change(AdminOperation operation) {
         List<String> before = shards();
         Outcome outcome = ask(ShardId.NONE, operation);
-        if (!(outcome instanceof Outcome.Done)) return List.of(ScenarioRequest.formatOutcome(outcome));
-        for (int poll = 0; poll < MAX_POLLS && shards().equals(before); poll++) world.pass(POLL_NANOS);
+        if (!(outcome instanceof Outcome.Done))
+            return List.of(ScenarioRequest.formatOutcome(outcome));
+        for (int poll = 0; poll < MAX_POLLS && shards().equals(before); poll++)
+            world.pass(POLL_NANOS);
         return shards();
     }
 
     private List<ShardDescriptor> inCatalog() {
         Bytes prefix = CatalogKeys.SHARDS;
-        Outcome outcome = ask(ShardId.SYSTEM, new Query.Scan(prefix, prefix.prefixEnd(), Query.MAX_ROWS, Bytes.EMPTY));
-        if (!(outcome instanceof Outcome.Done done) || !(done.result() instanceof Result.Rows found))
+        Outcome outcome =
+                ask(
+                        ShardId.SYSTEM,
+                        new Query.Scan(prefix, prefix.prefixEnd(), Query.MAX_ROWS, Bytes.EMPTY));
+        if (!(outcome instanceof Outcome.Done done)
+                || !(done.result() instanceof Result.Rows found))
             throw new IllegalArgumentException("the catalog cannot be read");
         return found.rows().stream()
                 .map(row -> ShardDescriptorCodec.INSTANCE.decode(row.value()))
@@ -69,6 +76,7 @@ final class BoundsSteps {
     }
 
     private Outcome ask(ShardId named, Operation operation) {
-        return clients.await("", TableId.SYSTEM, named, Consistency.LINEARIZABLE, operation, PATIENCE);
+        return clients.await(
+                "", TableId.SYSTEM, named, Consistency.LINEARIZABLE, operation, PATIENCE);
     }
 }

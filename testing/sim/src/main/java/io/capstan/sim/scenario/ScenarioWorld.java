@@ -61,7 +61,7 @@ final class ScenarioWorld {
         int founders = Math.clamp(words.number("founders", nodes), 1, nodes);
         World world = new World(options, witness, founders);
         witness.useTime(world.scheduler());
-if (words.option("version").filter("newest"::equals).isPresent()) world.useNewestVersion();
+        if (words.option("version").filter("newest"::equals).isPresent()) world.useNewestVersion();
         ScenarioWorld setting = new ScenarioWorld(world, witness, nodes);
         for (int place = 1; place <= founders; place++) world.startNode(place, "n" + place);
         for (int place = 0; place <= nodes; place++) setting.addClient(place);

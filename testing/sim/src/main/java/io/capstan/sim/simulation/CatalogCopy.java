@@ -48,7 +48,7 @@ final class CatalogCopy {
     }
 
     private void addRow(Row row) {
- rows.put(row.key(), row.value());
+        rows.put(row.key(), row.value());
         if (CatalogKeys.isShard(row.key())) {
             ShardDescriptor shard = ShardDescriptorCodec.INSTANCE.decode(row.value());
             shards.put(shard.shard(), shard);
@@ -71,16 +71,22 @@ final class CatalogCopy {
     /// The shards of the tables that can be split, in the order of their keys.
     SortedMap<TableId, List<ShardDescriptor>> shardsByTable() {
         return shards.values().stream()
-                .filter(shard -> !shard.table().equals(TableId.SYSTEM) && !isLeaderless(shard.table()))
+                .filter(shard ->
+                        !shard.table().equals(TableId.SYSTEM) && !isLeaderless(shard.table()))
                 .sorted(Comparator.comparing(shard -> shard.range().from()))
-                .collect(Collectors.groupingBy(ShardDescriptor::table, TreeMap::new, Collectors.toList()));
+                .collect(
+                        Collectors.groupingBy(
+                                ShardDescriptor::table, TreeMap::new, Collectors.toList()));
     }
 
     /// Describes the splits, merges and jobs that are under way.
     List<String> unfinishedChanges() {
         Catalog whole = new Catalog();
         whole.replaceAll(rows, 1);
-        Stream<Job> jobs = rows.subMap(JobKeys.JOBS, JobKeys.JOBS.prefixEnd()).values().stream().map(JobCodec.INSTANCE::decode).filter(job -> !job.hasEnded());
+        Stream<Job> jobs =
+                rows.subMap(JobKeys.JOBS, JobKeys.JOBS.prefixEnd()).values().stream()
+                        .map(JobCodec.INSTANCE::decode)
+                        .filter(job -> !job.hasEnded());
         return Stream.concat(whole.intents().stream(), jobs).map(Object::toString).toList();
     }
 

@@ -24,8 +24,8 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// Splits, merges and moves the shards of all tables with a log, at random and as often as the faults
-/// allow. Clients send a burst at each change, and [BatchClient]s use a table of their own.
+/// Splits, merges and moves the shards of all tables with a log, at random and as often as the
+/// faults allow. Clients send a burst at each change, and [BatchClient]s use a table of their own.
 ///
 /// It checks that the shards of each table cover its keys exactly once in every state of the
 /// catalog, and that every change ends once the faults have.
@@ -59,7 +59,12 @@ final class Resharding {
     private boolean stopped;
     private boolean done;
 
-    Resharding(ExternalWorkload.Run run, ClusterAdmin admin, ClientLoad workload, DataLossFaults dataLoss, RunCounters counters) {
+    Resharding(
+            ExternalWorkload.Run run,
+            ClusterAdmin admin,
+            ClientLoad workload,
+            DataLossFaults dataLoss,
+            RunCounters counters) {
         this.world = run.world();
         this.admin = admin;
         this.workload = workload;
@@ -71,12 +76,21 @@ final class Resharding {
 
     void createTable(List<SimClient> sessions) {
         String partitioning = random.nextBoolean() ? "range" : "hash";
-        TableSpec table = new TableSpec("batches", 1, 3).withOptions(CampaignOverrides.parseOptions("partitioning=" + partitioning));
+        TableSpec table =
+                new TableSpec("batches", 1, 3)
+                        .withOptions(
+                                CampaignOverrides.parseOptions("partitioning=" + partitioning));
         admin.createTable(
                 table,
                 id -> {
                     ownTable = id;
-                    var run = new BatchClient.Run(world, id, table.policy().partitioning(), violations, counters::markReached);
+                    var run =
+                            new BatchClient.Run(
+                                    world,
+                                    id,
+                                    table.policy().partitioning(),
+                                    violations,
+                                    counters::markReached);
                     for (SimClient session : sessions) {
                         String name = "-" + clients.size();
                         clients.add(new BatchClient(run, name, session, random.stream(name)));
@@ -109,42 +123,53 @@ final class Resharding {
 
     private void readCatalog() {
         boolean isLast = stopped && openRequests == 0;
-        admin.readCatalog(
-                read -> {
-                    if (read) admin.catalog().shardsByTable().forEach(this::check);
-                    if (read && !stopped) change();
-                    done = read && isLast && admin.catalog().unfinishedChanges().isEmpty();
-                    if (!done) changeLater();
-                });
+        admin.readCatalog(read -> {
+            if (read) admin.catalog().shardsByTable().forEach(this::check);
+            if (read && !stopped) change();
+            done = read && isLast && admin.catalog().unfinishedChanges().isEmpty();
+            if (!done) changeLater();
+        });
     }
 
     private void check(TableId table, List<ShardDescriptor> shards) {
         Bytes next = Bytes.EMPTY;
         for (ShardDescriptor shard : shards) {
-            if (!shard.range().from().equals(next) || shard.range().until().isEmpty() != shard.equals(shards.getLast()))
-                violations.report(ViolationCollector.BOUNDS, "the catalog has the shards " + shards);
+            if (!shard.range().from().equals(next)
+                    || shard.range().until().isEmpty() != shard.equals(shards.getLast()))
+                violations.report(
+                        ViolationCollector.BOUNDS, "the catalog has the shards " + shards);
             next = shard.range().until();
         }
         Integer before = shardCounts.put(table, shards.size());
         if (before == null || before == shards.size()) return;
         boolean isHashed = shards.getFirst().partitioning() == Partitioning.HASH;
-        if (before < shards.size()) counters.markReached(isHashed ? ReshardMark.HASH_SHARD_SPLIT : ReshardMark.RANGE_SHARD_SPLIT);
-        else counters.markReached(isHashed ? ReshardMark.HASH_SHARDS_MERGED : ReshardMark.RANGE_SHARDS_MERGED);
+        if (before < shards.size())
+            counters.markReached(
+                    isHashed ? ReshardMark.HASH_SHARD_SPLIT : ReshardMark.RANGE_SHARD_SPLIT);
+        else
+            counters.markReached(
+                    isHashed ? ReshardMark.HASH_SHARDS_MERGED : ReshardMark.RANGE_SHARDS_MERGED);
     }
 
     private void change() {
-        Optional<ClientLoad.HotKey> hot = random.chance(CHANGES_OF_OWN_TABLE)
-                ? Optional.of(new ClientLoad.HotKey(ownTable, random.pick(random.pick(clients).keys())))
-                : workload.hotKey(random);
+        Optional<ClientLoad.HotKey> hot =
+                random.chance(CHANGES_OF_OWN_TABLE)
+                        ? Optional.of(
+                                new ClientLoad.HotKey(
+                                        ownTable, random.pick(random.pick(clients).keys())))
+                        : workload.hotKey(random);
         SortedMap<TableId, List<ShardDescriptor>> tables = admin.catalog().shardsByTable();
-        TableId table = hot.map(ClientLoad.HotKey::table).orElseGet(() -> random.pick(List.copyOf(tables.keySet())));
+        TableId table =
+                hot.map(ClientLoad.HotKey::table)
+                        .orElseGet(() -> random.pick(List.copyOf(tables.keySet())));
         List<ShardDescriptor> shards = tables.get(table);
         if (shards == null) return;
         ShardDescriptor shard = random.pick(shards);
         if (random.chance(MOVES)) move(shard);
         else if (random.below(MAX_SHARDS - 1) < shards.size() - 1)
             merge(shards.get(random.below(shards.size() - 1)));
-        else if (hot.isPresent() && random.chance(0.8)) request(new AdminOperation.SplitTable(table, hot.get().key()));
+        else if (hot.isPresent() && random.chance(0.8))
+            request(new AdminOperation.SplitTable(table, hot.get().key()));
         else request(new AdminOperation.SplitShard(table, shard.shard(), shard.range().until()));
     }
 
@@ -170,7 +195,8 @@ final class Resharding {
                     admin.countChange(result.isPresent());
                 });
         world.scheduler().at(world.now() + random.below(CHANGE_NANOS), workload::burst);
-        for (BatchClient client : clients) world.scheduler().at(world.now() + random.below(CHANGE_NANOS), client::act);
+        for (BatchClient client : clients)
+            world.scheduler().at(world.now() + random.below(CHANGE_NANOS), client::act);
     }
 
     /// Counts what a command has met in a replica's log.

@@ -147,7 +147,7 @@ final class RunObserver implements WorldObserver, OperationObserver {
             if (agreement.isPresent())
                 agreement.get().applied(replica, at, stamp, command, outcome);
             Resharding.commandApplied(replica.shard(), outcome, counters);
-if (allowedAnomalies.isPresent() && command instanceof Command.Merge merge)
+            if (allowedAnomalies.isPresent() && command instanceof Command.Merge merge)
                 allowedAnomalies.get().applied(merge);
             if (triggeredFaults.isPresent()) triggeredFaults.get().commandApplied(replica);
         }

@@ -75,7 +75,7 @@ public final class Simulation {
     private final List<SimClient> clients = new ArrayList<>();
     private final List<SimClient> readers = new ArrayList<>();
     private final List<SimClient> batchClients = new ArrayList<>();
-private int tablesMade;
+    private int tablesMade;
 
     private Simulation(SimulationPlan plan, TraceHash hash, Optional<TraceFormatter> lines) {
         this.plan = plan;
@@ -107,8 +107,9 @@ private int tablesMade;
             NodeId home = nodes.get(readers.size() % nodes.size());
             readers.add(client(settled++, List.of(home), random));
         }
-        while (batchClients.size() < batchClientCount()) batchClients.add(client(settled++, nodes, random));
-Optional<Consistency> claimed = plan.overrides().claimedLevel();
+        while (batchClients.size() < batchClientCount())
+            batchClients.add(client(settled++, nodes, random));
+        Optional<Consistency> claimed = plan.overrides().claimedLevel();
         this.linearizability =
                 new LinearizabilityCheck(
                         violations, claimed.filter(Consistency.LINEARIZABLE::equals).isPresent());
@@ -156,8 +157,12 @@ Optional<Consistency> claimed = plan.overrides().claimedLevel();
                 };
         this.faults = new FaultInjector(world, plan, admin, workload, counters);
         this.alterations = new TableAlterations(world, admin, plan.overrides().alter());
-        this.resharding = plan.overrides().reshard() ? Optional.of(new Resharding(run, admin, workload, faults.dataLoss(), counters)) : Optional.empty();
-if (alterations.areWanted() && workload instanceof Workload plain)
+        this.resharding =
+                plan.overrides().reshard()
+                        ? Optional.of(
+                                new Resharding(run, admin, workload, faults.dataLoss(), counters))
+                        : Optional.empty();
+        if (alterations.areWanted() && workload instanceof Workload plain)
             plain.useOnlyTableQuorums();
         observer.forwardTo(allowedAnomalies);
         observer.setExpectedFailures(faults.dataLoss()::isExpectedFailure);
@@ -181,7 +186,10 @@ if (alterations.areWanted() && workload instanceof Workload plain)
         return new WorldOptions(
                 plan.seed(),
                 config.nodes(),
-                config.workload().clients() + config.workload().readers() + EXTRA_CLIENTS + batchClientCount(),
+                config.workload().clients()
+                        + config.workload().readers()
+                        + EXTRA_CLIENTS
+                        + batchClientCount(),
                 config.linkProfile(),
                 config.replication(),
                 config.flushAfterBytes(),
@@ -255,7 +263,9 @@ if (alterations.areWanted() && workload instanceof Workload plain)
     private boolean bootstrap() {
         // Clusters of the first and of the newest version must both keep their guarantees.
         if (plan.seed() % 2 == 0
-                || alterations.areWanted() || resharding.isPresent() || plan.overrides().transactions().isPresent()
+                || alterations.areWanted()
+                || resharding.isPresent()
+                || plan.overrides().transactions().isPresent()
                 || config.faultKinds().contains(FaultKind.RESTORE)) world.useNewestVersion();
         for (int place = 1; place <= config.nodes(); place++) world.startNode(place, "n" + place);
         for (TableSpec table : config.tables()) {
@@ -268,9 +278,12 @@ if (alterations.areWanted() && workload instanceof Workload plain)
                     });
         }
         resharding.ifPresent(changes -> changes.createTable(batchClients));
-return awaitOrReport(
+        return awaitOrReport(
                 BOOTSTRAP_TIMEOUT_NANOS,
-                () -> tablesMade == config.tables().size() && workload.isReady() && resharding.map(Resharding::isReady).orElse(true),
+                () ->
+                        tablesMade == config.tables().size()
+                                && workload.isReady()
+                                && resharding.map(Resharding::isReady).orElse(true),
                 () -> "after a minute without faults the cluster had not created its tables");
     }
 
@@ -278,7 +291,7 @@ return awaitOrReport(
         workload.start(config.faultPeriodMillis() * MILLI);
         faults.start();
         alterations.start(config.tables());
-resharding.ifPresent(Resharding::start);
+        resharding.ifPresent(Resharding::start);
         long horizon = Math.max(config.faultPeriodMillis() * MILLI, lastFaultNanos() - world.now());
         world.runUntil(
                 () ->
@@ -296,7 +309,7 @@ resharding.ifPresent(Resharding::start);
     private void recoverAndCheck() {
         faults.stop();
         alterations.stop();
-resharding.ifPresent(Resharding::stop);
+        resharding.ifPresent(Resharding::stop);
         workload.stop();
         world.heal();
         operationCounts.stopCountingAt(world.now());
@@ -308,7 +321,8 @@ resharding.ifPresent(Resharding::stop);
                                 workload::isDone,
                                 () -> "requests were still pending long after all faults had ended")
                         && awaitReplacements()
-                        && awaitAlterations() && awaitResharding();
+                        && awaitAlterations()
+                        && awaitResharding();
         if (answered && config.protocol().equals("quorum")) answered = awaitQuiescence(rest);
         if (answered) answered = readAllKeys() && learnTablesOfWorkload();
         if (answered) {
@@ -355,7 +369,13 @@ resharding.ifPresent(Resharding::stop);
     }
 
     private boolean awaitResharding() {
-        return resharding.isEmpty() || awaitOrReport(RECOVERY_TIMEOUT_NANOS, resharding.get()::isDone, () -> "splits, merges or jobs had not ended long after all faults had: " + resharding.get());
+        return resharding.isEmpty()
+                || awaitOrReport(
+                        RECOVERY_TIMEOUT_NANOS,
+                        resharding.get()::isDone,
+                        () ->
+                                "splits, merges or jobs had not ended long after all faults had: "
+                                        + resharding.get());
     }
 
     /// An external workload creates and drops tables that the administrator has not heard of.

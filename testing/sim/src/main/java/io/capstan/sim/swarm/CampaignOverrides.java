@@ -32,7 +32,8 @@ public record CampaignOverrides(
         Optional<Consistency> level,
         SortedMap<String, String> claim,
         Optional<WorkloadPlan> transactions,
-        SortedMap<String, String> alter, boolean reshard) {
+        SortedMap<String, String> alter,
+        boolean reshard) {
     /// Overrides nothing.
     public static final CampaignOverrides NONE =
             new CampaignOverrides(
@@ -40,7 +41,8 @@ public record CampaignOverrides(
                     Optional.empty(),
                     new TreeMap<>(),
                     Optional.empty(),
-                    new TreeMap<>(), false);
+                    new TreeMap<>(),
+                    false);
 
     /// Every policy that quorum tables can get, as options.
     public static final List<String> GENERATED_POLICIES = TablePolicyGenerator.allPolicies();
@@ -63,7 +65,8 @@ public record CampaignOverrides(
                 Optional.empty(),
                 new TreeMap<>(),
                 Optional.empty(),
-                new TreeMap<>(), false);
+                new TreeMap<>(),
+                false);
     }
 
     /// Uses these options for every table and this level for every read; an empty text overrides
@@ -75,12 +78,14 @@ public record CampaignOverrides(
 
     /// The same overrides, with the claim that tables have these options.
     public CampaignOverrides withClaim(String options) {
-        return new CampaignOverrides(policy, level, parseOptions(options), transactions, alter, reshard);
+        return new CampaignOverrides(
+                policy, level, parseOptions(options), transactions, alter, reshard);
     }
 
     /// The same overrides, with tables that are altered to these options and back.
     public CampaignOverrides withAlter(String options) {
-        return new CampaignOverrides(policy, level, claim, transactions, parseOptions(options), reshard);
+        return new CampaignOverrides(
+                policy, level, claim, transactions, parseOptions(options), reshard);
     }
 
     /// The same overrides, with or without splits and merges.
@@ -171,7 +176,7 @@ public record CampaignOverrides(
         if (transactions.isPresent()) return drawn.with(transactions.get().tables(drawn));
         SimulationConfig with = policy.isEmpty() ? drawn : drawn.with(tables(drawn));
         if (reshard) with = with.with(someByRange(with));
-return level.isEmpty() ? with : with.with(with.workload().withLevel(level));
+        return level.isEmpty() ? with : with.with(with.workload().withLevel(level));
     }
 
     /// Seeds generate only hashed tables. A table by range begins with one shard.
@@ -179,7 +184,10 @@ return level.isEmpty() ? with : with.with(with.workload().withLevel(level));
         Randomness random = new Randomness(drawn.seed()).stream("partitioning");
         SortedMap<String, String> byRange = parseOptions("partitioning=range,shards=1");
         return drawn.tables().stream()
-                .map(table -> table.policy().quorum().isEmpty() && random.nextBoolean() ? table.withOptions(byRange) : table)
+                .map(table ->
+                        table.policy().quorum().isEmpty() && random.nextBoolean()
+                                ? table.withOptions(byRange)
+                                : table)
                 .toList();
     }
 
@@ -212,7 +220,7 @@ return level.isEmpty() ? with : with.with(with.workload().withLevel(level));
         if (!claim.isEmpty()) words.add("--claim '" + text(claim) + "'");
         if (!alter.isEmpty()) words.add("--alter '" + text(alter) + "'");
         if (reshard) words.add("--reshard");
-return String.join(" ", words);
+        return String.join(" ", words);
     }
 
     private static String text(SortedMap<String, String> options) {

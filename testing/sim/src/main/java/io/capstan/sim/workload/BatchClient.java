@@ -33,8 +33,8 @@ import java.util.stream.IntStream;
 ///
 /// - A read of all its keys finds the same number in each.
 /// - A scan finds each key once, in the order of the routing keys.
-/// - A read that must include the session's writes finds no older number than the last
-///   acknowledged one.
+/// - A read that must include the session's writes finds no older number than the last acknowledged
+///   one.
 /// - A condition on the number holds, unless the batch was applied twice or an earlier one late.
 public final class BatchClient {
     public static final int KEYS = 3;
@@ -42,13 +42,24 @@ public final class BatchClient {
     private static final Duration DEADLINE = Duration.ofSeconds(5);
     private static final long MAX_PAUSE_NANOS = 500_000_000;
     private static final double NODE_CHANGES = 0.3;
-    private static final List<Consistency> LEVELS = List.of(Consistency.LINEARIZABLE, Consistency.READ_YOUR_WRITES, Consistency.READ_YOUR_WRITES, Consistency.CAUSAL);
+    private static final List<Consistency> LEVELS =
+            List.of(
+                    Consistency.LINEARIZABLE,
+                    Consistency.READ_YOUR_WRITES,
+                    Consistency.READ_YOUR_WRITES,
+                    Consistency.CAUSAL);
 
     /// Final refusals that a table of one shard can give too.
-    private static final List<ErrorCode> OF_FAULTS = List.of(ErrorCode.EXPIRED, ErrorCode.UNKNOWN_TABLE);
+    private static final List<ErrorCode> OF_FAULTS =
+            List.of(ErrorCode.EXPIRED, ErrorCode.UNKNOWN_TABLE);
 
     /// What the clients of the table share.
-    public record Run(World world, TableId table, Partitioning partitioning, ViolationCollector violations, Consumer<CoverageMark> marks) {}
+    public record Run(
+            World world,
+            TableId table,
+            Partitioning partitioning,
+            ViolationCollector violations,
+            Consumer<CoverageMark> marks) {}
 
     private final Run run;
     private final SimClient session;
@@ -101,13 +112,25 @@ public final class BatchClient {
         long number = ++lastNumber;
         boolean isConditional = acknowledged > 0 && sent == acknowledged && random.chance(0.7);
         boolean mustFail = isConditional && random.chance(0.2);
-        List<Condition> conditions = isConditional
-                ? List.of(new Condition.ValueIs(random.pick(keys), Bytes.ofLong(mustFail ? -1 : acknowledged)))
-                : List.of();
-        List<Mutation> puts = keys.stream().<Mutation>map(key -> new Mutation.Put(key, Bytes.ofLong(number))).toList();
-        submit(Consistency.LINEARIZABLE, Requests.operation(conditions, puts), outcome -> written(outcome, number, mustFail));
+        List<Condition> conditions =
+                isConditional
+                        ? List.of(
+                                new Condition.ValueIs(
+                                        random.pick(keys),
+                                        Bytes.ofLong(mustFail ? -1 : acknowledged)))
+                        : List.of();
+        List<Mutation> puts =
+                keys.stream()
+                        .<Mutation>map(key -> new Mutation.Put(key, Bytes.ofLong(number)))
+                        .toList();
+        submit(
+                Consistency.LINEARIZABLE,
+                Requests.operation(conditions, puts),
+                outcome -> written(outcome, number, mustFail));
         if (random.chance(NODE_CHANGES))
-            run.world().scheduler().at(run.world().now() + random.below(10_000_000), session::switchNode);
+            run.world()
+                    .scheduler()
+                    .at(run.world().now() + random.below(10_000_000), session::switchNode);
     }
 
     private void written(Outcome outcome, long number, boolean mustFail) {
@@ -118,7 +141,9 @@ public final class BatchClient {
         }
         if (done.shard().isNone()) run.marks().accept(ReshardMark.BATCH_OVER_SEVERAL_SHARDS);
         if (done.result() instanceof Result.Written == mustFail)
-            report(ViolationCollector.LINEARIZABILITY, "the batch " + number + " got " + done.result());
+            report(
+                    ViolationCollector.LINEARIZABILITY,
+                    "the batch " + number + " got " + done.result());
         if (!mustFail) acknowledged = sent = number;
         read();
     }
@@ -141,8 +166,11 @@ public final class BatchClient {
                 found -> {
                     List<Row> rows = found.rows();
                     checkNumbers(level, rows);
-                    if (!rows.stream().map(Row::key).toList().equals(wanted) || rows.stream().map(Row::value).distinct().count() > 1)
-                        report(ViolationCollector.ISOLATION, "a read of " + wanted + " found " + rows);
+                    if (!rows.stream().map(Row::key).toList().equals(wanted)
+                            || rows.stream().map(Row::value).distinct().count() > 1)
+                        report(
+                                ViolationCollector.ISOLATION,
+                                "a read of " + wanted + " found " + rows);
                     busy = false;
                 });
     }
@@ -161,7 +189,11 @@ public final class BatchClient {
 
     private void scanned(Consistency level, List<Row> rows) {
         List<Bytes> found = rows.stream().map(Row::key).toList();
-        List<Bytes> inOrder = found.stream().distinct().sorted(Comparator.comparing(run.partitioning()::routingKey)).toList();
+        List<Bytes> inOrder =
+                found.stream()
+                        .distinct()
+                        .sorted(Comparator.comparing(run.partitioning()::routingKey))
+                        .toList();
         if (!found.equals(inOrder) || !found.containsAll(keys))
             report(ViolationCollector.SCAN, "a scan at " + level + " found " + found);
         checkNumbers(level, rows);
@@ -173,17 +205,21 @@ public final class BatchClient {
             long number = row.value().longAt(0);
             if (keys.contains(row.key()) && (number < acknowledged || number > sent))
                 report(
-                        level.equals(Consistency.LINEARIZABLE) ? ViolationCollector.LINEARIZABILITY : ViolationCollector.LEVELS,
+                        level.equals(Consistency.LINEARIZABLE)
+                                ? ViolationCollector.LINEARIZABILITY
+                                : ViolationCollector.LEVELS,
                         "a read at " + level + " found " + number + " in " + row.key());
         }
     }
 
-    private void readRows(Consistency level, Query query, ReshardMark ifSeveral, Consumer<Result.Rows> then) {
+    private void readRows(
+            Consistency level, Query query, ReshardMark ifSeveral, Consumer<Result.Rows> then) {
         submit(
                 level,
                 query,
                 outcome -> {
-                    if (outcome instanceof Outcome.Done done && done.result() instanceof Result.Rows found) {
+                    if (outcome instanceof Outcome.Done done
+                            && done.result() instanceof Result.Rows found) {
                         if (!found.earlierPositions().isEmpty()) run.marks().accept(ifSeveral);
                         then.accept(found);
                     } else {
@@ -193,8 +229,12 @@ public final class BatchClient {
     }
 
     private void failed(Outcome outcome) {
-        if (outcome instanceof Outcome.Refused refused && refused.code().retry() == ErrorCode.Retry.NEVER && !OF_FAULTS.contains(refused.code()))
-report(ViolationCollector.LIVENESS, "a request that one shard would answer got " + refused);
+        if (outcome instanceof Outcome.Refused refused
+                && refused.code().retry() == ErrorCode.Retry.NEVER
+                && !OF_FAULTS.contains(refused.code()))
+            report(
+                    ViolationCollector.LIVENESS,
+                    "a request that one shard would answer got " + refused);
         busy = false;
     }
 
@@ -206,12 +246,24 @@ report(ViolationCollector.LIVENESS, "a request that one shard would answer got "
                 operation,
                 DEADLINE,
                 outcome -> {
-                    run.world().logEvent(0, "the writer of " + keys.getFirst() + " gets " + outcome);
+                    run.world()
+                            .logEvent(0, "the writer of " + keys.getFirst() + " gets " + outcome);
                     then.accept(outcome);
                 });
     }
 
     private void report(String law, String what) {
-        run.violations().report(law, "The only writer of " + keys + " had " + acknowledged + " acknowledged, and " + sent + " may have been written. Then " + what + ".");
+        run.violations()
+                .report(
+                        law,
+                        "The only writer of "
+                                + keys
+                                + " had "
+                                + acknowledged
+                                + " acknowledged, and "
+                                + sent
+                                + " may have been written. Then "
+                                + what
+                                + ".");
     }
 }

@@ -158,7 +158,9 @@ public final class Workload implements ClientLoad {
     public Optional<HotKey> hotKey(Randomness choice) {
         if (latestHotKeys.isEmpty()) return Optional.empty();
         String place = choice.pick(latestHotKeys);
-        return Optional.of(new HotKey(tableOf(place).id(), Bytes.utf8(place.substring(place.indexOf('/') + 1))));
+        return Optional.of(
+                new HotKey(
+                        tableOf(place).id(), Bytes.utf8(place.substring(place.indexOf('/') + 1))));
     }
 
     @Override
