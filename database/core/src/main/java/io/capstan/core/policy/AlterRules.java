@@ -22,7 +22,11 @@ public final class AlterRules {
             List.of(
                     new Fixed("replication", "each protocol stores rows in its own form", EXPORT),
                     new Fixed("partitioning", "it decides which shard holds a row", EXPORT),
-                    new Fixed("shards", "they cannot split or merge yet", RESTORE),
+                    new Fixed(
+                            "shards",
+                            "it only says how many the table began with, and capstan shard split"
+                                    + " and shard merge change those of a table with a log",
+                            RESTORE),
                     new Fixed(
                             "conflict",
                             "replicas with different rules would keep different values",

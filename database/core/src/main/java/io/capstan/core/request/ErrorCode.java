@@ -137,8 +137,8 @@ public enum ErrorCode {
     ALTER_REFUSED(
             1309,
             Retry.AFTER_CHECK,
-            "The table's policy cannot change now: another change came first, or a node is down.",
-            "Check `capstan table show` and `capstan status`, then retry."),
+            "The table's policy or its shards cannot change now; the message says why.",
+            "Check `capstan table show`, `capstan shard list` and `capstan status`, then retry."),
     KEY_TOO_LARGE(
             1401, Retry.NEVER, "A key exceeds the limit in the message.", "Use a shorter key."),
     VALUE_TOO_LARGE(

@@ -70,10 +70,11 @@ public final class TestCluster implements Clock {
 
     /// A cluster that has reached the newest cluster version.
     public static TestCluster atNewestVersion(int founders) {
-        TestCluster cluster =
-                new TestCluster(
-                        founders,
-                        ReplicationOptions.DEFAULT,
+        return atNewestVersion(founders, ReplicationOptions.DEFAULT);
+    }
+
+    public static TestCluster atNewestVersion(int founders, ReplicationOptions replication) {
+        TestCluster cluster = new TestCluster(founders, replication,
                         new LogOptions(1 << 20, 16, 4_096, 1 << 20, 1 << 20, 16L << 20, 512 << 20),
                         ProgramVersions.OF_THIS_PROGRAM);
         cluster.awaitCatalog();

@@ -32,7 +32,9 @@ import java.util.TreeMap;
 
 /// Three nodes with the range table `t`, which has the rows a, h, p and x.
 final class BoundsCluster {
-    final TestCluster world = TestCluster.atNewestVersion(3);
+    static final int RETAINED_ENTRIES = 64;
+
+    final TestCluster world = TestCluster.atNewestVersion(3, TestCluster.optionsKeepingEntries(RETAINED_ENTRIES));
     final TestClient client = world.client();
     final TableId table;
     private final SortedMap<String, String> acknowledged = new TreeMap<>();

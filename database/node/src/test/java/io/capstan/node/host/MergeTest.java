@@ -54,8 +54,11 @@ class MergeTest {
     }
 
     @Test
-    void aRightShardThatIsTooLargeIsRefusedWithTheLimit() {
-        for (int i = 0; i < 5; i++) cluster.put("x", "v".repeat(900_000));
+    void theRightShardMayHoldUpToFourMebibytes() {
+        for (int i = 0; i < 4; i++) cluster.put("x", "v".repeat(1_000_000));
+        cluster.run(cluster.mergeFirstTwo());
+        cluster.run(cluster.splitAt("m"));
+        cluster.put("x", "v".repeat(1_000_000));
         Job job = cluster.await(cluster.start(cluster.mergeFirstTwo()));
         assertThat(job.state()).isEqualTo(Job.State.FAILED);
         assertThat(job.detail()).contains("too large", "4 MiB");

@@ -2,6 +2,12 @@ package io.capstan.node.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Map;
+import io.capstan.core.policy.PolicyOptions;
+import io.capstan.core.policy.PolicyCheck;
+import io.capstan.core.shard.KeyHash;
+import io.capstan.core.id.NodeId;
+import io.capstan.core.consistency.Consistency;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.Job;
 import io.capstan.core.id.ShardId;
@@ -120,6 +126,66 @@ class SplitTest {
     }
 
     @Test
+    void aNodeThatMissesTheSplitEntryGetsBothHalvesBySnapshots() {
+        TestNode late = follower();
+        world.kill(late.name);
+        cluster.run(cluster.splitAt("m"));
+        for (int i = 0; i < 2 * BoundsCluster.RETAINED_ENTRIES; i++) cluster.put("a", "v" + i);
+
+        world.start(late.name);
+
+        cluster.assertWhole();
+        for (ShardDescriptor half : cluster.shards())
+            assertThat(late.snapshots).anyMatch(each -> each.contains(half.shard() + "/"));
+    }
+
+    @Test
+    void aLeaderThatIsCutOffServesNoOldRowOfTheRightHalf() {
+        TestNode deposed = world.node(world.leaderOf(parent));
+        TestNode other = follower();
+        world.partition(deposed.name);
+        world.run(Duration.ofSeconds(3));
+        client.administer(other, ShardId.NONE, cluster.splitAt("m"));
+        world.runUntil("the others have split", () -> other.replicas().size() == 3);
+        assertThat(client.put(other, table, "x", "second")).isInstanceOf(Outcome.Done.class);
+
+        Request read = client.read(table, "x", Consistency.LINEARIZABLE);
+        client.send(deposed, read);
+        world.run(Duration.ofSeconds(1));
+        world.partition();
+        assertThat(TestClient.rows(client.await(read)).getFirst().value().utf8()).isEqualTo("second");
+    }
+
+    @Test
+    void aNodeIsReplacedWhileItsShardSplits() {
+        TestNode leaving = follower();
+        TestNode added = world.start("n4");
+        world.run(Duration.ofSeconds(3));
+        lock(attempt(1), "x");
+        Job job = cluster.start(cluster.splitAt("m"));
+        NodeId gone = leaving.id();
+        cluster.ask(new AdminOperation.ReplaceNode(gone, added.id()));
+
+        world.runUntil("n4 has both halves", () -> added.votesInShards(3));
+        world.kill(leaving.name);
+        assertThat(cluster.await(job).state()).isEqualTo(Job.State.DONE);
+        assertThat(cluster.shards()).allMatch(shard -> shard.replicaOn(gone).isEmpty());
+        assertThat(client.get(added, table, "x", Consistency.EVENTUAL)).isEqualTo("first");
+    }
+
+    @Test
+    void aHashTableIsSplitAtTheHashOfTheKey() {
+        TableId hashed = client.createTable(cluster.node(), "u", TestCluster.policy(1));
+        List<String> keys = List.of("a", "b", "c", "d", "e", "f");
+        for (String key : keys) client.put(cluster.node(), hashed, key, key);
+        cluster.run(new AdminOperation.SplitTable(hashed, Bytes.utf8("c")));
+
+        assertThat(cluster.shardsOf(hashed).getLast().range().from())
+                .isEqualTo(Bytes.ofLong(KeyHash.of(Bytes.utf8("c"))));
+        assertThat(client.scan(cluster.node(), hashed, 2)).containsExactlyInAnyOrderElementsOf(keys);
+    }
+
+    @Test
     void aSplitIsNotPublishedBeforeItsRightHalfIsDurableSomewhere() {
         world.nodes().forEach(node -> node.stallFlushes(true));
         Job job = cluster.start(cluster.splitAt("m"));
@@ -209,6 +275,10 @@ class SplitTest {
                                         new AdminOperation.SplitTable(
                                                 TableId.SYSTEM, Bytes.utf8("m")))))
                 .isEqualTo(ErrorCode.SYSTEM_TABLE);
+        var quorum = (PolicyCheck.Accepted) PolicyOptions.parse(Map.of("replication", "quorum", "conflict", "lww"));
+        TableId leaderless = client.createTable(cluster.node(), "u", quorum.policy());
+        assertThat(code(cluster.ask(new AdminOperation.SplitTable(leaderless, Bytes.utf8("m")))))
+                .isEqualTo(ErrorCode.IMPOSSIBLE_POLICY);
         var step = new AdminOperation.ChangeShard(1_000, new ShardChange.Freeze());
         assertThat(code(client.administer(cluster.node(), parent, step)))
                 .isEqualTo(ErrorCode.MALFORMED);

@@ -174,6 +174,9 @@ class AccessIT {
                 new AdminOperation.ControlJob(1, AdminOperation.ControlJob.Action.CANCEL),
                 new AdminOperation.DrainNode(new NodeId(1)),
                 new AdminOperation.ChangeSettings(new TreeMap<>(Map.of("healing", "off"))),
+                new AdminOperation.SplitTable(shard.table(), OWN),
+                new AdminOperation.SplitShard(shard.table(), shard.shard(), Bytes.EMPTY),
+                new AdminOperation.MergeShards(shard.table(), shard.shard(), Bytes.EMPTY),
                 new AdminOperation.DropTableWithId(TableId.SYSTEM, "events"),
                 new AdminOperation.RenameTables(List.of()),
                 new AdminOperation.ChangeRoles(
