@@ -1,5 +1,6 @@
 package io.capstan.node.catalog;
 
+import io.capstan.core.request.Condition;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.id.TableId;
@@ -24,7 +25,8 @@ public final class BoundsRows {
                     new Mutation.Put(
                             BoundsKeys.manualBoundary(split.table(), split.boundary()),
                             Bytes.EMPTY));
-        rows.add(new Mutation.Delete(split.key()));
+        rows.add(lastChange(split));
+rows.add(new Mutation.Delete(split.key()));
         return rows;
     }
 
@@ -36,7 +38,23 @@ public final class BoundsRows {
                 new Mutation.Put(BoundsKeys.merged(merge.right()), forward),
                 new Mutation.Delete(CatalogKeys.shard(merge.right())),
                 new Mutation.Delete(BoundsKeys.manualBoundary(merge.table(), merge.boundary())),
-                new Mutation.Delete(merge.key()));
+                lastChange(merge),
+new Mutation.Delete(merge.key()));
+    }
+
+    private static Mutation lastChange(BoundsIntent intent) {
+        return new Mutation.Put(
+                BoundsKeys.lastChange(intent.table()),
+                Bytes.ofLong(intent.left().value()).concat(Bytes.ofLong(intent.epoch())));
+    }
+
+    /// The condition that the table has no shard which the catalog lacks. The answer to a failed
+    /// condition shows only this one row, so it must not count.
+    public static Condition sameShards(Catalog catalog, TableId table) {
+        Bytes key = BoundsKeys.lastChange(table);
+        return catalog.rowAtVersion(key)
+                .<Condition>map(value -> new Condition.ValueIs(key, value))
+                .orElseGet(() -> new Condition.Absent(key));
     }
 
     /// The keys that splits and merges have left, and that go when the table is dropped.
@@ -49,7 +67,8 @@ public final class BoundsRows {
                 .forEach((key, forward) -> {
                     if (forward.longAt(Long.BYTES) == table.value()) keys.add(key);
                 });
-        for (BoundsIntent intent : catalog.intents())
+        if (catalog.row(BoundsKeys.lastChange(table)).isPresent()) keys.add(BoundsKeys.lastChange(table));
+for (BoundsIntent intent : catalog.intents())
             if (intent.table().equals(table)) keys.add(intent.key());
         return keys;
     }

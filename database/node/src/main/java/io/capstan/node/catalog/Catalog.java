@@ -107,6 +107,11 @@ public final class Catalog {
         return Optional.ofNullable(rows.get(key));
     }
 
+    /// The row as of the catalog's version, whatever newer answers have shown.
+    Optional<Bytes> rowAtVersion(Bytes key) {
+        return answered.atVersion(key, row(key));
+    }
+
     /// The cluster version that all nodes may use.
     public int clusterVersion() {
         return version(CatalogKeys.CLUSTER_VERSION);
@@ -226,7 +231,7 @@ public final class Catalog {
     /// Ids are assigned together with a row or an intent, which an answer does not show.
     private boolean isAssigned(ShardId shard) {
         return !shard.equals(ShardId.SYSTEM)
-                && answered.atVersion(CatalogKeys.NEXT_SHARD, row(CatalogKeys.NEXT_SHARD))
+                && rowAtVersion(CatalogKeys.NEXT_SHARD)
                         .filter(next -> next.length() == Long.BYTES)
                         .filter(next -> next.longAt(0) > shard.value())
                         .isPresent();

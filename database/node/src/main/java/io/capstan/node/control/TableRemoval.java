@@ -65,15 +65,13 @@ record TableRemoval(TableEntry table, List<Condition> conditions, List<Mutation>
         return new TableRemoval(table, conditions(catalog, table), mutations);
     }
 
-    /// A split that this node has not seen changes the row of a shard that it knows.
+    /// A split that this node has not seen would leave the row of its right half behind.
     private static List<Condition> conditions(Catalog catalog, TableEntry table) {
         List<Condition> conditions = new ArrayList<>();
         conditions.add(new Condition.Exists(CatalogKeys.CLUSTER_VERSION));
         conditions.add(SystemTableRequests.unchanged(catalog, CatalogKeys.table(table.name())));
         if (catalog.wantedVersion() >= Feature.SPLITS.since() && table.policy().quorum().isEmpty())
-            for (ShardDescriptor shard : catalog.shardsOf(table.id()).values())
-                conditions.add(
-                        SystemTableRequests.unchanged(catalog, CatalogKeys.shard(shard.shard())));
+            conditions.add(BoundsRows.sameShards(catalog, table.id()));
         return conditions;
     }
 

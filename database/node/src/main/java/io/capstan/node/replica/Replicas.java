@@ -138,18 +138,28 @@ public final class Replicas implements ReplicaReplacer.LocalReplicas {
                     && !isClosed(row.shard(), owner.get())) recover(row.shard(), owner.get());
         }
 
-        for (ShardId shard : StateGenerations.shards(kv.latest()))
+        for (ShardId shard : StateGenerations.shardsWithKeys(kv.latest()))
             if (!isOccupied(shard) && lost.of(shard) == null) recoverUnlisted(shard);
     }
 
     /// Neither the log nor the catalog may know the right half of a split yet. And a replica that
     /// was closed just before the crash may still share its rows with a neighbour.
     private void recoverUnlisted(ShardId shard) {
-        ReplicaId owner = StateGenerations.owner(kv.latest(), shard).orElseThrow();
+        ReplicaId owner = StateGenerations.owner(kv.latest(), shard).orElse(null);
+        if (owner == null) {
+            if (wasSplitOrMerged(shard)) snapshots.scheduleCleanup(shard);
+            return;
+        }
+
         ShardStore store = ShardStore.open(kv, shard, owner, rows).orElseThrow();
         if (!hasChangedBounds(store)) return;
         if (isClosed(shard, owner)) closedReplicas.add(shard, owner, true);
         else open(Optional.of(store), shard, owner);
+    }
+
+    private boolean wasSplitOrMerged(ShardId shard) {
+        return catalog.shardState(shard) instanceof ShardState.Merged
+                || catalog.shard(shard).filter(row -> BoundsVersion.of(row) > 0).isPresent();
     }
 
     private static boolean hasChangedBounds(ShardStore store) {

@@ -2,6 +2,7 @@ package io.capstan.node.catalog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.capstan.core.request.Condition;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.consistency.TablePolicy;
@@ -84,6 +85,13 @@ class ShardStateTest {
         for (Bytes key : BoundsRows.keysOf(catalog, table))
             write(List.of(new Mutation.Delete(key)));
         assertThat(catalog.isDropped(id(1))).isTrue();
+    }
+
+    @Test
+    void anAnswerDoesNotStandInForTheShardsThatTheCatalogLacks() {
+        Bytes key = BoundsKeys.lastChange(table);
+        catalog.updateFromAnswer(key, Optional.of(AT), 1_000);
+        assertThat(BoundsRows.sameShards(catalog, table)).isEqualTo(new Condition.Absent(key));
     }
 
     @Test

@@ -261,7 +261,7 @@ class SplitTest {
         for (TestNode node : world.nodes())
             world.runUntil("only the system group is left", () -> node.votesInShards(1));
         assertThat(cluster.systemRows(Bytes.utf8("shard"))).hasSize(1);
-        assertThat(cluster.systemRows(Bytes.utf8("reserved/"))).isEmpty();
+        assertThat(cluster.systemRows(Bytes.utf8("res"))).isEmpty();
     }
 
     @Test
