@@ -1,9 +1,9 @@
 package io.capstan.node.catalog;
 
-import io.capstan.core.request.Condition;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.id.TableId;
+import io.capstan.core.request.Condition;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.shard.ShardChange;
 import io.capstan.core.shard.ShardDescriptor;
@@ -26,7 +26,7 @@ public final class BoundsRows {
                             BoundsKeys.manualBoundary(split.table(), split.boundary()),
                             Bytes.EMPTY));
         rows.add(lastChange(split));
-rows.add(new Mutation.Delete(split.key()));
+        rows.add(new Mutation.Delete(split.key()));
         return rows;
     }
 
@@ -39,7 +39,7 @@ rows.add(new Mutation.Delete(split.key()));
                 new Mutation.Delete(CatalogKeys.shard(merge.right())),
                 new Mutation.Delete(BoundsKeys.manualBoundary(merge.table(), merge.boundary())),
                 lastChange(merge),
-new Mutation.Delete(merge.key()));
+                new Mutation.Delete(merge.key()));
     }
 
     private static Mutation lastChange(BoundsIntent intent) {
@@ -67,8 +67,9 @@ new Mutation.Delete(merge.key()));
                 .forEach((key, forward) -> {
                     if (forward.longAt(Long.BYTES) == table.value()) keys.add(key);
                 });
-        if (catalog.row(BoundsKeys.lastChange(table)).isPresent()) keys.add(BoundsKeys.lastChange(table));
-for (BoundsIntent intent : catalog.intents())
+        if (catalog.row(BoundsKeys.lastChange(table)).isPresent())
+            keys.add(BoundsKeys.lastChange(table));
+        for (BoundsIntent intent : catalog.intents())
             if (intent.table().equals(table)) keys.add(intent.key());
         return keys;
     }

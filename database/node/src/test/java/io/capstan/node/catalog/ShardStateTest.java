@@ -2,13 +2,13 @@ package io.capstan.node.catalog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.capstan.core.request.Condition;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
+import io.capstan.core.request.Condition;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.node.control.TableCreation;

@@ -74,7 +74,10 @@ public final class TestCluster implements Clock {
     }
 
     public static TestCluster atNewestVersion(int founders, ReplicationOptions replication) {
-        TestCluster cluster = new TestCluster(founders, replication,
+        TestCluster cluster =
+                new TestCluster(
+                        founders,
+                        replication,
                         new LogOptions(1 << 20, 16, 4_096, 1 << 20, 1 << 20, 16L << 20, 512 << 20),
                         ProgramVersions.OF_THIS_PROGRAM);
         cluster.awaitCatalog();

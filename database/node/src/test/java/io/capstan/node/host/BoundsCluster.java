@@ -34,7 +34,8 @@ import java.util.TreeMap;
 final class BoundsCluster {
     static final int RETAINED_ENTRIES = 64;
 
-    final TestCluster world = TestCluster.atNewestVersion(3, TestCluster.optionsKeepingEntries(RETAINED_ENTRIES));
+    final TestCluster world =
+            TestCluster.atNewestVersion(3, TestCluster.optionsKeepingEntries(RETAINED_ENTRIES));
     final TestClient client = world.client();
     final TableId table;
     private final SortedMap<String, String> acknowledged = new TreeMap<>();

@@ -2,16 +2,14 @@ package io.capstan.node.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.Map;
-import io.capstan.core.policy.PolicyOptions;
-import io.capstan.core.policy.PolicyCheck;
-import io.capstan.core.shard.KeyHash;
-import io.capstan.core.id.NodeId;
-import io.capstan.core.consistency.Consistency;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.Job;
+import io.capstan.core.consistency.Consistency;
+import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
+import io.capstan.core.policy.PolicyCheck;
+import io.capstan.core.policy.PolicyOptions;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.CommitRequest;
 import io.capstan.core.request.ErrorCode;
@@ -21,6 +19,7 @@ import io.capstan.core.request.Outcome;
 import io.capstan.core.request.ReadWriteSet;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.TransactionQuery;
+import io.capstan.core.shard.KeyHash;
 import io.capstan.core.shard.ShardChange;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.HybridTime;
@@ -36,6 +35,7 @@ import io.capstan.node.harness.TestCluster;
 import io.capstan.node.harness.TestNode;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -153,7 +153,8 @@ class SplitTest {
         client.send(deposed, read);
         world.run(Duration.ofSeconds(1));
         world.partition();
-        assertThat(TestClient.rows(client.await(read)).getFirst().value().utf8()).isEqualTo("second");
+        assertThat(TestClient.rows(client.await(read)).getFirst().value().utf8())
+                .isEqualTo("second");
     }
 
     @Test
@@ -182,7 +183,8 @@ class SplitTest {
 
         assertThat(cluster.shardsOf(hashed).getLast().range().from())
                 .isEqualTo(Bytes.ofLong(KeyHash.of(Bytes.utf8("c"))));
-        assertThat(client.scan(cluster.node(), hashed, 2)).containsExactlyInAnyOrderElementsOf(keys);
+        assertThat(client.scan(cluster.node(), hashed, 2))
+                .containsExactlyInAnyOrderElementsOf(keys);
     }
 
     @Test
@@ -275,7 +277,9 @@ class SplitTest {
                                         new AdminOperation.SplitTable(
                                                 TableId.SYSTEM, Bytes.utf8("m")))))
                 .isEqualTo(ErrorCode.SYSTEM_TABLE);
-        var quorum = (PolicyCheck.Accepted) PolicyOptions.parse(Map.of("replication", "quorum", "conflict", "lww"));
+        var quorum =
+                (PolicyCheck.Accepted)
+                        PolicyOptions.parse(Map.of("replication", "quorum", "conflict", "lww"));
         TableId leaderless = client.createTable(cluster.node(), "u", quorum.policy());
         assertThat(code(cluster.ask(new AdminOperation.SplitTable(leaderless, Bytes.utf8("m")))))
                 .isEqualTo(ErrorCode.IMPOSSIBLE_POLICY);
