@@ -34,6 +34,7 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
+import java.util.function.Function;
 
 /// A few replicas of one shard with a network and a clock that the test controls: nothing happens
 /// unless the test says so.
@@ -233,11 +234,16 @@ final class TestGroup {
 
     RequestId put(long at, String text) {
         Bytes value = Bytes.utf8(text);
+        return propose(
+                at,
+                tag ->
+                        new Command.ConditionalWrite(
+                                tag, List.of(), List.of(new Mutation.Put(value, value))));
+    }
+
+    RequestId propose(long at, Function<RequestTag, Command> command) {
         RequestTag tag = tag();
-        Operation ask =
-                new Command.ConditionalWrite(
-                        tag, List.of(), List.of(new Mutation.Put(value, value)));
-        get(at).ask(request(tag, Consistency.LINEARIZABLE, SessionToken.NONE, ask));
+        get(at).ask(request(tag, Consistency.LINEARIZABLE, SessionToken.NONE, command.apply(tag)));
         return tag.id();
     }
 
