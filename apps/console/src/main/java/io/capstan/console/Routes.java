@@ -16,6 +16,8 @@ import io.capstan.console.fault.NodeFaults;
 import io.capstan.console.http.EventFeed;
 import io.capstan.console.http.Json;
 import io.capstan.console.http.RequestRefusedException;
+import io.capstan.console.keyspace.KeySpacePage;
+import io.capstan.console.keyspace.KeySpaces;
 import io.capstan.console.lab.FaultLab;
 import io.capstan.console.table.LevelComparison;
 import io.capstan.console.table.RowRequests;
@@ -61,6 +63,7 @@ final class Routes implements AutoCloseable {
         clusterFeed = new EventFeed(new ClusterFeed(sampler));
         addStatusRoutes();
         addRowRoutes();
+        addKeySpaceRoutes(new KeySpaces(sampler));
         addLabRoutes(new FaultLab(sampler, access));
     }
 
@@ -100,6 +103,19 @@ final class Routes implements AutoCloseable {
                 SqlScript.Request.class,
                 (query, body) -> SqlScript.run(access, query, body));
         post("compare", ROWS, LevelComparison.Request.class, this::compare);
+    }
+
+    private void addKeySpaceRoutes(KeySpaces pages) {
+        post(
+                "keyspace",
+                STATUS,
+                KeySpacePage.Request.class,
+                (query, body) -> pages.withoutKeys(access.client(query), body));
+        post(
+                "rows/keyspace",
+                ROWS,
+                KeySpacePage.Request.class,
+                (query, body) -> pages.withKeys(access.client(query), body));
     }
 
     private void addLabRoutes(FaultLab lab) {

@@ -3,6 +3,7 @@ package io.capstan.console.cluster;
 import io.capstan.client.net.Address;
 import io.capstan.console.fault.NodeFaults;
 import io.capstan.console.http.RequestRefusedException;
+import io.capstan.core.catalog.Job;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.shard.ShardDescriptor;
@@ -20,7 +21,8 @@ public record ClusterSample(
         long timeMillis,
         List<Node> nodes,
         List<TableEntry> tables,
-        List<ShardDescriptor> shards) {
+        List<ShardDescriptor> shards,
+        List<Job> jobs) {
     /// A node, with what it answered. `replicas`: those of its `/status`, with all fields.
     public record Node(
             NodeEntry entry,

@@ -4,9 +4,11 @@ import io.capstan.client.ReadOptions;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
 import io.capstan.client.net.ClusterCatalog;
+import io.capstan.client.net.ClusterJobs;
 import io.capstan.console.access.ClusterAccess;
 import io.capstan.console.http.Json;
 import io.capstan.console.http.RequestRefusedException;
+import io.capstan.core.catalog.Job;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.Consistency;
@@ -46,6 +48,7 @@ public final class ClusterSampler {
     private List<NodeEntry> peers = List.of();
     private long catalogVersion;
     private List<TableEntry> tables = List.of();
+    private List<Job> jobs = List.of();
     private volatile List<ShardDescriptor> shards = List.of();
 
     public ClusterSampler(RestartableNode node, ClusterAccess access) {
@@ -79,7 +82,8 @@ public final class ClusterSampler {
                         System.currentTimeMillis(),
                         ClusterAccess.allAtOnce(entries, this::ask),
                         tables,
-                        shards);
+                        shards,
+                        jobs);
         expiresNanos = System.nanoTime() + interval().toNanos();
         return latest;
     }
@@ -104,6 +108,7 @@ public final class ClusterSampler {
                     catalog.tables().stream().filter(table -> !table.id().equals(TableId.SYSTEM));
             tables = Stream.concat(ofUsers, Stream.of(SYSTEM)).toList();
             shards = catalog.shards();
+            jobs = ClusterJobs.all(catalog);
             return !catalog.isFallback();
         } catch (CapstanException unavailable) {
             return false;

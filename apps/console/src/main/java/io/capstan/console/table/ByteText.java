@@ -6,13 +6,13 @@ import java.util.HexFormat;
 
 /// Bytes as people edit them: as text if a form field returns that unchanged, otherwise as `\x` and
 /// hexadecimal digits.
-final class ByteText {
+public final class ByteText {
     private static final String HEX = "\\x";
 
     private ByteText() {}
 
     /// For a field of one line.
-    static String ofKey(Bytes key) {
+    public static String ofKey(Bytes key) {
         return print(key, "");
     }
 

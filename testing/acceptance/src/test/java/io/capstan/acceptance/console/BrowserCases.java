@@ -178,6 +178,22 @@ abstract class BrowserCases {
     }
 
     @Test
+    void theKeySpaceShowsAHotRowAsText() throws IOException {
+        browser.enter("Key space");
+        browser.enter("demo");
+        browser.await("document.querySelector('.segment[title*=\"led by\"]')");
+        browser.enter("Show keys");
+        Table demo = cluster.client.table("demo");
+        ConsoleCluster.await(
+                "the hot row",
+                () -> {
+                    demo.get(Bytes.utf8(MARKUP));
+                    return browser.holds("document.body.textContent.includes('hot row <img')");
+                });
+        inspectOnAllScreens("keyspace");
+    }
+
+    @Test
     void theComparisonMeasuresLevelsAndLeavesNoRow() throws IOException {
         browser.enter("Consistency");
         browser.enter("Measure");

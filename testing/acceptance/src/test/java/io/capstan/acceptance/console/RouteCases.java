@@ -69,7 +69,14 @@ abstract class RouteCases {
                 assertThat(cluster.post(3, route, STOP_N2))
                         .startsWith("403")
                         .contains("--faults-allowed");
-            for (String route : List.of("rows/scan", "rows/get", "rows/write", "sql", "compare"))
+            for (String route :
+                    List.of(
+                            "rows/scan",
+                            "rows/get",
+                            "rows/write",
+                            "rows/keyspace",
+                            "sql",
+                            "compare"))
                 assertThat(cluster.post(3, route, "{}")).startsWith("403").contains("console.rows");
             assertThat(cluster.post(2, "lab/faults", STOP_N2))
                     .startsWith("403")

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.capstan.client.ReadOptions;
 import io.capstan.client.net.CapstanClient;
+import io.capstan.client.net.StatisticsReader;
 import io.capstan.client.net.Table;
 import io.capstan.client.net.Transaction;
 import io.capstan.client.net.security.Credentials;
@@ -28,6 +29,8 @@ import io.capstan.core.id.RequestId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.AdminOperation;
+import io.capstan.core.request.AdminOperation.StatisticsRequest.ReadSize;
+import io.capstan.core.request.AdminOperation.StatisticsRequest.ReadStatistics;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.CommitRequest;
 import io.capstan.core.request.Condition;
@@ -165,6 +168,9 @@ class AccessIT {
                         false),
                 new AdminOperation.CreateTable("new", TablePolicy.DEFAULT),
                 new AdminOperation.DropTable("events"),
+                new ReadStatistics(Optional.empty(), false, NodeId.NONE),
+                new ReadStatistics(Optional.of(shard.table()), false, NodeId.NONE),
+                new ReadSize(shard.table(), List.of()),
                 new AdminOperation.AlterTable("events", TablePolicy.DEFAULT, TablePolicy.DEFAULT),
                 new AdminOperation.ChangeMembers(0, List.of()),
                 new AdminOperation.TransferLeadership(ReplicaId.NONE),
@@ -230,6 +236,23 @@ class AccessIT {
                             List.of(new Condition.Absent(OTHER)),
                             List.of(new Mutation.Delete(OWN))));
             assertThat(events.get(OWN).map(Row::value)).contains(OWN);
+        }
+    }
+
+    @Test
+    void statisticsShowKeysOnlyToReadersOfTheWholeTable() {
+        TableId events = shardOf("events").table();
+        try (CapstanClient client =
+                cluster.client(
+                        cluster.user(
+                                "watcher", Grant.MONITORING, new Grant(READ, "events", PREFIX)))) {
+            StatisticsReader reader = StatisticsReader.of(client);
+            assertThat(reader.cluster(false).nodes()).isNotEmpty();
+            assertThat(reader.bytes(events, List.of(new KeyRange(PREFIX, PREFIX.prefixEnd()))))
+                    .isPresent();
+            assertDenied(() -> reader.bytes(events, List.of(KeyRange.ALL)));
+            assertDenied(() -> reader.table(events, true));
+            assertDenied(() -> reader.cluster(true));
         }
     }
 
