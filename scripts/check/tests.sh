@@ -21,6 +21,12 @@ pure_tests() {
     jit="$jit $small_objects" run_tests pure "$(modules_except "$process_packages $cluster_packages")" "$jars"
 }
 
+# The balancer's tests with more seeds, and with a model of the largest cluster that the manual describes.
+balancer_model() {
+    jit="$optimizing_jit -Dcapstan.balance.seeds=300 -Dcapstan.balance.nodes=200 -Dcapstan.balance.shards=50000" \
+        run_tests balancer placement.balance "$jars"
+}
+
 # These tests start dozens of nodes. Through the environment, each gets the start-up cache that `capstan start` uses.
 process_tests() {
     local jvm=()

@@ -29,6 +29,13 @@ public final class ShardRanges {
         };
     }
 
+    /// Whether a hash table that is created with `shards` shards has a boundary at this key.
+    public static boolean isFirstBoundary(Bytes routingKey, int shards) {
+        if (routingKey.length() != Long.BYTES) return false;
+        double part = (routingKey.longAt(0) >>> 1) / 0x1p63;
+        return routingKey.equals(bound((int) Math.round(part * shards), shards));
+    }
+
     private static List<KeyRange> evenly(int shards) {
         Invariant.check(shards > 0, "cut into %s shards", shards);
         List<KeyRange> ranges = new ArrayList<>(shards);

@@ -1,0 +1,70 @@
+package io.capstan.placement.balance;
+
+import io.capstan.core.id.NodeId;
+import io.capstan.placement.balance.NodeView.State;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+
+/// The nodes of one round, numbered from 0 in the order of their ids, and the shards on each.
+final class Nodes {
+    private final List<NodeView> views;
+    private final long[] ids;
+    private final List<List<PlannedShard>> shards = new ArrayList<>();
+    private final long[] arrivingBytes;
+    private final int[] addedReplicas;
+
+    /// Nodes that get no replica in this round, and no leadership.
+    final List<NodeId> withoutNewReplicas = new ArrayList<>();
+
+    final List<NodeId> withoutNewLeaders = new ArrayList<>();
+
+    Nodes(List<NodeView> nodes) {
+        views = nodes.stream().sorted(Comparator.comparing(NodeView::id)).toList();
+        ids = views.stream().mapToLong(node -> node.id().value()).toArray();
+        for (int node = 0; node < ids.length; node++) shards.add(new ArrayList<>());
+        arrivingBytes = new long[ids.length];
+        addedReplicas = new int[ids.length];
+    }
+
+    int size() {
+        return ids.length;
+    }
+
+    /// Negative for a node that is not in the cluster.
+    int numberOf(NodeId id) {
+        return Arrays.binarySearch(ids, id.value());
+    }
+
+    NodeView get(int node) {
+        return views.get(node);
+    }
+
+    /// The shards that the node holds before this round's steps.
+    List<PlannedShard> shardsOn(int node) {
+        return shards.get(node);
+    }
+
+    boolean isReady(int node) {
+        return node >= 0 && get(node).state() == State.READY;
+    }
+
+    boolean stays(int node) {
+        return get(node).state() != State.LEAVING;
+    }
+
+    boolean hasRoomFor(int node, long bytes) {
+        return get(node).hasRoomFor((double) arrivingBytes[node] + bytes);
+    }
+
+    int replicas(int node) {
+        return shardsOn(node).size() + addedReplicas[node];
+    }
+
+    /// A step of this round gives the node a replica.
+    void addReplica(int node, long bytes) {
+        arrivingBytes[node] += bytes;
+        addedReplicas[node]++;
+    }
+}

@@ -1,0 +1,65 @@
+package io.capstan.placement.balance;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/// The rules for moving a replica.
+///
+/// Invariant: a move never lowers the number of failures that a shard survives. It exchanges one
+/// replica for one on a node that has none, and only while all of them are up. A rule about zones
+/// or regions belongs in [#obstacle] too; nothing else knows where a replica may go.
+record ReplicaHandover(Nodes nodes, BalanceOptions options) implements Handover {
+    /// A node is compared with so many others: those farthest on the other side of their share.
+    private static final int MAX_PARTNERS = 4;
+
+    @Override
+    public List<Tally> tallies(PlannedShard shard) {
+        return shard.replicaTallies;
+    }
+
+    @Override
+    public void offer(Tally tally, int node, boolean gives, Candidates candidates) {
+        int side = gives ? 1 : -1;
+        List<Integer> partners =
+                IntStream.range(0, nodes.size())
+                        .filter(other -> nodes.isReady(other) && side * tally.deviation(other) < 0)
+                        .filter(other -> !gives || nodes.hasRoomFor(other, 0))
+                        .boxed()
+                        .sorted(Comparator.comparingDouble(other -> side * tally.amount(other)))
+                        .limit(MAX_PARTNERS)
+                        .toList();
+        for (int partner : partners) {
+            int from = gives ? node : partner;
+            int to = gives ? partner : node;
+            candidates.sample(nodes.shardsOn(from), shard -> {
+                if (!shard.isOn(to)) candidates.consider(shard, from, to);
+            });
+        }
+    }
+
+    @Override
+    public Optional<Obstacle> obstacle(PlannedShard shard, int from, int to) {
+        if (!shard.complete) return Optional.of(Obstacle.MEMBER_AWAY);
+        if (shard.view.pinnedReplicas().contains(nodes.get(from).id())
+                || shard.view.pinnedReplicas().contains(nodes.get(to).id()))
+            return Optional.of(Obstacle.PINNED);
+        if (nodes.withoutNewReplicas.contains(nodes.get(to).id()))
+            return Optional.of(Obstacle.RESTING);
+        if (!nodes.hasRoomFor(to, shard.view.usage().bytes())) return Optional.of(Obstacle.DISK);
+        if (nodes.replicas(to) >= options.maxShardsPerNode())
+            return Optional.of(Obstacle.SHARD_LIMIT);
+        return Optional.empty();
+    }
+
+    @Override
+    public Step take(PlannedShard shard, int from, int to, String reason) {
+        nodes.addReplica(to, shard.view.usage().bytes());
+        NodeView source = nodes.get(from);
+        NodeView target = nodes.get(to);
+        String action =
+                "move " + shard.view.label() + " from " + source.name() + " to " + target.name();
+        return new Step.MoveReplica(shard.view, source.id(), target.id(), action, reason);
+    }
+}
