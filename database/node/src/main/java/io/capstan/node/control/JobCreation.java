@@ -2,6 +2,7 @@ package io.capstan.node.control;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.CatalogKeys;
+import io.capstan.core.catalog.ClusterSettings;
 import io.capstan.core.catalog.JobEntry;
 import io.capstan.core.catalog.JobEntry.State;
 import io.capstan.core.catalog.JobEntry.Work;
@@ -106,6 +107,9 @@ record JobCreation(JobEntry job, List<Condition> conditions, List<Mutation> muta
                     "node " + name + " is drained; first run: capstan node undrain " + name);
         if (!alive.test(replacement))
             return unsuitable("node " + name + " is not alive; start it, or choose another one");
+        // The balancer soon gives every new node some shards. Those that both hold go elsewhere.
+        if (ClusterSettings.of(catalog.rows()).balancing())
+            return withoutPlacement(catalog, node, alive);
         for (ShardDescriptor shard : catalog.shards())
             if (shard.holdsRowsOn(node)
                     && NodeStates.hasVoter(shard, replacement)

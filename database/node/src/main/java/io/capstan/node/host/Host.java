@@ -8,6 +8,7 @@ import io.capstan.core.time.CurrentTime;
 import io.capstan.node.actor.HostObserver;
 import io.capstan.node.actor.HostPart;
 import io.capstan.node.catalog.Catalog;
+import io.capstan.node.control.balance.BalanceReport;
 import io.capstan.node.dispatch.AccessControl;
 import io.capstan.node.dispatch.RequestDispatcher;
 import io.capstan.node.handshake.StartOptions;
@@ -16,6 +17,7 @@ import io.capstan.node.message.IncomingFrames;
 import io.capstan.node.statistics.LocalStatistics;
 import io.capstan.node.version.ProgramVersions;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /// A complete node that does no I/O of its own.
 ///
@@ -45,6 +47,7 @@ public final class Host {
     private final MetricsBuilder metrics;
     private final LocalStatistics statistics;
     private final Catalog catalog;
+    private final Supplier<Optional<BalanceReport>> balance;
     private long turns;
 
     /// Recovers everything from disk and store before it returns. Throws
@@ -88,6 +91,7 @@ public final class Host {
         metrics = wiring.metrics();
         statistics = wiring.statistics();
         catalog = wiring.catalog();
+        balance = wiring.balance();
         wiring.recover();
     }
 
@@ -184,6 +188,11 @@ public final class Host {
     /// The node's status; call it between turns.
     public NodeStatus status() {
         return status.build();
+    }
+
+    /// What the balancer sees and intends; empty while it asks the nodes. Call it between turns.
+    public Optional<BalanceReport> balance() {
+        return balance.get();
     }
 
     /// The host's metrics; call it between turns.

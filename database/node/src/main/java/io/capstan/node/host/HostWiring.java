@@ -26,6 +26,8 @@ import io.capstan.node.catalog.SystemTableRequests;
 import io.capstan.node.control.ClusterOperations;
 import io.capstan.node.control.JobRunner;
 import io.capstan.node.control.ReplicaReplacer;
+import io.capstan.node.control.balance.BalanceReport;
+import io.capstan.node.control.balance.Balancer;
 import io.capstan.node.control.job.NodeWatch;
 import io.capstan.node.dispatch.CatalogShardDirectory;
 import io.capstan.node.dispatch.MessageDispatcher;
@@ -58,8 +60,10 @@ import io.capstan.node.version.ProgramVersions;
 import io.capstan.storage.log.NodeLog;
 import io.capstan.storage.shard.RowCache;
 import io.capstan.transaction.coordinator.TransactionCoordinator;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /// Creates and connects the objects of a node, and gives the [Host] those that it drives. The host
 /// does not keep it: each object gets what it needs in its constructor.
@@ -89,6 +93,7 @@ final class HostWiring {
     private final VersionGc versionGc;
     private final Replicas replicas;
     private final StatisticsCollector statistics;
+    private final Balancer balancer;
     private final NodeActors actors;
     private final RequestDispatcher requests;
     private final ReplicaEvents events;
@@ -185,6 +190,8 @@ final class HostWiring {
                         versions,
                         this::liveness,
                         sender);
+        var watch = new NodeWatch(this::liveness, this::aliveFor);
+        balancer = new Balancer(catalog, self, watch, statistics, clock.now().monotonicNanos());
         actors = nodeActors(ownEntry, program, members, random);
         requests =
                 new RequestDispatcher(
@@ -381,7 +388,7 @@ final class HostWiring {
                         new NodeWatch(liveness::liveness, liveness::aliveFor),
                         members,
                         this::isDiskFull,
-                        List.of()),
+                        List.of(balancer)),
                 new ReplicaReplacer(catalog, replacementCalls, self, replicas),
                 new TransactionCoordinator<>(
                         self,
@@ -416,6 +423,10 @@ final class HostWiring {
 
     Draining draining() {
         return new Draining(requests, resources, replicas);
+    }
+
+    Supplier<Optional<BalanceReport>> balance() {
+        return () -> balancer.explain(clock.now());
     }
 
     StatusBuilder status() {
@@ -472,6 +483,10 @@ final class HostWiring {
     /// For the objects that are created before [#actors].
     private Liveness liveness(NodeId node) {
         return actors.liveness.liveness(node);
+    }
+
+    private Duration aliveFor(NodeId node) {
+        return actors.liveness.aliveFor(node);
     }
 
     /// For the actors, which are created before [#resources].

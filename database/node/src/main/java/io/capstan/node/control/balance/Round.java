@@ -1,0 +1,77 @@
+package io.capstan.node.control.balance;
+
+import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.id.TableId;
+import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.core.statistics.ClusterStatistics;
+import io.capstan.node.catalog.Catalog;
+import io.capstan.node.control.job.JobContext;
+import io.capstan.placement.balance.BalanceOptions;
+import io.capstan.placement.balance.Plan;
+import io.capstan.placement.balance.Planner;
+import java.util.ArrayDeque;
+import java.util.Deque;
+
+/// Shows the planner all shards but the system group's, a limited number in each turn.
+final class Round {
+    /// The most shards of one turn; they take about ten milliseconds. A larger cluster's round takes
+    /// several turns, a second apart.
+    static final int SHARDS_PER_TURN = 4_000;
+
+    /// If more than one in so many shards were never measured, the nodes' bytes and loads are too
+    /// uncertain to move anything.
+    private static final int KNOWN_PER_UNKNOWN = 50;
+
+    final NodeViews nodes;
+    private final Catalog catalog;
+    private final History history;
+    private final Planner planner;
+    private final ShardViews views;
+    private final long startNanos;
+    private final Deque<TableEntry> tables = new ArrayDeque<>();
+    private final Deque<ShardDescriptor> shardsOfFirst = new ArrayDeque<>();
+    private int added;
+
+    Round(
+            JobContext context,
+            ClusterStatistics statistics,
+            BalanceOptions options,
+            History history,
+            NodeViews nodes) {
+        catalog = context.catalog();
+        this.history = history;
+        this.nodes = nodes;
+        planner = new Planner(nodes.all(), options);
+        views = new ShardViews(context, statistics, options, history, nodes);
+        startNanos = context.now().monotonicNanos();
+        for (TableEntry table : catalog.tables())
+            if (!table.id().equals(TableId.SYSTEM)) tables.add(table);
+    }
+
+    /// Returns whether all shards have been added.
+    boolean advance() {
+        int end = added + SHARDS_PER_TURN;
+        while (!tables.isEmpty() && added < end) {
+            TableEntry table = tables.getFirst();
+            if (shardsOfFirst.isEmpty()) {
+                shardsOfFirst.addAll(catalog.shardsOf(table.id()).values());
+                planner.beginTable(table, shardsOfFirst.size());
+            }
+            for (; !shardsOfFirst.isEmpty() && added < end; added++)
+                planner.add(views.of(table, shardsOfFirst.removeFirst()));
+            if (shardsOfFirst.isEmpty()) tables.removeFirst();
+        }
+        return tables.isEmpty();
+    }
+
+    boolean lacksFigures() {
+        return views.unknown() * KNOWN_PER_UNKNOWN > added;
+    }
+
+    Plan finish(Plan.Limits limits, long number) {
+        history.forgetUnseenSince(startNanos);
+        history.withoutNewReplicas.at(startNanos).forEach(planner::withholdReplicas);
+        history.withoutNewLeaders.at(startNanos).forEach(planner::withholdLeaders);
+        return planner.plan(limits, number);
+    }
+}

@@ -1,0 +1,155 @@
+package io.capstan.node.control.balance;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.id.NodeId;
+import io.capstan.core.shard.Member;
+import io.capstan.core.shard.Partitioning;
+import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.core.statistics.ClusterStatistics;
+import io.capstan.core.statistics.ShardStatistics;
+import io.capstan.core.statistics.SplitKeys;
+import io.capstan.node.catalog.Catalog;
+import io.capstan.node.control.job.JobContext;
+import io.capstan.node.control.split.SplitJob;
+import io.capstan.core.policy.PolicyChange;
+import io.capstan.placement.balance.BalanceOptions;
+import io.capstan.placement.balance.ShardView;
+import io.capstan.placement.balance.ShardView.Usage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Describes shards for the planner, from the catalog, the nodes' reports, the jobs and the
+/// [History], which it brings up to date.
+final class ShardViews {
+    /// A SQL database keeps its catalog, locks and sequences below this key. A split among them
+    /// would be safe, but every statement would pay for it.
+    private static final Bytes FIRST_SQL_ROW = Bytes.wrap(new byte[] {0, 0, 0, 1});
+
+    private final Catalog catalog;
+    private final ClusterStatistics statistics;
+    private final BalanceOptions options;
+    private final History history;
+    private final NodeViews nodes;
+    private final ShardJobs jobs;
+    private final long nowNanos;
+    private int unknown;
+
+    ShardViews(
+            JobContext context,
+            ClusterStatistics statistics,
+            BalanceOptions options,
+            History history,
+            NodeViews nodes) {
+        catalog = context.catalog();
+        this.statistics = statistics;
+        this.options = options;
+        this.history = history;
+        this.nodes = nodes;
+        jobs = new ShardJobs(context, options, history);
+        nowNanos = context.now().monotonicNanos();
+    }
+
+    /// How many of the shards so far have never been measured.
+    int unknown() {
+        return unknown;
+    }
+
+    ShardView of(TableEntry table, ShardDescriptor shard) {
+        ShardHistory past = history.of(shard, nowNanos, options.delay());
+        Optional<ShardStatistics> figures =
+                statistics.shard(shard).filter(its -> its.epoch() == shard.epoch());
+        figures.ifPresent(its -> past.measure(its, options, nowNanos));
+        if (!past.isMeasured()) unknown++;
+        List<NodeId> voters = voters(shard);
+        NodeId reported = figures.flatMap(ShardStatistics::leader).orElse(NodeId.NONE);
+        noteMembers(past, voters);
+        noteLeader(shard, past, reported);
+        jobs.pinChoices(shard.shard(), past);
+        List<NodeId> holders = jobs.futureHolders(shard.shard(), voters);
+        NodeId leader = jobs.futureLeader(shard.shard()).orElse(past.leader);
+        boolean hasLog = table.policy().quorum().isEmpty();
+        boolean known = hasLog ? !reported.isNone() && reported.equals(leader) : figures.isPresent();
+        return new ShardView(
+                shard.shard(),
+                table,
+                shard.range(),
+                holders,
+                hasLog && holders.contains(leader) ? leader : NodeId.NONE,
+                usage(table, shard, past, figures.map(ShardStatistics::keys).orElse(SplitKeys.NONE)),
+                !known || isChanging(shard),
+                pinnedReplicas(past, voters),
+                past.pinnedLeaders.at(nowNanos),
+                catalog.isManualBoundary(table.id(), shard.range().from()));
+    }
+
+    private static List<NodeId> voters(ShardDescriptor shard) {
+        List<NodeId> voters = new ArrayList<>(shard.members().size());
+        for (Member member : shard.members())
+            if (shard.configuration().voters().contains(member.replica())) voters.add(member.node());
+        return voters;
+    }
+
+    private boolean isChanging(ShardDescriptor shard) {
+        return shard.configuration().isJoint()
+                || !shard.configuration().learners().isEmpty()
+                || jobs.keepsAlone(shard.shard())
+                || catalog.policyChange(shard.table()).filter(PolicyChange::isRunning).isPresent();
+    }
+
+    /// A replica that has moved between two working nodes stays where it is, whoever moved it. That
+    /// also bounds the harm of figures that are noisier than the planner assumes.
+    private void noteMembers(ShardHistory past, List<NodeId> voters) {
+        List<NodeId> before = past.holders;
+        past.holders = voters;
+        if (before.equals(voters)) return;
+        List<NodeId> gone = before.stream().filter(node -> !voters.contains(node)).toList();
+        if (gone.isEmpty() || !gone.stream().allMatch(nodes::isReady)) return;
+        Stream.concat(gone.stream(), voters.stream().filter(node -> !before.contains(node)))
+                .forEach(node -> past.pinnedReplicas.add(node, nowNanos, options.holdTime()));
+    }
+
+    /// A transfer is not reversed. And a node that stops leading without a job has a reason: it is
+    /// shutting down, its disk stalls, or others do not hear it.
+    private void noteLeader(ShardDescriptor shard, ShardHistory past, NodeId leader) {
+        if (leader.isNone()) return;
+        NodeId former = past.leader;
+        past.leader = leader;
+        if (former.equals(leader) || !past.holders.contains(former)) return;
+        if (jobs.hasTransferred(shard.shard(), leader))
+            past.pinnedLeaders.add(former, nowNanos, options.holdTime());
+        else if (!isChanging(shard))
+            history.withoutNewLeaders.add(former, nowNanos, options.delay());
+    }
+
+    /// A shard with one or two replicas needs each of them. So it does not depend on a node that
+    /// somebody only tries out, and then stops without `node remove`.
+    private List<NodeId> pinnedReplicas(ShardHistory past, List<NodeId> voters) {
+        List<NodeId> pinned = past.pinnedReplicas.at(nowNanos);
+        if (voters.size() >= 3) return pinned;
+        return Stream.concat(
+                        pinned.stream(),
+                        nodes.newcomers().stream().filter(node -> !voters.contains(node)))
+                .toList();
+    }
+
+    private static Usage usage(
+            TableEntry table, ShardDescriptor shard, ShardHistory past, SplitKeys keys) {
+        return new Usage(
+                past.bytes,
+                past.load,
+                past.steadyFor(),
+                keys.bySize().map(key -> boundary(table, shard, key)),
+                keys.byLoad().map(key -> boundary(table, shard, key)),
+                keys.hotRow().isPresent());
+    }
+
+    private static Bytes boundary(TableEntry table, ShardDescriptor shard, Bytes key) {
+        boolean isSql = table.name().startsWith("sql.") && shard.partitioning() == Partitioning.RANGE;
+        return isSql && key.compareTo(FIRST_SQL_ROW) < 0
+                ? FIRST_SQL_ROW
+                : SplitJob.boundary(shard, key);
+    }
+}
