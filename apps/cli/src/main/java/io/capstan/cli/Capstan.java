@@ -2,6 +2,7 @@ package io.capstan.cli;
 
 import io.capstan.cli.backup.BackupCommand;
 import io.capstan.cli.backup.TableRestoreCommand;
+import io.capstan.cli.balance.BalanceCommand;
 import io.capstan.cli.bench.BenchCommand;
 import io.capstan.cli.check.CheckCommand;
 import io.capstan.cli.common.ExitCode;
@@ -157,6 +158,7 @@ public final class Capstan {
         verbs.put(
                 "shard",
                 () -> ShardCommand.with(terminal).addSubcommand(new ShardMoveCommand(terminal)));
+        verbs.put("balance", () -> BalanceCommand.with(terminal));
         verbs.put("node", () -> NodeCommand.with(terminal));
         verbs.put("job", () -> new JobCommand(terminal));
         verbs.put("cluster", () -> SettingsCommands.addTo(ClusterCommand.with(terminal), terminal));

@@ -203,6 +203,7 @@ public final class NodeRunner implements AutoCloseable {
                                     settings.sql(),
                                     openSessions,
                                     new PeerSessions(this::status, new PeerHttp(security))));
+            admin.mountBalance(() -> loop.query(host, Host::balance));
             admin.mountSessions(new SessionPages(openSessions, security.isPresent())::handle);
             telemetry.names().readSqlNamesWith(sqlSessions::tableNames);
             metrics.registerSqlMemory(sqlSessions.memory());

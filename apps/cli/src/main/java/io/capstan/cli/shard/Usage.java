@@ -8,7 +8,7 @@ import java.util.Locale;
 import java.util.Optional;
 
 /// The size and load of a shard, table or node, as they are printed: `?` and `null` if unknown.
-record Usage(boolean known, long bytes, Load load) {
+public record Usage(boolean known, long bytes, Load load) {
     static final Usage UNKNOWN = new Usage(false, 0, Load.NONE);
 
     private static final List<String> UNITS = List.of("KiB", "MiB", "GiB", "TiB", "PiB", "EiB");
@@ -45,7 +45,7 @@ record Usage(boolean known, long bytes, Load load) {
     }
 
     /// Without a blank, so that scripts can count columns.
-    static String size(long bytes) {
+    public static String size(long bytes) {
         if (bytes < 1024) return bytes + "B";
         int unit = (Long.SIZE - 1 - Long.numberOfLeadingZeros(bytes)) / 10;
         return String.format(

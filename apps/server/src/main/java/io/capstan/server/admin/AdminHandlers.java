@@ -47,6 +47,8 @@ final class AdminHandlers {
     private volatile ConsoleHandler console = what -> completed(notFound(what));
     private volatile Function<AdminQuery, CompletionStage<AdminResponse>> sessions =
             what -> completed(notFound(what));
+    private volatile Function<AdminQuery, CompletionStage<AdminResponse>> balance =
+            what -> completed(notFound(what));
     private volatile boolean started;
     private volatile boolean stopping;
 
@@ -80,6 +82,10 @@ final class AdminHandlers {
         sessions = pages;
     }
 
+    void mountBalance(BalancePage page) {
+        balance = what -> what.isRead() ? page.respond() : completed(wrongMethod(what));
+    }
+
     /// The returned stage fails only because of a defect.
     CompletionStage<AdminResponse> handle(AdminQuery what) {
         if (ConsoleHandler.serves(what.path())) return console.handle(what);
@@ -94,6 +100,7 @@ final class AdminHandlers {
                                             AdminResponse.OK,
                                             PROMETHEUS,
                                             telemetry.metrics().scrape()));
+            case "/balance" -> balance.apply(what);
             case "/logs" -> respond(what, () -> log(what));
             case "/readyz" -> respondWithStatus(what, now -> readiness(now, what));
             case "/safe-to-stop" ->

@@ -1,5 +1,6 @@
 package io.capstan.server.admin;
 
+import io.capstan.node.control.balance.BalanceReport;
 import io.capstan.node.host.NodeStatus;
 import io.capstan.server.port.network.ListeningSocket;
 import io.capstan.server.port.network.RefusalReason;
@@ -30,6 +31,7 @@ import java.util.function.Supplier;
 /// - `/readyz`: 200 if the node serves requests ([Readiness]), otherwise 503 with the reasons.
 /// - `/safe-to-stop`: 200 if every shard would go on serving without this node ([StopSafety]).
 /// - `/status`: the node's status as JSON.
+/// - `/balance`: the shares of the nodes and the plan of the balancer, as JSON.
 /// - `/metrics`: the node's metrics for Prometheus.
 /// - `/sessions/`: for other nodes, which list and stop SQL sessions.
 /// - `/console`: the web console, if one is mounted.
@@ -150,6 +152,10 @@ public final class AdminHttp implements AutoCloseable {
 
     public void mountSessions(Function<AdminQuery, CompletionStage<AdminResponse>> pages) {
         handlers.mountSessions(pages);
+    }
+
+    public void mountBalance(Supplier<CompletableFuture<Optional<BalanceReport>>> reports) {
+        handlers.mountBalance(new BalancePage(reports));
     }
 
     /// Until this call `/readyz` answers 503.

@@ -45,6 +45,7 @@ class BalancerTest {
 
     private static boolean isCalm(BalanceReport report) {
         return report.running().isEmpty()
+                && report.waits().stream().noneMatch(why -> why.endsWith("unknown"))
                 && report.plan().steps().isEmpty()
                 && report.plan().notes().stream().allMatch(note -> note.endsWith("more even"))
                 && report.plan().shares().stream()
@@ -64,12 +65,15 @@ class BalancerTest {
     @Test
     void newNodesGetTheirShareAlthoughOneCrashesAndThenNothingMoves() {
         var cluster = new JobCluster(3, RAFT + " shards=10");
-        cluster.client.createTable(cluster.node("n1"), "events", JobCluster.policy(QUORUM + " shards=5"));
+        cluster.client.createTable(
+                cluster.node("n1"), "events", JobCluster.policy(QUORUM + " shards=5"));
         cluster.set(ON);
         cluster.world.start("n4");
         cluster.world.start("n5");
 
-        cluster.awaitJob(MoveJob.KIND, move -> !move.hasEnded() && MoveJob.to(move).equals(cluster.id("n5")));
+        cluster.awaitJob(
+                MoveJob.KIND,
+                move -> !move.hasEnded() && MoveJob.to(move).equals(cluster.id("n5")));
         cluster.world.kill("n5");
         for (int i = 0; i < 10; i++) {
             cluster.write(3);
@@ -80,8 +84,12 @@ class BalancerTest {
 
         List<NodeShare> shares = awaitCalm(cluster).plan().shares();
         assertThat(shares).extracting(share -> share.replicas().actual()).containsOnly(9.0);
-        assertThat(shares).extracting(share -> share.leaders().actual()).allMatch(leaders -> leaders >= 1 && leaders <= 3);
-        assertThat(moves(cluster.catalog())).filteredOn(move -> move.state() == Job.State.DONE).hasSizeBetween(18, 23);
+        assertThat(shares)
+                .extracting(share -> share.leaders().actual())
+                .allMatch(leaders -> leaders >= 1 && leaders <= 3);
+        assertThat(moves(cluster.catalog()))
+                .filteredOn(move -> move.state() == Job.State.DONE)
+                .hasSizeBetween(18, 23);
         cluster.assertNothingIsLost("n5");
         assertNothingStarts(cluster, 12);
     }
@@ -97,7 +105,9 @@ class BalancerTest {
         assertNothingStarts(cluster, 5);
         cluster.world.start("n2");
 
-        assertThat(awaitCalm(cluster).plan().shares()).extracting(share -> share.leaders().actual()).containsOnly(1.0);
+        assertThat(awaitCalm(cluster).plan().shares())
+                .extracting(share -> share.leaders().actual())
+                .containsOnly(1.0);
         assertThat(moves(cluster.catalog())).hasSize(movesBefore);
     }
 
@@ -107,7 +117,8 @@ class BalancerTest {
         cluster.set(ON);
         awaitCalm(cluster);
 
-        assertThat(cluster.ask(new ReplaceNode(cluster.id("n3"), cluster.id("n4")))).isInstanceOf(Outcome.Done.class);
+        assertThat(cluster.ask(new ReplaceNode(cluster.id("n3"), cluster.id("n4"))))
+                .isInstanceOf(Outcome.Done.class);
 
         NodeId replaced = cluster.id("n3");
         cluster.await("n3 is removed", catalog -> catalog.isRemoved(replaced));
@@ -119,11 +130,14 @@ class BalancerTest {
         var cluster = new JobCluster(3, RAFT);
         TableId table = cluster.shard().table();
         cluster.set("splitting=on balance.delay=500ms split.load=5");
-        cluster.await("the shard splits", catalog -> {
-            cluster.write(5);
-            return catalog.shardsOf(table).size() == 2;
-        });
-        assertThat(Jobs.all(cluster.catalog()).getFirst().description()).contains("more than split.load");
+        cluster.await(
+                "the shard splits",
+                catalog -> {
+                    cluster.write(5);
+                    return catalog.shardsOf(table).size() == 2;
+                });
+        assertThat(Jobs.all(cluster.catalog()).getFirst().description())
+                .contains("more than split.load");
         cluster.assertNothingIsLost("n2");
     }
 
@@ -131,14 +145,19 @@ class BalancerTest {
     void leadersThatAUserHasChosenStayForTheHoldTime() {
         var cluster = new JobCluster(3, RAFT + " shards=3");
         List<ShardId> shards = List.of(SHARD, new ShardId(3), new ShardId(4));
-        for (ShardId shard : shards) cluster.awaitEnd(cluster.start(new MoveLeader(shard, cluster.id("n1"))));
+        for (ShardId shard : shards)
+            cluster.awaitEnd(cluster.start(new MoveLeader(shard, cluster.id("n1"))));
         cluster.set(ON);
 
         assertNothingStarts(cluster, 6);
-        assertThat(report(cluster).plan().notes().getFirst()).startsWith("n1 leads 3 shards").contains("a short while ago");
+        assertThat(report(cluster).plan().notes().getFirst())
+                .startsWith("n1 leads 3 shards")
+                .contains("a short while ago");
 
         awaitCalm(cluster);
-        assertThat(shards).extracting(cluster.world::leaderOf).containsExactlyInAnyOrder("n1", "n2", "n3");
+        assertThat(shards)
+                .extracting(cluster.world::leaderOf)
+                .containsExactlyInAnyOrder("n1", "n2", "n3");
     }
 
     @Test
@@ -165,7 +184,9 @@ class BalancerTest {
         cluster.world.run(Duration.ofSeconds(8));
         assertThat(cluster.node("n4").replicas()).isEmpty();
 
-        cluster.await("n4 has its share", catalog -> NodeStates.shardsOn(catalog, cluster.id("n4")).size() == 2);
+        cluster.await(
+                "n4 has its share",
+                catalog -> NodeStates.shardsOn(catalog, cluster.id("n4")).size() == 2);
     }
 
     @Test
@@ -174,7 +195,8 @@ class BalancerTest {
         TableId table = cluster.shard().table();
         List<String> keys = IntStream.range(100, 160).mapToObj(i -> "row" + i).toList();
         for (String key : keys)
-            assertThat(cluster.client.put(cluster.node("n1"), table, key, "x".repeat(500))).isInstanceOf(Outcome.Done.class);
+            assertThat(cluster.client.put(cluster.node("n1"), table, key, "x".repeat(500)))
+                    .isInstanceOf(Outcome.Done.class);
 
         cluster.set("splitting=on balancing=on balance.delay=500ms split.size=10KiB");
         cluster.await("the table splits", catalog -> catalog.shardsOf(table).size() >= 4);
@@ -183,6 +205,7 @@ class BalancerTest {
 
         cluster.set("split.size=1MiB");
         cluster.await("the table merges", catalog -> catalog.shardsOf(table).size() == 1);
-        for (String key : keys) assertThat(cluster.client.get(cluster.node("n2"), table, key)).hasSize(500);
+        for (String key : keys)
+            assertThat(cluster.client.get(cluster.node("n2"), table, key)).hasSize(500);
     }
 }

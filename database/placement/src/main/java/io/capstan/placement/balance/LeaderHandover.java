@@ -12,15 +12,19 @@ record LeaderHandover(Nodes nodes) implements Handover {
 
     @Override
     public void offer(Tally tally, int node, boolean gives, Candidates candidates) {
-        candidates.sample(nodes.shardsOn(node), shard -> {
-            if (gives && shard.leader == node) {
-                for (int to : shard.holders)
-                    if (nodes.isReady(to) && tally.deviation(to) < 0)
-                        candidates.consider(shard, node, to);
-            } else if (!gives && nodes.isReady(shard.leader) && tally.deviation(shard.leader) > 0) {
-                candidates.consider(shard, shard.leader, node);
-            }
-        });
+        candidates.sample(
+                nodes.shardsOn(node),
+                shard -> {
+                    if (gives && shard.leader == node) {
+                        for (int to : shard.holders)
+                            if (nodes.isReady(to) && tally.deviation(to) < 0)
+                                candidates.consider(shard, node, to);
+                    } else if (!gives
+                            && nodes.isReady(shard.leader)
+                            && tally.deviation(shard.leader) > 0) {
+                        candidates.consider(shard, shard.leader, node);
+                    }
+                });
     }
 
     @Override

@@ -10,8 +10,8 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Chooses the handovers of one kind. It takes the node that is farthest from its share of anything,
-/// finds the best handover for it, and repeats that.
+/// Chooses the handovers of one kind. It takes the node that is farthest from its share of
+/// anything, finds the best handover for it, and repeats that.
 ///
 /// Invariants
 /// 1. A step has a cause: a node is more than the tolerance from its share. Its partner is on the

@@ -5,7 +5,8 @@ import java.util.Locale;
 /// A quantity that the balancer evens out among the nodes.
 ///
 /// - `tolerance`: how far a node may be from its share, as a part of the share.
-/// - `noise`: how far a measurement may be off, as a part of it, without making steps go in circles.
+/// - `noise`: how far a measurement may be off, as a part of it, without making steps go in
+///   circles.
 /// - `weight`: its part in the cost of a placement ([Tally]).
 enum Measure {
     REPLICAS(0.10, 0, 1),
@@ -52,7 +53,7 @@ enum Measure {
                 switch (this) {
                     case REPLICAS -> "holds " + count(amount, "replica");
                     case TABLE_REPLICAS -> "holds " + count(amount, "replica") + " of " + table;
-                    case BYTES -> "holds " + bytes(amount);
+                    case BYTES -> "holds " + bytes(Math.round(amount));
                     case LOAD -> "holds shards with " + load(amount);
                     case LEADERS -> "leads " + count(amount, "shard");
                     case TABLE_LEADERS -> "leads " + count(amount, "shard") + " of " + table;
@@ -61,13 +62,14 @@ enum Measure {
         String fair =
                 switch (this) {
                     case REPLICAS, TABLE_REPLICAS, LEADERS, TABLE_LEADERS -> decimal(share);
-                    case BYTES -> bytes(share);
+                    case BYTES -> bytes(Math.round(share));
                     case LOAD, LEADER_LOAD -> load(share);
                 };
         return has + ", and its share is " + fair;
     }
 
-    static String bytes(double bytes) {
+    static String bytes(long size) {
+        double bytes = (double) size;
         if (bytes >= 1 << 30) return decimal(bytes / (1 << 30)) + " GiB";
         if (bytes >= 1 << 20) return decimal(bytes / (1 << 20)) + " MiB";
         return decimal(bytes / (1 << 10)) + " KiB";

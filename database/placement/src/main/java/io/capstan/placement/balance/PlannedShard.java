@@ -23,7 +23,8 @@ final class PlannedShard {
     /// Also once this round has a step for it.
     boolean busy;
 
-    PlannedShard(ShardView view, Nodes nodes, List<Tally> replicaTallies, List<Tally> leaderTallies) {
+    PlannedShard(
+            ShardView view, Nodes nodes, List<Tally> replicaTallies, List<Tally> leaderTallies) {
         this.view = view;
         this.replicaTallies = replicaTallies;
         this.leaderTallies = leaderTallies;

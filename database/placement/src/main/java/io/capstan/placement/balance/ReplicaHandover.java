@@ -33,9 +33,11 @@ record ReplicaHandover(Nodes nodes, BalanceOptions options) implements Handover 
         for (int partner : partners) {
             int from = gives ? node : partner;
             int to = gives ? partner : node;
-            candidates.sample(nodes.shardsOn(from), shard -> {
-                if (!shard.isOn(to)) candidates.consider(shard, from, to);
-            });
+            candidates.sample(
+                    nodes.shardsOn(from),
+                    shard -> {
+                        if (!shard.isOn(to)) candidates.consider(shard, from, to);
+                    });
         }
     }
 

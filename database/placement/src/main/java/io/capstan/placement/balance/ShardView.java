@@ -42,13 +42,7 @@ public record ShardView(
             boolean hasHotRow) {
         /// Figures that neither split nor merge the shard.
         public static Usage of(long bytes, double load) {
-            return new Usage(
-                    bytes,
-                    load,
-                    Duration.ZERO,
-                    Optional.empty(),
-                    Optional.empty(),
-                    false);
+            return new Usage(bytes, load, Duration.ZERO, Optional.empty(), Optional.empty(), false);
         }
     }
 

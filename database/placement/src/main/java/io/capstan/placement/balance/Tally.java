@@ -5,8 +5,8 @@ import java.util.function.IntPredicate;
 /// How much of one [Measure] each node has. Nodes are numbered as in [Nodes].
 ///
 /// The *cost* of a tally is the sum of the squares of the nodes' amounts, times a constant. It is
-/// lowest when all have the same. Handing `s` from a node with `a` to one with `b` lowers the sum by
-/// `2s(a - b - s)`: by nothing if the two merely swap their amounts.
+/// lowest when all have the same. Handing `s` from a node with `a` to one with `b` lowers the sum
+/// by `2s(a - b - s)`: by nothing if the two merely swap their amounts.
 final class Tally {
     final Measure measure;
     private final String table;

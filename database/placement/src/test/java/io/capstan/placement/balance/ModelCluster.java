@@ -121,7 +121,9 @@ final class ModelCluster {
                 KeyRange.ALL,
                 shard.holders,
                 shard.leader,
-                Usage.of((long) measured(shard.bytes, byteNoise), measured(shard.load, loadNoise)),
+                Usage.of(
+                        (long) measured((double) shard.bytes, byteNoise),
+                        measured(shard.load, loadNoise)),
                 shard.busy,
                 shard.pinned,
                 shard.pinned,

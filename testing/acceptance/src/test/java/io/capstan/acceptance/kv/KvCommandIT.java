@@ -381,6 +381,16 @@ class KvCommandIT {
     }
 
     @Test
+    void balanceShowsTheSharesAndWhyNothingMovesWhileItIsPaused() {
+        assertThat(output("balance", "pause")).contains("balancing = off");
+        assertThat(output("balance", "--explain"))
+                .containsPattern("(?m)^n2 +(ready|starting) +\\d+ ")
+                .contains("balancing is paused; to continue, run: capstan balance resume");
+        output("balance", "resume");
+        assertThat(output("balance", "--json")).startsWith("{\"balancing\":true,");
+    }
+
+    @Test
     void statusShowsNodesTablesAndShardsWithTheirLeaders() {
         // The tables that other tests have just created may still elect their leaders.
         eventually(this::assertStatusOfHealthyCluster);

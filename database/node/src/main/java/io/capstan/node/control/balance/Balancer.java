@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 /// Proposes a job for each step that the planner wants, while this node leads the system group.
 ///
 /// A round asks the nodes for their reports, shows the planner the cluster ([Round]), and proposes
-/// as many steps as the [Throttle] allows. Rounds follow each other at once while there are steps or
-/// the catalog changes. An idle cluster has six in each `balance.delay`, and writes nothing.
+/// as many steps as the [Throttle] allows. Rounds follow each other at once while there are steps
+/// or the catalog changes. An idle cluster has six in each `balance.delay`, and writes nothing.
 ///
 /// No mistake here can lose data: each job checks its own conditions.
 public final class Balancer implements JobSource {

@@ -14,8 +14,8 @@ import java.util.Deque;
 
 /// Shows the planner all shards but the system group's, a limited number in each turn.
 final class Round {
-    /// The most shards of one turn; they take about ten milliseconds. A larger cluster's round takes
-    /// several turns, a second apart.
+    /// The most shards of one turn; they take about ten milliseconds. A larger cluster's round
+    /// takes several turns, a second apart.
     static final int SHARDS_PER_TURN = 4_000;
 
     /// If more than one in so many shards were never measured, the nodes' bytes and loads are too

@@ -9,8 +9,8 @@ import java.time.Duration;
 import java.util.List;
 
 /// What earlier rounds saw of a shard, for as long as it keeps its range. It is only in memory:
-/// another leader of the system group begins without it, and so waits again before it splits by load
-/// or merges.
+/// another leader of the system group begins without it, and so waits again before it splits by
+/// load or merges.
 final class ShardHistory {
     final KeyRange range;
     final Holds pinnedReplicas = new Holds();

@@ -3,6 +3,7 @@ package io.capstan.node.control.balance;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.id.NodeId;
+import io.capstan.core.policy.PolicyChange;
 import io.capstan.core.shard.Member;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.shard.ShardDescriptor;
@@ -12,7 +13,6 @@ import io.capstan.core.statistics.SplitKeys;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.control.job.JobContext;
 import io.capstan.node.control.split.SplitJob;
-import io.capstan.core.policy.PolicyChange;
 import io.capstan.placement.balance.BalanceOptions;
 import io.capstan.placement.balance.ShardView;
 import io.capstan.placement.balance.ShardView.Usage;
@@ -71,14 +71,19 @@ final class ShardViews {
         List<NodeId> holders = jobs.futureHolders(shard.shard(), voters);
         NodeId leader = jobs.futureLeader(shard.shard()).orElse(past.leader);
         boolean hasLog = table.policy().quorum().isEmpty();
-        boolean known = hasLog ? !reported.isNone() && reported.equals(leader) : figures.isPresent();
+        boolean known =
+                hasLog ? !reported.isNone() && reported.equals(leader) : figures.isPresent();
         return new ShardView(
                 shard.shard(),
                 table,
                 shard.range(),
                 holders,
                 hasLog && holders.contains(leader) ? leader : NodeId.NONE,
-                usage(table, shard, past, figures.map(ShardStatistics::keys).orElse(SplitKeys.NONE)),
+                usage(
+                        table,
+                        shard,
+                        past,
+                        figures.map(ShardStatistics::keys).orElse(SplitKeys.NONE)),
                 !known || isChanging(shard),
                 pinnedReplicas(past, voters),
                 past.pinnedLeaders.at(nowNanos),
@@ -88,7 +93,8 @@ final class ShardViews {
     private static List<NodeId> voters(ShardDescriptor shard) {
         List<NodeId> voters = new ArrayList<>(shard.members().size());
         for (Member member : shard.members())
-            if (shard.configuration().voters().contains(member.replica())) voters.add(member.node());
+            if (shard.configuration().voters().contains(member.replica()))
+                voters.add(member.node());
         return voters;
     }
 
@@ -147,7 +153,8 @@ final class ShardViews {
     }
 
     private static Bytes boundary(TableEntry table, ShardDescriptor shard, Bytes key) {
-        boolean isSql = table.name().startsWith("sql.") && shard.partitioning() == Partitioning.RANGE;
+        boolean isSql =
+                table.name().startsWith("sql.") && shard.partitioning() == Partitioning.RANGE;
         return isSql && key.compareTo(FIRST_SQL_ROW) < 0
                 ? FIRST_SQL_ROW
                 : SplitJob.boundary(shard, key);

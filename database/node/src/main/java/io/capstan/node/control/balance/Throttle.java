@@ -75,7 +75,9 @@ final class Throttle {
         if (names.isEmpty()) return Optional.empty();
         return Optional.of(
                 "nothing moves to or from %s before balance.delay (%s) has passed"
-                        .formatted(String.join(", ", names), Durations.format(settings.balanceDelay())));
+                        .formatted(
+                                String.join(", ", names),
+                                Durations.format(settings.balanceDelay())));
     }
 
     List<Job> running() {
