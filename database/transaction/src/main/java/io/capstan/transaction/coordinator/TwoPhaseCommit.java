@@ -16,6 +16,7 @@ import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.HybridTime;
 import io.capstan.storage.shard.UnfinishedCommit;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -82,7 +83,7 @@ final class TwoPhaseCommit {
         this.commit = commit;
         receiver = outcome -> calls.reply(request, outcome);
         decidingKey = DecidingKey.of(commit, directory);
-        toPrepare = rows;
+        toPrepare = new LinkedHashMap<>(rows);
         decider =
                 commit.preparedShards().isEmpty()
                         ? rows.keySet().iterator().next()

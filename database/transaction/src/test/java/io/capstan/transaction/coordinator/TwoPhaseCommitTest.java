@@ -33,7 +33,6 @@ import io.capstan.core.transaction.Attempt;
 import io.capstan.core.transaction.TransactionId;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -99,7 +98,7 @@ class TwoPhaseCommitTest {
                         new CommitRecovery(calls, directory),
                         request,
                         commit,
-                        new LinkedHashMap<>(new TableShards(directory, TABLE).divide(rows)))
+                        new TableShards(directory, TABLE).divide(rows))
                 .start();
     }
 
