@@ -9,10 +9,12 @@ import io.capstan.core.consistency.Consistency;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.policy.PolicyOptions;
+import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.TransactionQuery;
+import io.capstan.core.shard.Partitioning;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.ReadTime;
 import io.capstan.core.transaction.RowsToRead;
@@ -62,6 +64,25 @@ class VersionHoldTest {
             world.start(leader);
         }
         assertThat(world.nodes()).allSatisfy(node -> assertThat(node.failures).isEmpty());
+    }
+
+    @Test
+    void aHoldOutlastsASplitAndAMerge() {
+        hold(Duration.ofHours(1), List.of(table));
+        client.administer(
+                anyNode(), ShardId.NONE, new AdminOperation.SplitTable(table, Bytes.utf8("row")));
+        overwriteAndWait();
+        Outcome.Done inRightHalf = (Outcome.Done) readSnapshot();
+        assertThat(inRightHalf.shard()).isNotEqualTo(shard);
+        assertThat(inRightHalf.toString()).contains("held");
+
+        Bytes boundary = Partitioning.HASH.routingKey(Bytes.utf8("row")).slice(0, Long.BYTES);
+        client.administer(
+                anyNode(), ShardId.NONE, new AdminOperation.MergeShards(table, shard, boundary));
+        overwriteAndWait();
+        Outcome.Done merged = (Outcome.Done) readSnapshot();
+        assertThat(merged.shard()).isEqualTo(shard);
+        assertThat(merged.toString()).contains("held");
     }
 
     @Test
