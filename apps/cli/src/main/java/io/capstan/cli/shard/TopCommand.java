@@ -128,7 +128,7 @@ public final class TopCommand implements Callable<Integer> {
         String time =
                 DateTimeFormatter.ofPattern("HH:mm:ss")
                         .format(LocalTime.now(ZoneId.systemDefault()));
-        terminal.out().println(CLEAR_SCREEN + time + ", every " + interval + "; Ctrl-C ends it\n");
+        terminal.out().println(CLEAR_SCREEN + time + "; Ctrl-C ends it\n");
         screen.forEach(terminal.out()::println);
         return !terminal.out().checkError();
     }

@@ -14,7 +14,7 @@ import java.util.Optional;
 public final class LatestStatus {
     static final long INTERVAL_NANOS = 1_000_000_000L;
 
-    /// The same for sizes and loads, which cost more and change slowly.
+    /// The same for sizes and loads, which change slowly unless replicas come or go.
     private static final long STATISTICS_INTERVAL_NANOS = 5_000_000_000L;
 
     /// A node's status and its counters at one moment.
@@ -31,11 +31,14 @@ public final class LatestStatus {
     /// Called after each turn, on the host's thread.
     public void publishAfterTurn(Host host, long nowNanos) {
         if (nowNanos < nextPublishNanos) return;
-        publish(new Snapshot(host.status(), host.metrics()));
+        NodeStatus status = host.status();
+        int replicasBefore = latest.map(before -> before.status.replicas().size()).orElse(-1);
+        if (nowNanos >= nextStatisticsNanos || status.replicas().size() != replicasBefore) {
+            publish(host.statistics(nowNanos));
+            nextStatisticsNanos = nowNanos + STATISTICS_INTERVAL_NANOS;
+        }
+        publish(new Snapshot(status, host.metrics()));
         nextPublishNanos = nowNanos + INTERVAL_NANOS;
-        if (nowNanos < nextStatisticsNanos) return;
-        publish(host.statistics(nowNanos));
-        nextStatisticsNanos = nowNanos + STATISTICS_INTERVAL_NANOS;
     }
 
     void publish(NodeStatistics now) {

@@ -187,7 +187,7 @@ abstract class BrowserCases {
         ConsoleCluster.await(
                 "the hot row",
                 () -> {
-                    demo.get(Bytes.utf8(MARKUP));
+                    for (int i = 0; i < 64; i++) demo.get(Bytes.utf8(MARKUP));
                     return browser.holds("document.body.textContent.includes('hot row <img')");
                 });
         inspectOnAllScreens("keyspace");
