@@ -54,7 +54,7 @@ abstract sealed class BoundsCommand implements Callable<Integer> {
         }
 
         @Override
-        void atKey(ShardBounds bounds, ClusterCatalog catalog, TableId table, Bytes key) {
+        void atKey(ShardBounds bounds, List<ShardDescriptor> shards, TableId table, Bytes key) {
             bounds.splitAt(table, key);
         }
 
@@ -74,9 +74,8 @@ abstract sealed class BoundsCommand implements Callable<Integer> {
         }
 
         @Override
-        void atKey(ShardBounds bounds, ClusterCatalog catalog, TableId table, Bytes key) {
-            bounds.merge(
-                    catalog.shards().stream()
+        void atKey(ShardBounds bounds, List<ShardDescriptor> shards, TableId table, Bytes key) {
+            bounds.merge(shards.stream()
                             .filter(shard -> shard.table().equals(table) && endsAt(shard, key))
                             .findFirst()
                             .orElseThrow(() ->
@@ -105,7 +104,7 @@ abstract sealed class BoundsCommand implements Callable<Integer> {
         }
     }
 
-    abstract void atKey(ShardBounds bounds, ClusterCatalog catalog, TableId table, Bytes key);
+    abstract void atKey(ShardBounds bounds, List<ShardDescriptor> shards, TableId table, Bytes key);
 
     abstract void ofShard(ShardBounds bounds, ShardDescriptor shard);
 
@@ -126,21 +125,20 @@ abstract sealed class BoundsCommand implements Callable<Integer> {
     }
 
     private int run(CapstanClient client, @Nullable Bytes key) {
-        ClusterCatalog before = client.catalog(ReadOptions.DEFAULT);
-        TableId table = key == null ? shard(before).table() : before.table(target).id();
+        ClusterCatalog catalog = client.catalog(ReadOptions.DEFAULT);
+        List<ShardDescriptor> before = catalog.shards();
+        TableId table = key == null ? shard(before).table() : catalog.table(target).id();
         ShardBounds bounds = new ShardBounds(client, this::showProgress);
         if (key == null) ofShard(bounds, shard(before));
         else atKey(bounds, before, table, key);
 
-        List<ShardDescriptor> known = before.shards();
-        for (ShardDescriptor shard : client.catalog(ReadOptions.DEFAULT).shards())
-            if (shard.table().equals(table) && hasNewBounds(shard, known))
+        for (ShardDescriptor shard : catalog.shards())
+            if (shard.table().equals(table) && hasNewBounds(shard, before))
                 terminal.out().println(shard.shard() + " now holds " + ShardFormatter.range(shard));
         return ExitCode.OK;
     }
 
-    private ShardDescriptor shard(ClusterCatalog catalog) {
-        return catalog.shards().stream()
+    private ShardDescriptor shard(List<ShardDescriptor> shards) { return shards.stream()
                 .filter(shard -> shard.shard().toString().equals(target))
                 .findFirst()
                 .orElseThrow(

@@ -13,8 +13,13 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /// Splits and merges one table again and again, with a crash a little later each time.
 class BoundsCrashTest {
-    /// Every message, sync and flush takes a millisecond; `-Dcrash.step=1` tries each of them.
-    private static final int STEP_MILLIS = Integer.getInteger("crash.step", 11);
+    /// Every message, sync and flush takes a millisecond; `-Dcrash.points=40` tries each of them.
+    private static final int POINTS = Integer.getInteger("crash.points", 3);
+
+    /// From the start of the job until all nodes have the new shards.
+    private static final int SPLIT_MILLIS = 8;
+
+    private static final int MERGE_MILLIS = 40;
 
     enum Victim {
         RUNNER_OF_JOBS,
@@ -28,18 +33,15 @@ class BoundsCrashTest {
     @ParameterizedTest
     @EnumSource
     void noCrashLosesAWriteOrLeavesAShardFrozen(Victim victim) {
-        boolean interrupted = true;
-        for (int millis = STEP_MILLIS; interrupted; millis += STEP_MILLIS) {
-            interrupted = crashDuring(cluster.splitAt("m"), victim, millis);
+        for (int point = 1; point <= POINTS; point++) {
+            crashDuring(cluster.splitAt("m"), victim, SPLIT_MILLIS * point / POINTS);
             assertThat(cluster.ranges()).containsExactly("..m", "m..");
-            interrupted |= crashDuring(cluster.mergeFirstTwo(), victim, millis);
-            if (cluster.ranges().size() > 1) cluster.run(cluster.mergeFirstTwo());
+            crashDuring(cluster.mergeFirstTwo(), victim, MERGE_MILLIS * point / (POINTS + 1));
             assertThat(cluster.ranges()).containsExactly("..");
         }
     }
 
-    /// Returns whether the crash came before every node had the new shards.
-    private boolean crashDuring(AdminOperation operation, Victim victim, int millis) {
+    private void crashDuring(AdminOperation operation, Victim victim, int millis) {
         List<String> victims =
                 switch (victim) {
                     case RUNNER_OF_JOBS -> List.of(world.leaderOf(ShardId.SYSTEM));
@@ -47,10 +49,8 @@ class BoundsCrashTest {
                             List.of(world.leaderOf(cluster.shards().getLast().shard()));
                     case ALL_NODES -> List.of("n1", "n2", "n3");
                 };
-        int replicas = cluster.node().replicas().size();
         Job job = cluster.start(operation);
         world.run(Duration.ofMillis(millis));
-        boolean early = world.nodes().stream().anyMatch(node -> node.replicas().size() == replicas);
 
         victims.forEach(world::kill);
         if (victim != Victim.ALL_NODES) world.run(Duration.ofSeconds(3));
@@ -58,6 +58,5 @@ class BoundsCrashTest {
         cluster.await(job);
         cluster.assertWhole();
         cluster.writeAll("after job " + job.id());
-        return early;
     }
 }

@@ -58,6 +58,9 @@ final class RaftGroupInvariants implements GroupInvariants<RaftMessage> {
         if (before == null || before.replica != replica) {
             before = new LastSeen(replica);
             lastSeen.put(id, before);
+            // A shard that was split off begins with an entry of its parent.
+            if (runs == 0 && before.commit > 0)
+                addCommitted(before.commit, replica.state.log.termAt(before.commit));
         }
         checkTerm(id, replica, before);
         checkCommitted(id, replica, before);
