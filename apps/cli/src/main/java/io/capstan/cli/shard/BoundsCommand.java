@@ -75,7 +75,8 @@ abstract sealed class BoundsCommand implements Callable<Integer> {
 
         @Override
         void atKey(ShardBounds bounds, List<ShardDescriptor> shards, TableId table, Bytes key) {
-            bounds.merge(shards.stream()
+            bounds.merge(
+                    shards.stream()
                             .filter(shard -> shard.table().equals(table) && endsAt(shard, key))
                             .findFirst()
                             .orElseThrow(() ->
@@ -138,7 +139,8 @@ abstract sealed class BoundsCommand implements Callable<Integer> {
         return ExitCode.OK;
     }
 
-    private ShardDescriptor shard(List<ShardDescriptor> shards) { return shards.stream()
+    private ShardDescriptor shard(List<ShardDescriptor> shards) {
+        return shards.stream()
                 .filter(shard -> shard.shard().toString().equals(target))
                 .findFirst()
                 .orElseThrow(

@@ -1,16 +1,11 @@
 package io.capstan.client.net;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.Job;
-import io.capstan.core.catalog.JobCodec;
-import io.capstan.core.catalog.JobKeys;
-import io.capstan.core.format.Feature;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
-import io.capstan.core.request.Row;
 import io.capstan.core.shard.ShardDescriptor;
 import java.time.Duration;
 import java.util.Optional;
@@ -41,9 +36,7 @@ public record ShardBounds(CapstanClient client, Consumer<Job> progress) {
     }
 
     private void run(AdminOperation.BoundsRequest request) {
-        requireVersion();
-        Outcome.Done started = new ClusterAdministration(client).run(request);
-        Job job = decode(CapstanClient.first(started).orElseThrow());
+        Job job = new ClusterJobs(client).start(request);
         while (!job.hasEnded()) {
             progress.accept(job);
             client.runtime().sleep(POLL_INTERVAL);
@@ -63,29 +56,15 @@ public record ShardBounds(CapstanClient client, Consumer<Job> progress) {
                                 + job.detail());
     }
 
-    /// A node of an earlier release would not answer the request at all.
-    private void requireVersion() {
-        int needed = Feature.SPLITS.since();
-        if (client.systemTable()
-                .get(CatalogKeys.WANTED_VERSION)
-                .filter(row -> row.value().longAt(0) >= needed)
-                .isEmpty())
-            throw CapstanException.refused(
-                    ErrorCode.INCOMPATIBLE_VERSION,
-                    "splitting or merging shards needs cluster version "
-                            + needed
-                            + "; upgrade all nodes, then run: capstan upgrade finish");
-    }
-
     private Job latest(Job job) {
         if (Thread.currentThread().isInterrupted()) throw notAwaited(job, "interrupted");
-        Optional<Row> row;
+        Optional<Job> latest;
         try {
-            row = client.systemTable().get(JobKeys.job(job.id()));
+            latest = new ClusterJobs(client).job(job.id());
         } catch (CapstanException failure) {
             throw notAwaited(job, String.valueOf(failure.getMessage()));
         }
-        return decode(row.orElseThrow(() -> notAwaited(job, "its row was deleted")));
+        return latest.orElseThrow(() -> notAwaited(job, "the cluster no longer lists it"));
     }
 
     /// A refusal would say that nothing has changed.
@@ -93,9 +72,5 @@ public record ShardBounds(CapstanClient client, Consumer<Job> progress) {
         return CapstanException.of(
                 new Outcome.Unknown(
                         "job " + job.id() + " has begun, but the wait for it ended: " + why));
-    }
-
-    private static Job decode(Row row) {
-        return JobCodec.INSTANCE.decode(row.value());
     }
 }
