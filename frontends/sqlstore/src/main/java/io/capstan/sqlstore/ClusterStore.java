@@ -27,6 +27,7 @@ import io.capstan.sql.store.KvDatabase;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvScan;
+import io.capstan.sql.store.KvShards;
 import io.capstan.sql.store.KvTransaction;
 import io.capstan.sql.store.PinnedKeyspace;
 import io.capstan.sql.store.WaitLimit;
@@ -48,22 +49,29 @@ public final class ClusterStore implements KvDatabase {
 
     private final CapstanClient client;
     private final Keyspaces keyspaces;
+    private final VersionCopies copies;
     private final Runnable onWrite;
     private final HeldVersions heldVersions;
     private final RowUpdates updates;
     private final RecentOutages outages;
 
     /// Creates a store that calls `onWrite` when a transaction that has written commits.
-    public ClusterStore(CapstanClient client, Keyspaces keyspaces, Runnable onWrite) {
-        this(client, keyspaces, onWrite, TransactionLimits.MAX_DURATION);
+    public ClusterStore(
+            CapstanClient client, Keyspaces keyspaces, VersionCopies copies, Runnable onWrite) {
+        this(client, keyspaces, copies, onWrite, TransactionLimits.MAX_DURATION);
     }
 
     /// Its transactions keep the versions of a snapshot until that is `maxSnapshotAge` old.
     public ClusterStore(
-            CapstanClient client, Keyspaces keyspaces, Runnable onWrite, Duration maxSnapshotAge) {
+            CapstanClient client,
+            Keyspaces keyspaces,
+            VersionCopies copies,
+            Runnable onWrite,
+            Duration maxSnapshotAge) {
         heldVersions = client.transactions().holdVersions(List.of(), maxSnapshotAge);
         this.client = client;
         this.keyspaces = keyspaces;
+        this.copies = copies;
         this.onWrite = onWrite;
         updates = new RowUpdates(this, client.runtime());
         outages = new RecentOutages(client.runtime());
@@ -76,7 +84,9 @@ public final class ClusterStore implements KvDatabase {
                 keyspaces.call(() -> client.begin(options(isolation, readOnly, level)));
         heldVersions.follow(transaction);
         Function<WaitLimit, KvTransaction> ordinary =
-                wait -> new ClusterTransaction(transaction, isolation, keyspaces, wait, onWrite);
+                wait ->
+                        new ClusterTransaction(
+                                transaction, isolation, keyspaces, copies, wait, onWrite);
         return level instanceof Consistency.Eventual
                 ? new EventualTransaction(
                         keyspaces, outages, client.runtime(), isolation, limit, ordinary)
@@ -111,6 +121,11 @@ public final class ClusterStore implements KvDatabase {
                 ? GuaranteeCard.systemGroupLine(
                         all, SystemGroupGrowth.await(client, policy.replicas()))
                 : "";
+    }
+
+    @Override
+    public KvShards shards() {
+        return new ClusterShards(client, keyspaces, copies);
     }
 
     @Override
@@ -172,7 +187,7 @@ public final class ClusterStore implements KvDatabase {
                                         ScanConversions.limit(scan),
                                         ScanConversions.start(scan),
                                         at(level)));
-        return ScanConversions.of(page.rows(), page.more());
+        return ScanConversions.of(scan, page.rows(), page.more());
     }
 
     @Override

@@ -16,9 +16,12 @@ import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvScan;
 import io.capstan.sql.store.KvTransaction;
 import io.capstan.sql.store.WaitLimit;
+import io.capstan.sql.table.transaction.KeyspaceNames;
+import io.capstan.sql.table.transaction.StoredCatalog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +30,7 @@ final class ClusterTransaction implements KvTransaction {
     private final Transaction transaction;
     private final Keyspaces keyspaces;
     private final TransactionTables tables;
+    private final TransactionShards shards;
     private final StepWaiter waiter;
     private final ExpectedRowChecks expectations;
     private final List<Savepoint> savepoints = new ArrayList<>();
@@ -38,6 +42,7 @@ final class ClusterTransaction implements KvTransaction {
             Transaction transaction,
             Isolation isolation,
             Keyspaces keyspaces,
+            VersionCopies copies,
             WaitLimit limit,
             Runnable onWrite) {
         this.onWrite = onWrite;
@@ -45,7 +50,8 @@ final class ClusterTransaction implements KvTransaction {
         this.keyspaces = keyspaces;
         tables = new TransactionTables(keyspaces);
         waiter = new StepWaiter(transaction, limit);
-        expectations = new ExpectedRowChecks(transaction, isolation, tables, waiter);
+        shards = new TransactionShards(copies, tables);
+        expectations = new ExpectedRowChecks(transaction, isolation, tables, shards, waiter);
         // Otherwise each read under READ COMMITTED would have a snapshot of its own.
         transaction.beginStatement();
     }
@@ -62,14 +68,24 @@ final class ClusterTransaction implements KvTransaction {
 
     @Override
     public List<@Nullable Bytes> getAll(String keyspace, List<Bytes> keys) {
-        return valuesOf(keys, keyspaces.call(() -> expectations.verifyAndRead(keyspace, keys)));
+        return valuesOf(keys, keyspaces.call(() -> verifyAndRead(keyspace, keys)));
+    }
+
+    /// The engine reads the key that never exists only to verify what it expects. The shard that it
+    /// has used last can do that too.
+    private Map<Bytes, Row> verifyAndRead(String keyspace, List<Bytes> keys) {
+        if (KeyspaceNames.belongsToSql(keyspace)
+                && keys.equals(List.of(StoredCatalog.PREFIX))
+                && shards.isSplit(keyspace)) return expectations.verifyAndRead(keyspace, List.of());
+        if (!keys.isEmpty()) shards.visit(keyspace, keys.getFirst());
+        return expectations.verifyAndRead(keyspace, keys);
     }
 
     @Override
     public KvPage scan(KvScan scan) {
         ScanPage page =
                 read(
-                        scan.keyspace(),
+                        scan,
                         table ->
                                 waiter.await(
                                         transaction.pageAsync(
@@ -78,14 +94,14 @@ final class ClusterTransaction implements KvTransaction {
                                                 scan.to(),
                                                 ScanConversions.limit(scan),
                                                 ScanConversions.start(scan))));
-        return ScanConversions.of(page.rows(), page.more());
+        return ScanConversions.of(scan, page.rows(), page.more());
     }
 
     @Override
     public KvPage scanVerified(KvScan scan) {
         ScanPage page =
                 read(
-                        scan.keyspace(),
+                        scan,
                         table ->
                                 transaction.checkedPage(
                                         table,
@@ -93,7 +109,7 @@ final class ClusterTransaction implements KvTransaction {
                                         scan.to(),
                                         ScanConversions.limit(scan),
                                         ScanConversions.start(scan)));
-        return ScanConversions.of(page.rows(), page.more());
+        return ScanConversions.of(scan, page.rows(), page.more());
     }
 
     @Override
@@ -110,13 +126,20 @@ final class ClusterTransaction implements KvTransaction {
     private List<@Nullable Bytes> lockKeys(
             String keyspace, List<Bytes> keys, KvTransaction.LockMode mode, WaitPolicy policy) {
         var clusterMode = mode == KvTransaction.LockMode.SHARED ? SHARED : EXCLUSIVE;
+        if (!keys.isEmpty()) shards.visit(keyspace, keys.getFirst());
         LockedRows locked =
                 read(
                         keyspace,
                         table ->
                                 waiter.await(
                                         transaction.lockAsync(table, keys, clusterMode, policy)));
+        keys.forEach(key -> shards.lock(keyspace, key));
         return valuesOf(keys, locked.rows());
+    }
+
+    private ScanPage read(KvScan scan, Function<Table, ScanPage> step) {
+        shards.visit(scan.keyspace(), Objects.requireNonNullElse(scan.continuation(), scan.from()));
+        return read(scan.keyspace(), step);
     }
 
     private <T> T read(String keyspace, Function<Table, T> step) {
@@ -139,14 +162,20 @@ final class ClusterTransaction implements KvTransaction {
     public void put(String keyspace, Bytes key, Bytes value) {
         needsNewSavepoint = true;
         hasWritten = true;
-        keyspaces.run(() -> transaction.put(tables.get(keyspace), key, value));
+        keyspaces.run(() -> {
+            transaction.put(tables.get(keyspace), key, value);
+            shards.write(keyspace, key);
+        });
     }
 
     @Override
     public void delete(String keyspace, Bytes key) {
         needsNewSavepoint = true;
         hasWritten = true;
-        keyspaces.run(() -> transaction.delete(tables.get(keyspace), key));
+        keyspaces.run(() -> {
+            transaction.delete(tables.get(keyspace), key);
+            shards.write(keyspace, key);
+        });
     }
 
     @Override
@@ -180,6 +209,7 @@ final class ClusterTransaction implements KvTransaction {
         if (hasWritten) onWrite.run();
         try {
             keyspaces.run(expectations::requireAtCommit);
+            keyspaces.run(() -> shards.deleteCopies(transaction, waiter));
             keyspaces.run(waiter::commit);
         } catch (RuntimeException failure) {
             rollback();

@@ -8,34 +8,46 @@ import io.capstan.core.request.Row;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.sql.store.KvException;
+import io.capstan.sql.store.KvTransaction;
+import io.capstan.sql.table.transaction.VersionCopy;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Verifies the rows that a transaction [expects][KvTransaction#expect].
 ///
 /// They are read together with other keys of their table where possible, otherwise just before the
 /// scan or lock. A commit requires the versions that those reads found.
+///
+/// A [copy][VersionCopy] with the expected value stands in for its original. If it is gone or has
+/// another value, a second read asks the original, and only that can fail the expectation.
 final class ExpectedRowChecks {
     private record Expected(String keyspace, Bytes key, @Nullable Bytes value) {}
 
+    /// The row that had the expected value: the original or a copy.
+    private record Proof(Bytes key, HybridTime version) {}
+
     private final Transaction transaction;
     private final TransactionTables tables;
+    private final TransactionShards shards;
     private final StepWaiter waiter;
     private final boolean hasOneSnapshot;
-    private final Map<Expected, HybridTime> verifiedVersions = new LinkedHashMap<>();
+    private final Map<Expected, Proof> proofs = new LinkedHashMap<>();
     private List<Expected> pending = new ArrayList<>();
 
     ExpectedRowChecks(
             Transaction transaction,
             Isolation isolation,
             TransactionTables tables,
+            TransactionShards shards,
             StepWaiter waiter) {
         this.transaction = transaction;
         this.tables = tables;
+        this.shards = shards;
         this.waiter = waiter;
         hasOneSnapshot = isolation != Isolation.READ_COMMITTED;
     }
@@ -61,22 +73,35 @@ final class ExpectedRowChecks {
     /// Earlier expectations were only conditions of their reads, so the commit does not check them.
     void requireAtCommit() {
         List<Expected> all = List.copyOf(pending);
-        pending.removeIf(verifiedVersions::containsKey);
-        verify();
-        for (Expected expected : all)
+        shards.beginCommit();
+        pending.removeIf(this::hasProofForCommit);
+        verifyAll(takePending());
+        for (Expected expected : all) {
+            Proof proof = requireNonNull(proofs.get(expected));
             transaction.requireVersion(
-                    tables.get(expected.keyspace()),
-                    expected.key(),
-                    requireNonNull(verifiedVersions.get(expected)));
+                    tables.get(expected.keyspace()), proof.key(), proof.version());
+        }
         if (!hasOneSnapshot || all.isEmpty()) return;
-        for (Expected earlier : verifiedVersions.keySet())
-            transaction.forgetRead(tables.get(earlier.keyspace()), earlier.key());
+        proofs.forEach((earlier, proof) -> forgetRead(earlier, proof.key()));
+    }
+
+    /// One more read costs less than one more shard in the commit.
+    private boolean hasProofForCommit(Expected expected) {
+        Proof proof = proofs.get(expected);
+        if (proof == null) return false;
+        return !shards.addsShard(expected.keyspace(), proof.key())
+                || shards.addsShard(expected.keyspace(), copyOf(expected).orElse(expected.key()));
     }
 
     private List<Expected> takeUnverified() {
+        List<Expected> taken = takePending();
+        if (hasOneSnapshot) taken.removeIf(proofs::containsKey);
+        return taken;
+    }
+
+    private List<Expected> takePending() {
         List<Expected> taken = pending;
         pending = new ArrayList<>();
-        if (hasOneSnapshot) taken.removeIf(verifiedVersions::containsKey);
         return taken;
     }
 
@@ -94,17 +119,62 @@ final class ExpectedRowChecks {
         return removed;
     }
 
+    private Optional<Bytes> copyOf(Expected expected) {
+        return shards.copyForRead(expected.keyspace(), expected.key(), expected.value());
+    }
+
     private Map<Bytes, Row> read(String keyspace, List<Expected> toVerify, List<Bytes> otherKeys) {
         List<Bytes> keys = new ArrayList<>(otherKeys);
-        for (Expected expected : toVerify) keys.add(expected.key());
-        Map<Bytes, Row> rows = waiter.await(transaction.getAllAsync(tables.get(keyspace), keys));
-        for (Expected expected : toVerify) {
-            Row row = rows.get(expected.key());
-            if (!Objects.equals(row == null ? null : row.value(), expected.value()))
-                throw new KvException(
-                        KvException.Kind.EXPECTATION_FAILED, "the schema has changed");
-            verifiedVersions.put(expected, row == null ? HybridTime.ZERO : row.version());
+        for (Expected expected : toVerify) keys.add(copyOf(expected).orElse(expected.key()));
+        Map<Bytes, Row> rows = getAll(keyspace, keys);
+        List<Expected> withoutCopy = new ArrayList<>(0);
+        for (int i = 0; i < toVerify.size(); i++) {
+            Expected expected = toVerify.get(i);
+            Bytes key = keys.get(otherKeys.size() + i);
+            if (key.equals(expected.key())) checkOriginal(expected, rows.get(key));
+            else if (!checkCopy(expected, key, rows.get(key))) withoutCopy.add(expected);
         }
+        if (withoutCopy.isEmpty()) return rows;
+        Map<Bytes, Row> originals =
+                getAll(keyspace, withoutCopy.stream().map(Expected::key).toList());
+        withoutCopy.forEach(expected -> checkOriginal(expected, originals.get(expected.key())));
         return rows;
+    }
+
+    private Map<Bytes, Row> getAll(String keyspace, List<Bytes> keys) {
+        return waiter.await(transaction.getAllAsync(tables.get(keyspace), keys));
+    }
+
+    private void checkOriginal(Expected expected, @Nullable Row row) {
+        if (!Objects.equals(row == null ? null : row.value(), expected.value()))
+            throw new KvException(KvException.Kind.EXPECTATION_FAILED, "the schema has changed");
+        remember(
+                expected, new Proof(expected.key(), row == null ? HybridTime.ZERO : row.version()));
+    }
+
+    private boolean checkCopy(Expected expected, Bytes key, @Nullable Row row) {
+        if (row != null
+                && row.value().equals(VersionCopy.value(requireNonNull(expected.value())))) {
+            remember(expected, new Proof(key, row.version()));
+            return true;
+        }
+        shards.copyFailed(expected.keyspace(), key);
+        forgetRead(expected, key);
+        return false;
+    }
+
+    /// A commit that checks all reads needs only the latest proof of a row.
+    private void remember(Expected expected, Proof proof) {
+        if (shards.isSplit(expected.keyspace()))
+            proofs.forEach((earlier, old) -> {
+                if (earlier.keyspace().equals(expected.keyspace())
+                        && earlier.key().equals(expected.key())
+                        && !old.key().equals(proof.key())) forgetRead(earlier, old.key());
+            });
+        proofs.put(expected, proof);
+    }
+
+    private void forgetRead(Expected expected, Bytes key) {
+        transaction.forgetRead(tables.get(expected.keyspace()), key);
     }
 }

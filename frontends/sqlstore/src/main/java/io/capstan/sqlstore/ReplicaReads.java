@@ -71,7 +71,7 @@ final class ReplicaReads {
                                         ScanConversions.limit(scan),
                                         ScanConversions.start(scan),
                                         options));
-        return ScanConversions.of(page.rows(), page.more());
+        return ScanConversions.of(scan, page.rows(), page.more());
     }
 
     private TableWithReceipts table(String keyspace) {

@@ -5,6 +5,8 @@ import io.capstan.core.request.Query;
 import io.capstan.core.request.Row;
 import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvScan;
+import io.capstan.sql.table.transaction.KeyspaceNames;
+import io.capstan.sql.table.transaction.VersionCopy;
 import java.util.List;
 import java.util.Objects;
 
@@ -20,9 +22,14 @@ final class ScanConversions {
         return Objects.requireNonNullElse(scan.continuation(), Bytes.EMPTY);
     }
 
-    static KvPage of(List<Row> rows, Bytes more) {
+    static KvPage of(KvScan scan, List<Row> rows, Bytes more) {
+        boolean mayHaveCopies = KeyspaceNames.belongsToSql(scan.keyspace());
         return new KvPage(
-                rows.stream().map(row -> new KvPage.Entry(row.key(), row.value())).toList(),
+                rows.stream()
+                        .filter(row ->
+                                !(mayHaveCopies && VersionCopy.isCopy(row.key(), row.value())))
+                        .map(row -> new KvPage.Entry(row.key(), row.value()))
+                        .toList(),
                 more.isEmpty() ? null : more);
     }
 }

@@ -23,6 +23,7 @@ import io.capstan.sqlsim.program.ParentsAndChildren;
 import io.capstan.sqlsim.program.Program;
 import io.capstan.sqlsim.program.Restores;
 import io.capstan.sqlsim.program.SequenceValues;
+import io.capstan.sqlsim.program.Splits;
 import io.capstan.sqlsim.program.SqlAttempt;
 import io.capstan.sqlsim.program.SqlAudit;
 import io.capstan.sqlsim.program.SqlRun;
@@ -59,12 +60,14 @@ final class SqlLoad implements ClientLoad {
                     new ParentsAndChildren(),
                     new SequenceValues());
     private final Restores restores;
+    private final Splits splits;
     private final boolean changesPolicies;
     private final int planned;
     private int tables;
     private int started;
     private int busySessions;
     private boolean isRestoring;
+    private boolean isSplitting;
     private boolean isWritingNote;
     private boolean isMigrating;
     private boolean ready;
@@ -78,6 +81,13 @@ final class SqlLoad implements ClientLoad {
         nodes = new SqlNodes(world, run, this::reportDefect);
         changesPolicies = random.chance(RUNS_WITH_POLICIES);
         restores = new Restores(run, changesPolicies);
+        splits =
+                new Splits(
+                        run,
+                        DATABASE,
+                        programs.stream()
+                                .flatMap(program -> program.migratedTables().stream())
+                                .toList());
         planned =
                 Math.ceilDiv(
                         simulation.config().workload().operations(),
@@ -150,6 +160,10 @@ final class SqlLoad implements ClientLoad {
         if (isRestoring && !isWritingNote) {
             isWritingNote = true;
             onAnyNode(restores::writeNote, () -> isWritingNote = false);
+        }
+        if (run.reshards() && !isSplitting) {
+            isSplitting = true;
+            onAnyNode(splits::work, () -> isSplitting = false);
         }
         if (!isRestoring) {
             isRestoring = true;
@@ -275,7 +289,7 @@ final class SqlLoad implements ClientLoad {
 
     @Override
     public boolean isDone() {
-        return isOver() && busySessions == 0 && !isRestoring && !isWritingNote;
+        return isOver() && busySessions == 0 && !isRestoring && !isWritingNote && !isSplitting;
     }
 
     /// Finishes what is half done and audits everything. Before that each program commits once

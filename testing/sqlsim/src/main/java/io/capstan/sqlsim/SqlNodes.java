@@ -71,6 +71,7 @@ final class SqlNodes {
                         world.node(place),
                         world.options().nodes() + place,
                         new Randomness(run.random().nextLong()),
+                        run.reshards(),
                         onFailure);
         processes.put(place, process);
         process.startThread(

@@ -13,14 +13,18 @@ import io.capstan.sim.swarm.TransactionPlan;
 import io.capstan.sim.workload.ClientLoad;
 import io.capstan.sql.table.transaction.KeyspaceNames;
 import io.capstan.sqlsim.program.Restores;
+import io.capstan.sqlsim.program.Splits;
 import io.capstan.sqlsim.program.SqlMark;
 import io.capstan.sqlsim.program.SqlRun;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /// Makes the clients of a run use SQL. Without an isolation level, each seed chooses one.
-public record SqlPlan(Optional<Isolation> isolation) implements ExternalWorkload {
+///
+/// @param reshards whether the run splits and merges shards; the clients then split them too
+public record SqlPlan(Optional<Isolation> isolation, boolean reshards) implements ExternalWorkload {
     private static final String NAME = "sql";
 
     /// Like [CampaignOverrides#withTransactions], and also accepts `sql`, `nodes` and
@@ -34,7 +38,8 @@ public record SqlPlan(Optional<Isolation> isolation) implements ExternalWorkload
                 new SqlPlan(
                         level.isEmpty()
                                 ? Optional.empty()
-                                : Optional.of(TransactionPlan.parseIsolation(level))));
+                                : Optional.of(TransactionPlan.parseIsolation(level)),
+                        overrides.reshard()));
     }
 
     /// The two databases. In some runs, transactions outlast the old versions of the first.
@@ -59,7 +64,9 @@ public record SqlPlan(Optional<Isolation> isolation) implements ExternalWorkload
 
     @Override
     public List<CoverageMark> marks() {
-        return List.of(SqlMark.values());
+        List<CoverageMark> marks = new ArrayList<>(List.of(SqlMark.values()));
+        if (reshards) marks.addAll(List.of(Splits.Mark.values()));
+        return marks;
     }
 
     @Override
@@ -69,7 +76,7 @@ public record SqlPlan(Optional<Isolation> isolation) implements ExternalWorkload
                 random.nextBoolean()
                         ? Isolation.READ_COMMITTED
                         : random.pick(List.of(Isolation.values()).reversed());
-        return new SqlLoad(run, new SqlRun(run, isolation.orElse(drawn), random));
+        return new SqlLoad(run, new SqlRun(run, isolation.orElse(drawn), random, reshards));
     }
 
     @Override

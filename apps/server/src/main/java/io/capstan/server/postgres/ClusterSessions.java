@@ -15,6 +15,7 @@ import io.capstan.sql.session.Engine;
 import io.capstan.sqlstore.ClusterStore;
 import io.capstan.sqlstore.Keyspaces;
 import io.capstan.sqlstore.SqlTableNames;
+import io.capstan.sqlstore.VersionCopies;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,6 +39,7 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
     private final PeerSessions peers;
     private final CapstanClient client;
     private final ClusterStore store;
+    private final VersionCopies copies;
     private final StorageCleanup cleanup;
 
     public ClusterSessions(
@@ -57,8 +59,12 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
                         .orElse(node);
         client = CapstanClient.builder().buildFor(trusted, () -> SESSION_TRACE.get().get());
         Keyspaces keyspaces = new Keyspaces(client);
-        cleanup = new StorageCleanup(engine, new ClusterStore(client, keyspaces, () -> {}));
-        store = new ClusterStore(client, keyspaces, cleanup::request, limits.maxSnapshotAge());
+        copies = VersionCopies.of(client);
+        Thread.ofVirtual().name("sql-version-copies").start(copies::maintain);
+        cleanup = new StorageCleanup(engine, new ClusterStore(client, keyspaces, copies, () -> {}));
+        store =
+                new ClusterStore(
+                        client, keyspaces, copies, cleanup::request, limits.maxSnapshotAge());
         // The node may have stopped between a DROP and its cleanup.
         cleanup.request();
         if (security.isPresent()) {
@@ -95,6 +101,7 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
     @Override
     public void close() {
         cleanup.stop();
+        copies.stop();
         client.close();
     }
 }

@@ -39,6 +39,7 @@ public final class CurrentRows {
 
     public RowCursor read() {
         return new TableCursor(
+                enoughReplicas.name(),
                 enoughReplicas.policy(),
                 after ->
                         ask(table ->

@@ -5,6 +5,7 @@ import io.capstan.backup.row.SavedRow;
 import io.capstan.client.net.Table;
 import io.capstan.client.net.Transaction;
 import io.capstan.core.Bytes;
+import io.capstan.core.request.Row;
 import io.capstan.sql.table.transaction.KeyspaceNames;
 import io.capstan.sql.table.transaction.StoredCatalog;
 import java.util.Map;
@@ -30,10 +31,20 @@ public final class SavedSqlCatalog {
     }
 
     static StoredCatalog read(Transaction transaction, Table table) {
-        Map<Bytes, Bytes> rows = new TreeMap<>();
+        return of(table, rows(transaction, table));
+    }
+
+    static Map<Bytes, Row> rows(Transaction transaction, Table table) {
+        Map<Bytes, Row> rows = new TreeMap<>();
         transaction
                 .scanPrefix(table, StoredCatalog.PREFIX)
-                .forEach(row -> rows.put(row.key(), row.value()));
-        return new StoredCatalog(table.name(), rows);
+                .forEach(row -> rows.put(row.key(), row));
+        return rows;
+    }
+
+    static StoredCatalog of(Table table, Map<Bytes, Row> rows) {
+        Map<Bytes, Bytes> values = new TreeMap<>();
+        rows.forEach((key, row) -> values.put(key, row.value()));
+        return new StoredCatalog(table.name(), values);
     }
 }

@@ -148,7 +148,7 @@ public final class Snapshot {
 
     public RowCursor read(TableEntry table) {
         return isPointInTime(table)
-                ? new TableCursor(table.policy(), start -> page(table, start))
+                ? new TableCursor(table.name(), table.policy(), start -> page(table, start))
                 : new CurrentRows(client.table(table.name())).read();
     }
 

@@ -10,10 +10,15 @@ import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Row;
+import io.capstan.core.shard.Partitioning;
+import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.Isolation;
+import io.capstan.core.transaction.LockMode;
+import io.capstan.core.transaction.WaitPolicy;
 import io.capstan.sql.table.transaction.CatalogRestore;
 import io.capstan.sql.table.transaction.StorageKeys;
 import io.capstan.sql.table.transaction.StoredCatalog;
+import io.capstan.sql.table.transaction.VersionCopy;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -130,17 +135,38 @@ public final class SqlDatabase {
                     Map<String, Table> tables = new TreeMap<>();
                     tables().forEach(table -> tables.put(table.name(), client.table(table.name())));
                     tx.beginStatement();
-                    StoredCatalog present = SavedSqlCatalog.read(tx, main);
+                    Map<Bytes, Row> own = SavedSqlCatalog.rows(tx, main);
+                    StoredCatalog present = SavedSqlCatalog.of(main, own);
                     requireSameName(present, tables.get(main.name()));
                     return step.apply(
                             new CatalogRestore(
                                     present,
                                     (name, key, value) -> {
                                         Table table = tables.get(name);
-                                        if (table != null) write(tx, table, key, value);
+                                        if (table == null) return;
+                                        write(tx, table, key, value);
+                                        if (VersionCopy.isOriginal(key))
+                                            deleteCopies(tx, table, key, own);
                                     },
                                     tx.id().startMillis() * 1000));
                 });
+    }
+
+    /// `own`: the engine's rows in the main table, as the transaction has read them.
+    private void deleteCopies(Transaction tx, Table table, Bytes original, Map<Bytes, Row> own) {
+        if (table.policy().partitioning() != Partitioning.RANGE) return;
+        Bytes key = VersionCopy.listKey(original);
+        Row list =
+                table.id().equals(main.id())
+                        ? own.get(key)
+                        : tx.lock(table, List.of(key), LockMode.SHARED, WaitPolicy.WAIT)
+                                .rows()
+                                .get(key);
+        if (table.id().equals(main.id()))
+            tx.requireVersion(table, key, list == null ? HybridTime.ZERO : list.version());
+        if (list == null) return;
+        VersionCopy.listedIn(list.value()).forEach(copy -> tx.delete(table, copy));
+        tx.delete(table, key);
     }
 
     private static void write(Transaction tx, Table table, Bytes key, @Nullable Bytes value) {

@@ -8,6 +8,8 @@ import io.capstan.core.consistency.QuorumPolicy;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.request.Row;
 import io.capstan.core.shard.Partitioning;
+import io.capstan.sql.table.transaction.KeyspaceNames;
+import io.capstan.sql.table.transaction.VersionCopy;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -16,20 +18,23 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Reads a whole table, one page at a time.
+/// Reads a whole table, one page at a time. It leaves out the copies of SQL's version rows, which
+/// are valid only in the database that wrote them.
 final class TableCursor implements RowCursor {
     /// Small enough not to hold up the other requests of a node.
     static final int PAGE_ROWS = 1024;
 
     private final Partitioning partitioning;
     private final Duration ttl;
+    private final boolean isSql;
     private final Function<Bytes, CapstanClient.Page> pages;
     private final Deque<Row> rows = new ArrayDeque<>();
 
     /// Null after the last page.
     private @Nullable Bytes continuation = Bytes.EMPTY;
 
-    TableCursor(TablePolicy policy, Function<Bytes, CapstanClient.Page> pages) {
+    TableCursor(String table, TablePolicy policy, Function<Bytes, CapstanClient.Page> pages) {
+        isSql = KeyspaceNames.belongsToSql(table);
         partitioning = policy.partitioning();
         ttl = policy.quorum().map(QuorumPolicy::ttl).orElse(Duration.ZERO);
         this.pages = pages;
@@ -40,7 +45,8 @@ final class TableCursor implements RowCursor {
         while (rows.isEmpty()) {
             if (continuation == null) return null;
             CapstanClient.Page page = pages.apply(continuation);
-            rows.addAll(page.rows());
+            for (Row row : page.rows())
+                if (!isSql || !VersionCopy.isCopy(row.key(), row.value())) rows.add(row);
             continuation = page.more().isEmpty() ? null : page.more();
         }
         Bytes key = rows.getFirst().key();

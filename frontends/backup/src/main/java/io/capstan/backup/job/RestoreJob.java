@@ -17,6 +17,7 @@ import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.policy.PolicyOptions;
 import io.capstan.sql.table.transaction.StoredCatalog;
+import io.capstan.sql.table.transaction.VersionCopy;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -308,8 +309,14 @@ public final class RestoreJob {
                 (before, wanted) -> {
                     if (!wanted.isDeleted()) progress.advance();
                     Bytes key = saved.partitioning().key(wanted.routingKey());
-                    if (!isSql || !key.startsWith(StoredCatalog.PREFIX))
-                        action.accept(before, wanted);
+                    if (!isSql || !isEnginesOwn(key, wanted)) action.accept(before, wanted);
                 });
+    }
+
+    /// An earlier release saves the copies of version rows like any other row.
+    private static boolean isEnginesOwn(Bytes key, SavedRow saved) {
+        return key.startsWith(StoredCatalog.PREFIX)
+                || saved.values().stream()
+                        .anyMatch(value -> VersionCopy.isCopy(key, value.bytes()));
     }
 }

@@ -11,6 +11,7 @@ import io.capstan.sql.relation.Relation;
 import io.capstan.sql.relation.VirtualTable;
 import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.SequenceDefinition;
+import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.syntax.Ddl;
 import io.capstan.sql.syntax.RoleStatement;
 import io.capstan.sql.table.CatalogNamespace;
@@ -62,6 +63,11 @@ public final class SessionAccess {
                 command
                         + " "
                         + needed.stream().map(Grant::tables).collect(Collectors.joining(", ")));
+    }
+
+    /// For a statement that changes the shards of a table, and nothing in the catalog.
+    public void auditSplit(String command, TableDefinition table) {
+        if (policy != null) policy.auditSchemaChange(command + " " + names().ofRelation(table));
     }
 
     /// `before`: the names when the statement began.

@@ -8,6 +8,7 @@ import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.store.KvDatabase;
 import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvScan;
+import io.capstan.sql.store.KvShards;
 import io.capstan.sql.store.KvTransaction;
 import io.capstan.sql.store.PinnedKeyspace;
 import io.capstan.sql.store.WaitLimit;
@@ -29,6 +30,11 @@ public record TrackedStore(KvDatabase store, SessionActivity session) implements
     @Override
     public String createKeyspace(String name, Map<String, String> options) {
         return store.createKeyspace(name, options);
+    }
+
+    @Override
+    public KvShards shards() {
+        return store.shards();
     }
 
     @Override

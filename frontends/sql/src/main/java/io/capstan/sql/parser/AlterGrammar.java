@@ -22,6 +22,9 @@ final class AlterGrammar {
         if (in.accept("rename", "to")) {
             return new Ddl.Rename(kind, name, ifExists, NameGrammar.name(in));
         }
+        if (!ifExists && ShardGrammar.atSplit(in, kind)) {
+            return ShardGrammar.split(in, kind, name);
+        }
         if (in.accept("owner", "to")) {
             return NoEffectGrammar.owner(in, kind);
         }

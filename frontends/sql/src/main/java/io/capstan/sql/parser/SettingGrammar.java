@@ -35,6 +35,7 @@ final class SettingGrammar {
 
     static Statement show(Tokens in) {
         in.expect("show");
+        if (in.at("ranges", "from")) return ShardGrammar.ranges(in);
         return new Command.Show(nameOrAll(in));
     }
 

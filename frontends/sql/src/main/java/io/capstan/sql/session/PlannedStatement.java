@@ -150,7 +150,8 @@ final class PlannedStatement implements PreparedStatement {
         if (oneOfSeveral) return StatementRunner.Mode.ONE_OF_SEVERAL;
         if (statement instanceof Ddl && !(statement instanceof Ddl.CreateTableAs))
             return StatementRunner.Mode.SINGLE_SCHEMA_CHANGE;
-        if (statement instanceof Command.Check) return StatementRunner.Mode.SINGLE_READ;
+        if (statement instanceof Command.Check || statement instanceof Command.ShowRanges)
+            return StatementRunner.Mode.SINGLE_READ;
         return lastPlan().rowPlan().filter(RowPlan::onlyReads).isPresent()
                 ? StatementRunner.Mode.SINGLE_READ
                 : StatementRunner.Mode.SINGLE_WRITE;

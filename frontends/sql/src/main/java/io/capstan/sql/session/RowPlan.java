@@ -43,6 +43,14 @@ final class RowPlan implements Plan {
         bound = binder.finish();
     }
 
+    /// For a query that is bound already.
+    RowPlan(QueryPlan plan, StatementBinder binder, SessionContext context) {
+        this.context = context;
+        body = new Reading(plan);
+        columns = describe(plan.columns());
+        bound = binder.finish();
+    }
+
     private static Optional<List<ResultColumn>> describe(List<OutputColumn> outputs) {
         return Optional.of(
                 outputs.stream()

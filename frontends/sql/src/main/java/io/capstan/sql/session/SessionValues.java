@@ -12,6 +12,7 @@ import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.ViewDefinition;
+import io.capstan.sql.store.KvDatabase;
 import io.capstan.sql.system.ObjectNames;
 import io.capstan.sql.system.SystemSession;
 import io.capstan.sql.table.CatalogNamespace;
@@ -126,6 +127,11 @@ final class SessionValues implements FunctionContext, SystemSession {
     @Override
     public String database() {
         return request.database();
+    }
+
+    @Override
+    public KvDatabase store() {
+        return context.database().store();
     }
 
     @Override

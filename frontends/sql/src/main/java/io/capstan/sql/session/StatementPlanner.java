@@ -32,7 +32,7 @@ record StatementPlanner(EngineSession session, @Nullable List<SqlType> parameter
             case Command.Execute _, Command.Explain _, Command.DeclareCursor _ -> true;
             case Command.CopyFrom _, Command.CopyTo _, Command.Vacuum _, Command.Analyze _ -> true;
             case Command.ChangeRoles _, Command.StoreSetting _, Command.Check _ -> true;
-            case Command.Lock _ -> true;
+            case Command.Lock _, Command.Split _, Command.ShowRanges _ -> true;
             case TransactionControl _, Command _ -> false;
         };
     }
@@ -75,6 +75,8 @@ record StatementPlanner(EngineSession session, @Nullable List<SqlType> parameter
             case Command.Vacuum vacuum ->
                     action("VACUUM", () -> new VacuumCommands(context).vacuum(vacuum));
             case Command.Check check -> new CheckCommand(context, check);
+            case Command.Split split -> new SplitCommand(context, split, binder());
+            case Command.ShowRanges show -> new RangesCommand(context, show);
             case Command.Lock lock -> action("LOCK TABLE", new LockCommand(context, lock)::run);
             case Command.Analyze analyze ->
                     action("ANALYZE", () -> new VacuumCommands(context).analyze(analyze));
@@ -111,13 +113,15 @@ record StatementPlanner(EngineSession session, @Nullable List<SqlType> parameter
     }
 
     private RowPlan rowPlan(Statement statement) {
+        return new RowPlan(statement, binder(), session.context());
+    }
+
+    private StatementBinder binder() {
         SessionContext context = session.context();
         ModificationBinder nested = DmlPlan.binder(context);
-        StatementBinder binder =
-                parameterTypes == null
-                        ? StatementBinder.withoutParameters(context.names(), nested)
-                        : new StatementBinder(context.names(), parameterTypes, nested);
-        return new RowPlan(statement, binder, context);
+        return parameterTypes == null
+                ? StatementBinder.withoutParameters(context.names(), nested)
+                : new StatementBinder(context.names(), parameterTypes, nested);
     }
 
     private StatementResult changeSchema(Ddl ddl) {

@@ -48,6 +48,8 @@ public interface KvDatabase {
     /// keyspace or to use it, but not to conclude that one does not exist.
     List<Keyspace> keyspacesAtHand();
 
+    KvShards shards();
+
     /// Reads a row outside transactions; null if it is absent.
     @Nullable Bytes get(String keyspace, Bytes key, @Nullable Consistency level);
 

@@ -66,6 +66,12 @@ public sealed interface Command extends Statement {
     /// CHECK TABLE, or without tables CHECK DATABASE.
     record Check(List<QualifiedName> tables, boolean verbose) implements Command {}
 
+    /// ALTER TABLE or ALTER INDEX with SPLIT AT.
+    record Split(Ddl.ObjectKind kind, QualifiedName name, Query rows) implements Command {}
+
+    /// SHOW RANGES FROM TABLE or INDEX.
+    record ShowRanges(Ddl.ObjectKind kind, QualifiedName name) implements Command {}
+
     /// ANALYZE.
     record Analyze(List<QualifiedName> tables, List<Option> options) implements Command {}
 

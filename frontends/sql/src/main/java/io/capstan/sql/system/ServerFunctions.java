@@ -33,17 +33,6 @@ final class ServerFunctions {
         registry.scalar("pg_my_temp_schema() oid", _ -> 0L);
         registry.scalar("pg_is_other_temp_schema(oid) bool", _ -> false);
         registry.scalar("pg_size_pretty(int8) text", a -> prettySize(a.int8(0)));
-        // Tables share shards, so their sizes are unknown. An error would break psql's \dt+ and
-        // \l+.
-        for (String call :
-                List.of(
-                        "pg_table_size(regclass)",
-                        "pg_indexes_size(regclass)",
-                        "pg_relation_size(regclass)",
-                        "pg_total_relation_size(regclass)",
-                        "pg_database_size(name)")) {
-            registry.scalar(call + " int8", _ -> null);
-        }
     }
 
     private static String userName(Arguments a) {

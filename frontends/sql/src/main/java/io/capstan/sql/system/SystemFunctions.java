@@ -39,6 +39,7 @@ public final class SystemFunctions {
         functions.addComments();
         functions.addAbsentFeatures();
         ServerFunctions.register(registry.stable());
+        SizeFunctions.register(registry.stable());
         PrivilegeFunctions.register(registry.stable());
     }
 

@@ -8,6 +8,7 @@ import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.ViewDefinition;
+import io.capstan.sql.store.KvDatabase;
 import java.util.List;
 import java.util.Map;
 
@@ -40,6 +41,8 @@ public interface SystemSession {
     boolean has(String role, Privilege privilege, CatalogEntry entry);
 
     String database();
+
+    KvDatabase store();
 
     /// The names of all databases.
     List<String> databases();

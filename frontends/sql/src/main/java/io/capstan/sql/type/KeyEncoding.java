@@ -20,18 +20,18 @@ import org.jspecify.annotations.Nullable;
 /// 3. Integers of all widths encode alike, and so do `real` and `double precision`.
 public final class KeyEncoding {
     private static final int NULL_FIRST = 0;
-    private static final int PRESENT = 1;
+    static final int PRESENT = 1;
     private static final int NULL_LAST = 2;
     private static final int END = 0;
 
     /// The first byte of the integer 0. Others add or subtract the number of bytes that follow.
-    private static final int INTEGER_ZERO = 0x80;
+    static final int INTEGER_ZERO = 0x80;
 
-    private static final int MINUS_INFINITY = 1;
-    private static final int NEGATIVE = 2;
-    private static final int ZERO = 3;
-    private static final int POSITIVE = 4;
-    private static final int INFINITY = 5;
+    static final int MINUS_INFINITY = 1;
+    static final int NEGATIVE = 2;
+    static final int ZERO = 3;
+    static final int POSITIVE = 4;
+    static final int INFINITY = 5;
     private static final int NAN = 6;
 
     /// PostgreSQL sorts the document `[]` before all others.

@@ -37,6 +37,7 @@ public final class MemoryKvDatabase implements KvDatabase {
     private static final Version NEVER_WRITTEN = new Version(0, null, null);
 
     final MemoryLocks locks = new MemoryLocks(this);
+    private final MemoryShards shards = new MemoryShards(this);
     private final Map<String, Content> keyspaces = new TreeMap<>();
     private final Map<String, TablePolicy> policies = new TreeMap<>();
     private final Deque<Runnable> beforeCommits = new ArrayDeque<>();
@@ -83,6 +84,11 @@ public final class MemoryKvDatabase implements KvDatabase {
         keyspaces.putIfAbsent(name, new Content(Keyspace.of(name, policy), new TreeMap<>()));
         return GuaranteeCard.format(
                 name, ((ParseResult.Value<Guarantees>) Guarantees.of(policy)).value());
+    }
+
+    @Override
+    public MemoryShards shards() {
+        return shards;
     }
 
     @Override

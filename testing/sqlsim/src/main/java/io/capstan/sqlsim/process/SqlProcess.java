@@ -18,6 +18,7 @@ import io.capstan.sql.session.Environment;
 import io.capstan.sql.store.WaitLimit;
 import io.capstan.sqlstore.ClusterStore;
 import io.capstan.sqlstore.Keyspaces;
+import io.capstan.sqlstore.VersionCopies;
 import java.time.Duration;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -28,6 +29,9 @@ import java.util.function.Consumer;
 /// Unlike in production, it has a place of its own in the network. So frames between it and its
 /// node can also be lost, repeated and delayed.
 public final class SqlProcess implements Endpoint, NodeLink, Environment {
+    /// A schema change must sometimes overtake the writing of a copy.
+    private static final double COPIER_STALL_CHANCE = 0.01;
+
     private final World world;
     private final SimNode node;
     private final int incarnation;
@@ -41,12 +45,14 @@ public final class SqlProcess implements Endpoint, NodeLink, Environment {
     private int sessions;
     private boolean ended;
 
-    /// `onFailure` gets what a thread throws.
+    /// `onFailure` gets what a thread throws. All processes of a cluster agree on `copiesVersions`,
+    /// which only matters if its databases split.
     public SqlProcess(
             World world,
             SimNode node,
             int place,
             Randomness random,
+            boolean copiesVersions,
             Consumer<Throwable> onFailure) {
         this.world = world;
         this.node = node;
@@ -54,7 +60,10 @@ public final class SqlProcess implements Endpoint, NodeLink, Environment {
         incarnation = node.incarnation();
         runtime = new SimulatedRuntime(world.scheduler(), node.clock(), random, onFailure);
         client = CapstanClient.builder().buildFor(this, runtime, () -> TraceContext.NONE);
-        store = new ClusterStore(client, new Keyspaces(client), () -> {});
+        VersionCopies copies =
+                copiesVersions ? VersionCopies.of(client) : VersionCopies.none(client);
+        store = new ClusterStore(client, new Keyspaces(client), copies, () -> {});
+        if (copiesVersions) startThread(COPIER_STALL_CHANCE, copies::maintain, () -> {});
     }
 
     public boolean isAlive() {

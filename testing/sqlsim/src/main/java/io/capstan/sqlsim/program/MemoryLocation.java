@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /// Backup files that survive every fault of a run.
-final class MemoryLocation implements BackupLocation {
+public final class MemoryLocation implements BackupLocation {
     private final Map<String, byte[]> files = new TreeMap<>();
 
     @Override

@@ -1,6 +1,7 @@
 package io.capstan.sqlsim.program;
 
 import io.capstan.checker.history.OperationOutcome;
+import io.capstan.core.trace.CoverageMark;
 import io.capstan.sim.invariant.ViolationCollector;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
@@ -124,7 +125,7 @@ public final class SqlAttempt {
         });
     }
 
-    void markOnCommit(SqlMark mark) {
+    void markOnCommit(CoverageMark mark) {
         onCommit(() -> run.mark(mark));
     }
 

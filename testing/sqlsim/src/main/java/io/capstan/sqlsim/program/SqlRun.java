@@ -1,6 +1,7 @@
 package io.capstan.sqlsim.program;
 
 import io.capstan.core.random.Randomness;
+import io.capstan.core.trace.CoverageMark;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.sim.simulation.ExternalWorkload;
 import io.capstan.sim.swarm.TransactionPlan;
@@ -17,9 +18,12 @@ public final class SqlRun {
     private final ExternalWorkload.Run run;
     private final Isolation isolation;
     private final Randomness random;
+    private final boolean reshards;
     private long lastNumber = 1_000;
 
-    public SqlRun(ExternalWorkload.Run run, Isolation isolation, Randomness random) {
+    public SqlRun(
+            ExternalWorkload.Run run, Isolation isolation, Randomness random, boolean reshards) {
+        this.reshards = reshards;
         this.run = run;
         this.isolation = isolation;
         this.random = random;
@@ -27,6 +31,11 @@ public final class SqlRun {
 
     public Randomness random() {
         return random;
+    }
+
+    /// Whether the databases split and merge.
+    public boolean reshards() {
+        return reshards;
     }
 
     /// Unique in the run, and above the keys of all rows that a schema inserts.
@@ -71,7 +80,7 @@ public final class SqlRun {
         run.world().logEvent(0, event);
     }
 
-    void mark(SqlMark mark) {
+    void mark(CoverageMark mark) {
         run.marks().accept(mark);
     }
 

@@ -64,6 +64,10 @@ final class BoundIndex {
         return definition;
     }
 
+    KeyFormat format() {
+        return format;
+    }
+
     List<SqlType> types() {
         return format.types();
     }

@@ -12,10 +12,12 @@ import io.capstan.sql.relation.Column;
 import io.capstan.sql.relation.Namespace;
 import io.capstan.sql.schema.CheckConstraint;
 import io.capstan.sql.schema.ColumnDefault;
+import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.table.CatalogNamespace;
+import io.capstan.sql.table.KeyFormat;
 import io.capstan.sql.table.StoredTable;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -111,6 +113,15 @@ public final class WritableTable {
 
     public TableDefinition definition() {
         return stored.definition();
+    }
+
+    /// The keys of a secondary index, which may be on expressions.
+    public KeyFormat keyFormat(IndexDefinition index) {
+        return indexes.stream()
+                .filter(bound -> bound.definition().oid() == index.oid())
+                .findFirst()
+                .orElseThrow()
+                .format();
     }
 
     Execution start(WriteContext context) {

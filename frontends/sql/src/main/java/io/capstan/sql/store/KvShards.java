@@ -1,0 +1,23 @@
+package io.capstan.sql.store;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.shard.KeyRange;
+import java.util.List;
+import java.util.OptionalLong;
+
+/// The shards into which the store divides its keyspaces. Nothing here is transactional. Ranges are
+/// those of keys in an ordered keyspace, and of hashes in any other.
+public interface KvShards {
+    /// One shard, with the names of the nodes that have a replica.
+    record Shard(String id, KeyRange range, List<String> nodes) {}
+
+    /// In the order of their ranges.
+    List<Shard> list(String keyspace);
+
+    /// Returns once a shard of the ordered keyspace begins at this key. The split continues if the
+    /// wait ends.
+    void split(String keyspace, Bytes key, WaitLimit limit);
+
+    /// An estimate of what one replica of these ranges takes on disk; empty if it is unknown.
+    OptionalLong bytes(String keyspace, List<KeyRange> ranges);
+}

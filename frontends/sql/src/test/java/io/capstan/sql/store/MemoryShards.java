@@ -1,0 +1,61 @@
+package io.capstan.sql.store;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.shard.KeyRange;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/// The shards of a [MemoryKvDatabase]: only their bounds. A row has the size of its key and value.
+public final class MemoryShards implements KvShards {
+    private final MemoryKvDatabase database;
+    private final Map<String, NavigableSet<Bytes>> starts = new TreeMap<>();
+
+    MemoryShards(MemoryKvDatabase database) {
+        this.database = database;
+    }
+
+    private NavigableSet<Bytes> startsOf(String keyspace) {
+        return starts.computeIfAbsent(keyspace, _ -> new TreeSet<>(List.of(Bytes.EMPTY)));
+    }
+
+    @Override
+    public List<Shard> list(String keyspace) {
+        List<Shard> shards = new ArrayList<>();
+        for (Bytes from : startsOf(keyspace)) {
+            Bytes until = Objects.requireNonNullElse(startsOf(keyspace).higher(from), Bytes.EMPTY);
+            shards.add(new Shard("s" + shards.size(), new KeyRange(from, until), List.of("n1")));
+        }
+        return shards;
+    }
+
+    @Override
+    public void split(String keyspace, Bytes key, WaitLimit limit) {
+        add(keyspace, key);
+}
+
+public void add(String keyspace, Bytes bound) {
+ startsOf(keyspace).add(bound);
+}
+
+    @Override
+    public OptionalLong bytes(String keyspace, List<KeyRange> ranges) {
+        return OptionalLong.of(
+                ranges.stream()
+                        .map(range ->
+                                new KvScan(
+                                        keyspace,
+                                        range.from(),
+                                        range.until(),
+                                        Integer.MAX_VALUE,
+                                        null))
+                        .flatMap(scan -> database.scan(scan, null).entries().stream())
+                        .mapToLong(row -> row.key().length() + row.value().length())
+                        .sum());
+    }
+}

@@ -1,0 +1,106 @@
+package io.capstan.sqlstore;
+
+import io.capstan.client.net.CapstanClient;
+import io.capstan.client.net.CapstanException;
+import io.capstan.client.net.ShardBounds;
+import io.capstan.client.net.StatisticsReader;
+import io.capstan.core.Bytes;
+import io.capstan.core.id.NodeId;
+import io.capstan.core.id.TableId;
+import io.capstan.core.request.ErrorCode;
+import io.capstan.core.shard.KeyRange;
+import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.sql.store.KvShards;
+import io.capstan.sql.store.WaitLimit;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+
+/// The shards of the cluster's tables, as SQL lists, splits and measures them.
+record ClusterShards(CapstanClient client, Keyspaces keyspaces, VersionCopies copies)
+        implements KvShards {
+    /// One request for a size names at most so many ranges; further ones follow in the next.
+    private static final int RANGES_PER_REQUEST = 256;
+
+    /// A split fails if another job keeps its shard for longer.
+    private static final Duration MAX_WAIT_FOR_OTHER_JOB = Duration.ofSeconds(30);
+
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+
+    @Override
+    public List<Shard> list(String keyspace) {
+        return keyspaces.call(() -> {
+            TableId table = client.table(keyspace).id();
+            Map<NodeId, String> names = new TreeMap<>();
+            client.nodes().forEach(node -> names.put(node.id(), node.name()));
+            return client.shards().stream()
+                    .filter(shard -> shard.table().equals(table))
+                    .sorted(Comparator.comparing(shard -> shard.range().from()))
+                    .map(shard -> describe(shard, names))
+                    .toList();
+        });
+    }
+
+    private static Shard describe(ShardDescriptor shard, Map<NodeId, String> names) {
+        return new Shard(
+                shard.shard().toString(),
+                shard.range(),
+                shard.holders().stream()
+                        .map(member -> names.getOrDefault(member.node(), member.node().toString()))
+                        .sorted()
+                        .toList());
+    }
+
+    @Override
+    public void split(String keyspace, Bytes key, WaitLimit limit) {
+        keyspaces.run(() -> splitOnceFree(client.table(keyspace).id(), key, limit));
+        copies.shardsChanged();
+    }
+
+    private void splitOnceFree(TableId table, Bytes key, WaitLimit limit) {
+        long untilNanos = client.runtime().monotonicNanos() + MAX_WAIT_FOR_OTHER_JOB.toNanos();
+        while (true) {
+            limit.check();
+            try {
+                new ShardBounds(client, _ -> limit.check()).splitAt(table, key);
+                return;
+            } catch (CapstanException failure) {
+                if (hasBound(table, key)) return;
+                if (!failure.code().equals(Optional.of(ErrorCode.MEMBER_CHANGE_REFUSED))
+                        || client.runtime().monotonicNanos() - untilNanos > 0) throw failure;
+            }
+            client.runtime().sleep(POLL_INTERVAL);
+        }
+    }
+
+    private boolean hasBound(TableId table, Bytes key) {
+        return client.shards().stream()
+                .anyMatch(shard -> shard.table().equals(table) && shard.range().from().equals(key));
+    }
+
+    @Override
+    public OptionalLong bytes(String keyspace, List<KeyRange> ranges) {
+        var statistics = StatisticsReader.of(client);
+        long sum = 0;
+        try {
+            for (int from = 0; from < ranges.size(); from += RANGES_PER_REQUEST) {
+                OptionalLong part =
+                        statistics.bytes(
+                                keyspaces.table(keyspace).id(),
+                                ranges.subList(
+                                        from, Math.min(ranges.size(), from + RANGES_PER_REQUEST)));
+                if (part.isEmpty()) return part;
+                sum += part.getAsLong();
+            }
+            return OptionalLong.of(sum);
+        } catch (CapstanException _) {
+            // The table may have been replaced by another of its name.
+            keyspaces.forget();
+            return OptionalLong.empty();
+        }
+    }
+}

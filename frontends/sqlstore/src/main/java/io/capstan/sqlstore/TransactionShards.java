@@ -1,0 +1,110 @@
+package io.capstan.sqlstore;
+
+import io.capstan.client.net.Transaction;
+import io.capstan.core.Bytes;
+import io.capstan.sql.table.transaction.KeyspaceNames;
+import io.capstan.sql.table.transaction.VersionCopy;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedSet;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// Follows which shards a transaction uses, and chooses the copies of version rows that lie in
+/// those. For a transaction that writes originals, it deletes their copies.
+final class TransactionShards {
+    /// What the transaction has done in one keyspace.
+    private static final class Use {
+        final ShardStarts shards;
+        final SequencedSet<Bytes> committingShards = new LinkedHashSet<>();
+        final Set<Bytes> writtenOriginals = new TreeSet<>();
+
+        Use(ShardStarts shards) {
+            this.shards = shards;
+        }
+    }
+
+    private final VersionCopies copies;
+    private final TransactionTables tables;
+    private final Map<String, Use> uses = new LinkedHashMap<>();
+    private final Map<String, Bytes> lastKeys = new LinkedHashMap<>();
+
+    /// Reads see the transaction's own writes and locks of an original, but not in its copies.
+    private boolean holdsOriginal;
+
+    TransactionShards(VersionCopies copies, TransactionTables tables) {
+        this.copies = copies;
+        this.tables = tables;
+    }
+
+    private Use use(String keyspace) {
+        return uses.computeIfAbsent(keyspace, _ -> new Use(copies.shardsOf(tables.get(keyspace))));
+    }
+
+    boolean isSplit(String keyspace) {
+        return use(keyspace).shards.isSplit();
+    }
+
+    /// The next read or lock begins at this key. This does not look the keyspace up: if it is gone,
+    /// the check of the catalog must fail first, since only that repeats the statement.
+    void visit(String keyspace, Bytes key) {
+        lastKeys.put(keyspace, key);
+    }
+
+    /// The commit will involve the shard of this key.
+    void lock(String keyspace, Bytes key) {
+        Use use = use(keyspace);
+        visit(keyspace, key);
+        if (use.shards.isSplit()) use.committingShards.add(use.shards.of(key));
+        holdsOriginal |= isOriginal(keyspace, key);
+    }
+
+    void write(String keyspace, Bytes key) {
+        lock(keyspace, key);
+        if (isOriginal(keyspace, key)) use(keyspace).writtenOriginals.add(key);
+    }
+
+    private static boolean isOriginal(String keyspace, Bytes key) {
+        return VersionCopy.isOriginal(key) && KeyspaceNames.belongsToSql(keyspace);
+    }
+
+    /// A copy of the row with this value, in the shard that was visited last.
+    Optional<Bytes> copyForRead(String keyspace, Bytes key, @Nullable Bytes value) {
+        if (value == null || holdsOriginal || !isSplit(keyspace) || !isOriginal(keyspace, key))
+            return Optional.empty();
+        return copies.find(
+                tables.get(keyspace), key, value, lastKeys.getOrDefault(keyspace, Bytes.EMPTY));
+    }
+
+    /// Whether checking this key would add a shard to the commit.
+    boolean addsShard(String keyspace, Bytes key) {
+        Use use = use(keyspace);
+        return !use.committingShards.isEmpty()
+                && !use.committingShards.contains(use.shards.of(key));
+    }
+
+    /// Lets the following reads choose among the shards of the commit.
+    void beginCommit() {
+        uses.forEach((keyspace, use) -> {
+            if (use.committingShards.contains(Bytes.EMPTY)) visit(keyspace, Bytes.EMPTY);
+            else if (!use.committingShards.isEmpty())
+                visit(keyspace, use.committingShards.getFirst());
+        });
+    }
+
+    void copyFailed(String keyspace, Bytes copyKey) {
+        copies.forget(tables.get(keyspace), copyKey);
+    }
+
+    /// Also where the keyspace seems unsplit: other nodes may know better, and merges leave copies.
+    void deleteCopies(Transaction transaction, StepWaiter waiter) {
+        uses.forEach((keyspace, use) -> {
+            if (!use.writtenOriginals.isEmpty() && copies.mayExistIn(tables.get(keyspace)))
+                CopyList.deleteCopies(
+                        transaction, waiter, tables.get(keyspace), use.writtenOriginals);
+        });
+    }
+}

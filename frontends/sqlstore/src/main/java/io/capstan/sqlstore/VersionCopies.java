@@ -1,0 +1,162 @@
+package io.capstan.sqlstore;
+
+import java.util.Objects;
+import io.capstan.client.ReadOptions;
+import io.capstan.client.net.CapstanClient;
+import io.capstan.client.net.CapstanException;
+import io.capstan.client.net.Table;
+import io.capstan.core.Bytes;
+import io.capstan.core.consistency.Consistency;
+import io.capstan.core.id.TableId;
+import io.capstan.core.shard.Partitioning;
+import io.capstan.core.shard.ShardDescriptor;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+
+/// What the SQL sessions of a node know of the [copies of version
+/// rows][io.capstan.sql.table.transaction.VersionCopy], and the background task that writes those
+/// they have missed. Statements never wait for it.
+///
+/// All of this is a hint: a transaction reads a copy before it relies on it.
+public final class VersionCopies {
+    private static final Duration ROUND = Duration.ofMillis(200);
+
+    /// The shards are listed at most so often, and only while statements run.
+    private static final Duration MIN_LISTING_INTERVAL = Duration.ofSeconds(2);
+
+    /// In a large cluster, the pause after a listing is this many times as long as the listing.
+    private static final int LISTING_PAUSE_FACTOR = 100;
+
+    /// The limit of that pause, since a listing may also have waited for a silent node.
+    private static final Duration MAX_LISTING_INTERVAL = Duration.ofMinutes(1);
+
+    /// With more known copies the node forgets all, and finds those again that it uses.
+    private static final int MAX_KNOWN = 65_536;
+
+    /// Further missed copies are noted when they are missed again in a later round.
+    private static final int MAX_MISSED = 1_024;
+
+    private record Copy(TableId table, Bytes key) {}
+
+    private record Missed(Table table, Bytes original, Bytes value) {}
+
+    private final CapstanClient client;
+    private final boolean enabled;
+    private final Map<Copy, Bytes> known = new ConcurrentHashMap<>();
+    private final Map<Copy, Missed> missed = new LinkedHashMap<>();
+    private volatile Map<TableId, ShardStarts> shards = new TreeMap<>();
+    private volatile boolean used;
+    private volatile boolean stopped;
+    private volatile long nextListingNanos;
+
+    private VersionCopies(CapstanClient client, boolean enabled) {
+        this.client = client;
+        this.enabled = enabled;
+        nextListingNanos = client.runtime().monotonicNanos();
+    }
+
+    public static VersionCopies of(CapstanClient client) {
+        return new VersionCopies(client, true);
+    }
+
+    /// Only for a simulated cluster in which no node ever writes a copy. It saves schema changes
+    /// the request for the lists.
+    public static VersionCopies none(CapstanClient client) {
+        return new VersionCopies(client, false);
+    }
+
+    boolean mayExistIn(Table table) {
+        return enabled && table.policy().partitioning() == Partitioning.RANGE;
+    }
+
+    ShardStarts shardsOf(Table table) {
+        if (!used) used = true;
+        return shards.getOrDefault(table.id(), ShardStarts.UNSPLIT);
+    }
+
+    /// Lets the next round list the shards.
+    void shardsChanged() {
+        nextListingNanos = client.runtime().monotonicNanos();
+        used = true;
+    }
+
+    /// The key of a copy with this value in the shard of `near`, if the node knows of one.
+    Optional<Bytes> find(Table table, Bytes original, Bytes value, Bytes near) {
+        Optional<Bytes> key = shardsOf(table).copyKey(original, near);
+        if (key.isEmpty()) return key;
+        var copy = new Copy(table.id(), key.get());
+        if (Objects.equals(known.get(copy), value)) return key;
+        synchronized (missed) {
+            if (missed.size() < MAX_MISSED) missed.put(copy, new Missed(table, original, value));
+        }
+        return Optional.empty();
+    }
+
+    void forget(Table table, Bytes key) {
+        known.remove(new Copy(table.id(), key));
+    }
+
+    /// The background task. It returns after [#stop].
+    public void maintain() {
+        while (!stopped) {
+            try {
+                if (used && client.runtime().monotonicNanos() - nextListingNanos >= 0) listShards();
+            } catch (CapstanException _) {
+                // The last listing stays in use.
+            }
+            writeMissed();
+            client.runtime().sleep(ROUND);
+        }
+    }
+
+    public void stop() {
+        stopped = true;
+    }
+
+    private void listShards() {
+        used = false;
+        long startNanos = client.runtime().monotonicNanos();
+        nextListingNanos = startNanos + MIN_LISTING_INTERVAL.toNanos();
+        Map<TableId, ShardStarts> found = new TreeMap<>();
+        for (ShardDescriptor shard : client.catalog(ReadOptions.at(Consistency.EVENTUAL)).shards())
+            if (shard.partitioning() == Partitioning.RANGE && !shard.range().from().isEmpty())
+                found.computeIfAbsent(
+                                shard.table(),
+                                _ -> new ShardStarts(new TreeSet<>(List.of(Bytes.EMPTY))))
+                        .starts()
+                        .add(shard.range().from());
+        shards = found;
+        nextListingNanos =
+                startNanos
+                        + Math.clamp(
+                                (client.runtime().monotonicNanos() - startNanos)
+                                        * LISTING_PAUSE_FACTOR,
+                                MIN_LISTING_INTERVAL.toNanos(),
+                                MAX_LISTING_INTERVAL.toNanos());
+    }
+
+    /// One transaction for each copy, so that a shard without a leader prevents only its own.
+    private void writeMissed() {
+        List<Map.Entry<Copy, Missed>> due = new ArrayList<>();
+        synchronized (missed) {
+            missed.forEach((copy, what) -> due.add(Map.entry(copy, what)));
+            missed.clear();
+        }
+        for (var each : due) if (!stopped) write(each.getKey(), each.getValue());
+    }
+
+    private void write(Copy copy, Missed what) {
+        if (Objects.equals(known.get(copy), what.value())) return;
+        var list = new CopyList(what.table(), what.original());
+        if (!list.add(client, copy.key(), what.value(), shardsOf(what.table()))) return;
+        if (known.size() >= MAX_KNOWN) known.clear();
+        known.put(copy, what.value());
+    }
+}

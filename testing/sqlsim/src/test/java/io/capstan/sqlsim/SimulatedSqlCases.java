@@ -1,0 +1,108 @@
+package io.capstan.sqlsim;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.id.NodeId;
+import io.capstan.core.protocol.ReplicationOptions;
+import io.capstan.core.random.Randomness;
+import io.capstan.node.actor.HostObserver;
+import io.capstan.sim.network.LinkProfile;
+import io.capstan.sim.world.World;
+import io.capstan.sim.world.WorldObserver;
+import io.capstan.sim.world.WorldOptions;
+import io.capstan.sqlsim.process.SqlConnection;
+import io.capstan.sqlsim.process.SqlProcess;
+import io.capstan.storage.log.LogOptions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+
+/// Three simulated nodes without faults, and SQL sessions on them.
+abstract class SimulatedSqlCases {
+    static final long SECOND_NANOS = 1_000_000_000L;
+
+    private final WorldObserver observer =
+            new WorldObserver() {
+                @Override
+                public HostObserver hostObserver(int place) {
+                    return HostObserver.NONE;
+                }
+
+                @Override
+                public void delivered(int fromPlace, int toPlace, NodeId from, Bytes frame) {
+                    if (fromPlace > 3) sentBySql(frame);
+                }
+
+                @Override
+                public void eventOccurred(int place, String what) {}
+            };
+
+    final World world =
+            new World(
+                    new WorldOptions(
+                            1,
+                            3,
+                            3,
+                            LinkProfile.RELIABLE,
+                            ReplicationOptions.DEFAULT,
+                            1 << 20,
+                            Duration.ofMillis(1_500),
+                            new LogOptions(1 << 20, 8, 16_384, 1 << 20, 1 << 20, 16L << 20),
+                            250),
+                    observer);
+    private final List<SqlConnection> connections = new ArrayList<>();
+    private final List<Throwable> failures = new ArrayList<>();
+
+    @BeforeEach
+    void startNodes() {
+        world.useNewestVersion();
+        for (int place = 1; place <= 3; place++) world.startNode(place, "n" + place);
+        pass(10);
+    }
+
+    @AfterEach
+    void endThreads() {
+        connections.forEach(connection -> connection.process().end());
+    }
+
+    /// A frame from the SQL engine has reached its node.
+    void sentBySql(Bytes frame) {}
+
+    SqlConnection connect(int place) {
+        var process =
+                new SqlProcess(
+                        world,
+                        world.node(place),
+                        3 + place,
+                        new Randomness(place),
+                        true,
+                        failures::add);
+        connections.add(
+                on(process, () -> new SqlConnection(process, "capstan", place, false, _ -> {})));
+        return connections.getLast();
+    }
+
+    /// The numbers that the last statement returns.
+    List<Long> run(SqlConnection connection, String... statements) {
+        return on(
+                        connection.process(),
+                        () -> Stream.of(statements).map(sql -> connection.execute(sql)).toList())
+                .getLast()
+                .numbers();
+    }
+
+    <T> T on(SqlProcess process, Supplier<T> work) {
+        List<T> result = new ArrayList<>();
+        process.startThread(0, () -> result.add(work.get()), () -> {});
+        world.runUntil(() -> result.size() + failures.size() > 0, 60 * SECOND_NANOS);
+        if (!failures.isEmpty()) throw (RuntimeException) failures.removeFirst();
+        return result.getFirst();
+    }
+
+    void pass(int seconds) {
+        world.runFor(seconds * SECOND_NANOS);
+    }
+}

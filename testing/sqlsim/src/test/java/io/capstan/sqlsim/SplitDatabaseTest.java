@@ -1,0 +1,172 @@
+package io.capstan.sqlsim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.capstan.backup.cluster.TableSelection;
+import io.capstan.backup.format.Manifest;
+import io.capstan.backup.job.BackupJob;
+import io.capstan.backup.job.Progress;
+import io.capstan.backup.job.RestoreJob;
+import io.capstan.backup.job.RestoreOptions;
+import io.capstan.core.Bytes;
+import io.capstan.core.request.CommitRequest;
+import io.capstan.core.request.Mutation;
+import io.capstan.core.request.Operation;
+import io.capstan.core.request.TransactionQuery;
+import io.capstan.core.transaction.KeyRead;
+import io.capstan.core.transaction.RowsToRead;
+import io.capstan.core.wire.Envelope;
+import io.capstan.core.wire.FrameCodec;
+import io.capstan.core.wire.RequestCodec;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.table.transaction.StoredCatalog;
+import io.capstan.sql.table.transaction.VersionCopy;
+import io.capstan.sqlsim.process.SqlConnection;
+import io.capstan.sqlsim.program.MemoryLocation;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// A database whose table `t` is split at 100, and a session that has used the second shard.
+@Tag("slow")
+class SplitDatabaseTest extends SimulatedSqlCases {
+    private static final String UPDATE = "update t set n = n + 1 where id = 150";
+    private static final String SELECT = "select n from t where id = 150";
+
+    private final List<Bytes> usedKeys = new ArrayList<>();
+    private SqlConnection app;
+    private SqlConnection admin;
+
+    @BeforeEach
+    void splitTable() {
+        app = connect(1);
+        admin = connect(2);
+        run(
+                admin,
+                "create table t (id int primary key, n int)",
+                "insert into t values (50, 0), (100, 0), (150, 0)",
+                "alter table t split at values (100)");
+        for (int round = 0; round < 3; round++) {
+            run(app, "update t set n = 0 where id = 150");
+            pass(2);
+        }
+    }
+
+    @Override
+    void sentBySql(Bytes frame) {
+        for (Envelope envelope : FrameCodec.decode(frame).envelopes())
+            if (envelope.kind() == Envelope.REQUEST)
+                noteKeys(RequestCodec.INSTANCE.decode(envelope.body()).operation());
+    }
+
+    private void noteKeys(Operation operation) {
+        if (operation instanceof TransactionQuery.Read read
+                && read.target() instanceof RowsToRead.Keys(List<Bytes> keys))
+            usedKeys.addAll(keys);
+        if (operation instanceof CommitRequest commit)
+            for (CommitRequest.TablePart part : commit.tables()) {
+                part.rows().keyReads().stream().map(KeyRead::key).forEach(usedKeys::add);
+                part.rows().writes().stream().map(Mutation::key).forEach(usedKeys::add);
+            }
+    }
+
+    @Test
+    void aTransactionWithinOneShardUsesNoKeyOfTheFirst() {
+        usedKeys.clear();
+        for (String level : List.of("read committed", "repeatable read", "serializable"))
+            run(
+                    app,
+                    "begin isolation level " + level,
+                    "select sum(n) from t where id >= 100",
+                    UPDATE,
+                    "insert into t values (200, 0)",
+                    "delete from t where id = 200",
+                    "commit");
+        assertThat(run(app, UPDATE, SELECT)).containsExactly(4L);
+        assertThat(usedKeys).isNotEmpty().noneMatch(key -> key.startsWith(StoredCatalog.PREFIX));
+    }
+
+    @Test
+    void scansAndLimitsPassOverTheCopies() {
+        assertThat(copies()).isEqualTo(2);
+        assertThat(run(app, "select id from t")).containsExactly(50L, 100L, 150L);
+        assertThat(run(app, "select id from t where id > 50 order by id limit 2"))
+                .containsExactly(100L, 150L);
+        assertThat(run(app, "select id from t order by id desc")).containsExactly(150L, 100L, 50L);
+        assertThat(run(app, "check database")).isEmpty();
+    }
+
+    @Test
+    void aChangeOfItsTableStopsAnOpenWriterAndAnotherChangeDoesNot() {
+        run(app, "begin", UPDATE);
+        run(admin, "create table other (id int)");
+        run(app, "commit", "begin", UPDATE);
+        run(admin, "create index on t (n)");
+        assertCommitFails();
+        assertThat(run(app, UPDATE, "select id from t where n = 2")).containsExactly(150L);
+    }
+
+    @Test
+    void theNextStatementOnAnotherNodeSeesASchemaChange() {
+        run(admin, "truncate t");
+        assertThat(copies()).isZero();
+        assertThat(run(app, SELECT)).isEmpty();
+    }
+
+    @Test
+    void aBackupHasNoCopiesAndARestoreStopsAnOpenWriter() {
+        var files = new MemoryLocation();
+        var client = admin.process().client();
+        var progress = new Progress(0, _ -> {});
+        Manifest backup =
+                on(
+                        admin.process(),
+                        () ->
+                                new BackupJob(client, files, progress)
+                                        .run(
+                                                TableSelection.ALL,
+                                                Optional.empty(),
+                                                Optional.empty()));
+        var saved = backup.tables().getFirst().read(files);
+        for (var row = saved.next(); row != null; row = saved.next())
+            assertThat(VersionCopy.isCopy(row.routingKey(), row.values().getFirst().bytes()))
+                    .isFalse();
+        run(app, UPDATE, "begin", "insert into t values (200, 0)");
+        var options = new RestoreOptions(Map.of(), Optional.empty(), Optional.empty(), true);
+        on(
+                admin.process(),
+                () -> RestoreJob.prepare(client, files, backup.tables(), options, progress).run());
+        assertCommitFails();
+        assertThat(run(app, "select n from t")).containsExactly(0L, 0L, 0L);
+    }
+
+    private void assertCommitFails() {
+        assertThatThrownBy(() -> run(app, "commit"))
+                .isInstanceOfSatisfying(
+                        SqlException.class,
+                        error -> assertThat(error.state().code()).isEqualTo("40001"));
+    }
+
+    private long copies() {
+        return on(
+                admin.process(),
+                () -> {
+                    List<Boolean> areCopies = new ArrayList<>();
+                    admin.process()
+                            .client()
+                            .table("sql.capstan")
+                            .scan(
+                                    Bytes.EMPTY,
+                                    Bytes.EMPTY,
+                                    row ->
+                                            areCopies.add(
+                                                    VersionCopy.isCopy(row.key(), row.value())));
+                    return areCopies.stream().filter(isCopy -> isCopy).count();
+                });
+    }
+}
