@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.Bytes;
 import io.capstan.sql.api.PreparedStatement;
-import io.capstan.sql.store.KvShards;
 import io.capstan.sql.type.SqlType;
 import java.util.List;
 import java.util.Map;

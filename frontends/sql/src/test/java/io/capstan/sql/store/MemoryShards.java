@@ -37,11 +37,11 @@ public final class MemoryShards implements KvShards {
     @Override
     public void split(String keyspace, Bytes key, WaitLimit limit) {
         add(keyspace, key);
-}
+    }
 
-public void add(String keyspace, Bytes bound) {
- startsOf(keyspace).add(bound);
-}
+    public void add(String keyspace, Bytes bound) {
+        startsOf(keyspace).add(bound);
+    }
 
     @Override
     public OptionalLong bytes(String keyspace, List<KeyRange> ranges) {

@@ -41,6 +41,18 @@ class StorageCleanerTest {
     }
 
     @Test
+    void aLoadThatHasLostItsLockHoldsOffTheBackgroundCleanerUntilItCommits() {
+        db.execute("create table t (a int primary key)");
+        db.execute("begin; truncate t; insert into t select generate_series(1, 10000)");
+        store.loseLocks();
+        long now = System.currentTimeMillis() * 1000;
+        assertThat(cleanAt(now)).isFalse();
+        assertThat(db.outcome("commit")).isEqualTo("COMMIT");
+        assertThat(cleanAt(now)).isTrue();
+        assertThat(db.rows("select count(*) from t")).containsExactly("10000");
+    }
+
+    @Test
     void anEqualRecordThatARestoreBringsBackIsClaimedAnew() {
         db.execute("create table t (a int primary key); insert into t values (1); drop table t");
         restoreAfter(2, rows());

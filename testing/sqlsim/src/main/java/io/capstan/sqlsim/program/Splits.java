@@ -1,6 +1,5 @@
 package io.capstan.sqlsim.program;
 
-import java.util.Objects;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.ShardBounds;
 import io.capstan.client.net.Table;
@@ -21,6 +20,7 @@ import io.capstan.sqlsim.process.SqlProcess;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 
 /// An operator who splits the shards of all databases: by SQL at the values of rows, and by the

@@ -28,6 +28,7 @@ public final class SchemaChange {
     private final SqlCatalog base;
     private final boolean seesLaterCommits;
     private final TableLocks locks;
+    private final LoadHeartbeat heartbeat;
     private final Set<Integer> fencedOids = new TreeSet<>();
     private final Map<Integer, String> newStorage = new LinkedHashMap<>();
     private final Set<Integer> recordedAsGarbage = new TreeSet<>();
@@ -45,6 +46,7 @@ public final class SchemaChange {
         this.database = database;
         this.transaction = transaction;
         this.base = base;
+        this.heartbeat = new LoadHeartbeat(database);
         this.seesLaterCommits = isolation == Isolation.READ_COMMITTED;
     }
 
@@ -116,6 +118,10 @@ public final class SchemaChange {
         storageIds.forEach(loadable::remove);
     }
 
+    LoadHeartbeat heartbeat() {
+        return heartbeat;
+    }
+
     void forbidAllLoading() {
         loadable.clear();
     }
@@ -132,6 +138,7 @@ public final class SchemaChange {
         unused.forEach((id, keyspace) -> {
             if (!recordedAsGarbage.contains(id)) putGarbage(transaction, id, keyspace);
         });
+        heartbeat.endWithCommit(transaction);
         return CatalogDifference.write(database, transaction, base, edited);
     }
 

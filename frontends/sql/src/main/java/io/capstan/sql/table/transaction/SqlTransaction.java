@@ -146,7 +146,8 @@ public final class SqlTransaction {
         if (large && schemaChange.canLoad(storageIds)) {
             schemaChange.recordAsGarbage(storageIds);
             loadsInStatement = true;
-            return new BulkLoad(database, table.storage().keyspace().name());
+            return new BulkLoad(
+                    database, table.storage().keyspace().name(), schemaChange.heartbeat());
         }
         schemaChange.forbidLoading(storageIds);
         return rows(table);

@@ -61,15 +61,19 @@ public final class StorageCleaner {
     /// Returns whether nothing is left for a later run.
     public boolean run() {
         boolean allDue = database.computeSeparately(this::releaseRetired);
-        return removeGarbage() && allDue;
+        return removeGarbage(true) && allDue;
     }
 
     /// Returns whether all is removed. It stops while a schema change runs, because that may be
     /// loading recorded storage, and during a restore or rename.
     public boolean removeGarbage() {
+        return removeGarbage(false);
+    }
+
+    private boolean removeGarbage(boolean inBackground) {
         try {
             while (!database.computeSeparately(this::records).isEmpty())
-                remove(database.computeSeparately(this::claim));
+                remove(database.computeSeparately(separate -> claim(separate, inBackground)));
             return true;
         } catch (KvException failure) {
             if (failure.kind() == KvException.Kind.LOCK_NOT_AVAILABLE) return false;
@@ -122,7 +126,7 @@ public final class StorageCleaner {
 
     /// Raises the catalog's version. A schema change that has lost its lock but is still loading
     /// then cannot commit, so all recorded storage is really unused.
-    private Garbage claim(KvTransaction transaction) {
+    private Garbage claim(KvTransaction transaction, boolean inBackground) {
         Bytes version =
                 transaction.lockNoWait(
                         database.keyspace(),
@@ -131,7 +135,10 @@ public final class StorageCleaner {
         transaction.beginStatement();
         SqlCatalog catalog = database.readCatalog(transaction, version);
         SqlCatalog raised = CatalogDifference.write(database, transaction, catalog, catalog);
-        Bytes epoch = transaction.get(database.keyspace(), EPOCH);
+        var rows = transaction.getAll(database.keyspace(), List.of(EPOCH, LoadHeartbeat.KEY));
+        if (inBackground && LoadHeartbeat.isRecent(rows.getLast(), database.unixMicros()))
+            throw new KvException(KvException.Kind.LOCK_NOT_AVAILABLE, "a load is running");
+        Bytes epoch = rows.getFirst();
         if (epoch == null) {
             epoch = Bytes.ofLong(raised.version());
             transaction.put(database.keyspace(), EPOCH, epoch);
