@@ -10,6 +10,8 @@ import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.sim.fault.Fault;
+import io.capstan.sim.fault.FaultKind;
 import io.capstan.sim.invariant.ViolationCollector;
 import io.capstan.sim.swarm.CampaignOverrides;
 import io.capstan.sim.swarm.TableSpec;
@@ -17,6 +19,7 @@ import io.capstan.sim.workload.BatchClient;
 import io.capstan.sim.workload.ClientLoad;
 import io.capstan.sim.workload.ReshardMark;
 import io.capstan.sim.workload.SimClient;
+import io.capstan.sim.world.SimNode;
 import io.capstan.sim.world.World;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,6 +46,7 @@ final class Resharding {
     private static final int MAX_SHARDS = 4;
 
     private static final double MOVES = 0.1;
+    private static final double LOST_ANSWERS = 0.2;
     private static final double CHANGES_OF_OWN_TABLE = 0.3;
 
     private final World world;
@@ -183,7 +187,17 @@ final class Resharding {
             admin.moveReplica(shard, target, random.below(1_000));
     }
 
+    /// The clients repeat these requests after the change, although they took effect before it.
+    private void loseAnswersOfABurst() {
+        List<Integer> places = world.nodes().stream().map(SimNode::place).toList();
+        Fault mute = new Fault(world.now(), FaultKind.MUTE, places, CHANGE_NANOS, 0);
+        FaultActions.scheduleEnd(world, mute, world.beginOnNetwork(mute));
+        workload.burst();
+        clients.forEach(BatchClient::act);
+    }
+
     private void request(AdminOperation change) {
+        if (random.chance(LOST_ANSWERS)) loseAnswersOfABurst();
         world.logEvent(0, "requests " + change);
         openRequests++;
         admin.submit(
