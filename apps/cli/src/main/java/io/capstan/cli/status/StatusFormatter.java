@@ -53,7 +53,10 @@ record StatusFormatter(
                     table.name(),
                     table.policy().replication(),
                     Integer.toString(table.policy().replicas()),
-                    Integer.toString(table.policy().shards()),
+                    Long.toString(
+                            shards.stream()
+                                    .filter(shard -> shard.table().equals(table.id()))
+                                    .count()),
                     table.policy().consistency().toString());
         lines.addAll(tableRows.lines());
         lines.add("");
