@@ -3,6 +3,8 @@
 
 # The first release; what it stored and what it speaks works with every later one.
 first_release=c1a7df7
+# The release that brought transactions, SQL and backups.
+second_release=ec40080
 
 # Prints the `capstan` command of a release; fails where the history does not reach back to it.
 released_capstan() { # COMMIT

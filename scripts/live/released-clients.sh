@@ -1,0 +1,98 @@
+#!/usr/bin/env bash
+# The clients of both releases write, read their own writes and scan while their tables are split, merged and moved and
+# a node is killed. Then the commands of those releases list the cluster, export the tables, commit a transaction over
+# two shards, and back up and restore a split table.
+# Builds the releases on first use, which takes some minutes.
+# The last line is `N passed, N failed[, N skipped]`.
+set -eu
+. "$(dirname "${BASH_SOURCE[0]}")/cluster.sh"
+. "$root/scripts/released.sh"
+. "$root/scripts/jdk25.sh"
+require_jdk25
+releases=("$first_release" "$second_release")
+declare -A program=() client=()
+
+start_client() { # RELEASE
+    local state=${program[$1]%/*}/.capstan classpath
+    classpath=$(<"$state/$(<"$state/current")/classpath"):$work/$1
+    "$JDK25/bin/javac" -nowarn -proc:none -cp "$classpath" -d "$work/$1" "$root/scripts/live/clients/CountingClient.java"
+    on 1 table create "hashed_$1" --shards 2 >/dev/null
+    on 1 table create "ordered_$1" --partitioning range >/dev/null
+    # shellcheck disable=SC2086
+    "$JDK25/bin/java" -XX:TieredStopAtLevel=1 -cp "$classpath" CountingClient "$work/enough" "hashed_$1" "ordered_$1" \
+        ${servers//,/ } >"$work/$1.out" 2>&1 &
+    client[$1]=$!
+    background+=" $!"
+}
+
+# Each client finishes another round.
+await_rounds() {
+    local release rounds
+    for release in "${releases[@]}"; do
+        rounds=$(grep -c '^round' "$work/$release.out" || true)
+        while [ "$(grep -c '^round' "$work/$release.out")" -le "$rounds" ]; do
+            kill -0 "${client[$release]}" 2>/dev/null || fail "the client of $release: $(tail -n 12 "$work/$release.out")"
+            sleep 0.1
+        done
+    done
+}
+
+# Runs `capstan shard COMMAND TABLE ARGUMENT...` for all four tables.
+change_all() { # COMMAND ARGUMENT...
+    local release table
+    for release in "${releases[@]}"; do
+        for table in "hashed_$release" "ordered_$release"; do on 1 shard "$1" "$table" "${@:2}" >/dev/null; done
+    done
+    said "shard $*"
+}
+
+must_export_all() { # RELEASE TABLE
+    "${program[$1]}" kv export "$work/rows.jsonl" --table "$2" --server "$servers" >/dev/null
+    [ "$(sort -u "$work/rows.jsonl" | wc -l)" -eq 40 ] || fail "$1 exports $(wc -l <"$work/rows.jsonl") rows of $2"
+    rm "$work/rows.jsonl"
+}
+
+for release in "${releases[@]}"; do
+    program[$release]=$(released_capstan "$release") || skip "the history does not reach back to $release"
+done
+begin_cluster
+for release in "${releases[@]}"; do start_client "$release"; done
+await_rounds
+change_all split --at row20
+change_all split --at row40
+kill_node 2
+said "killed n2"
+await_rounds
+change_all split --at row30
+start_node 2
+await_readiness
+change_all merge --at row20
+add_node 4
+await_readiness
+on 1 node drain n3 >/dev/null
+said "drained n3 to n4"
+await_rounds
+touch "$work/enough"
+
+for release in "${releases[@]}"; do
+    wait "${client[$release]}" || fail "the client of $release: $(tail -n 12 "$work/$release.out")"
+    said "$release: $(tail -n 1 "$work/$release.out")"
+    for command in 'table list' 'node list' "shard list ordered_$release"; do
+        # shellcheck disable=SC2086
+        "${program[$release]}" $command --server "$servers" >/dev/null
+    done
+    for table in "hashed_$release" "ordered_$release"; do
+        must_export_all "$release" "$table"
+        on 1 shard verify "$table" --wait 60 >"$work/verify" || fail "$(<"$work/verify")"
+    done
+done
+
+table=ordered_$second_release
+capstan=${program[$second_release]}
+printf 'put row10 first\nput row49 last\ncommit\n' | on 1 kv txn --table "$table" >/dev/null
+on 1 backup create "$work/backups" >/dev/null
+on 1 table drop "$table" >/dev/null
+on 1 backup restore "$work/backups" --table "$table" >/dev/null
+must_export_all "$second_release" "$table"
+[ "$(on 1 kv get row49 --table "$table")" = last ] || fail "the restored table lacks the transaction"
+said "$second_release committed over two shards, backed the table up, and restored it"
