@@ -237,6 +237,20 @@ public final class Catalog {
                         .isPresent();
     }
 
+    /// The keys whose answers must not be saved. After a restart nothing would mark them as newer
+    /// than the other rows; a shard could then seem dropped, and its commits be given up.
+    List<Bytes> answersThatHideShards() {
+        return answered.keys().stream().filter(this::hidesShard).toList();
+    }
+
+    private boolean hidesShard(Bytes key) {
+        if (key.equals(CatalogKeys.NEXT_SHARD)) return true;
+        if (rows.containsKey(key)) return false;
+        return CatalogKeys.isShard(key)
+                ? formerShards.containsKey(new ShardId(key.longAt(CatalogKeys.SHARDS.length())))
+                : key.startsWith(BoundsKeys.INTENTS);
+    }
+
     public boolean isDropped(ShardId shard) {
         return shardState(shard) instanceof ShardState.Dropped;
     }

@@ -8,6 +8,7 @@ import io.capstan.core.wire.MalformedDataException;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
 import io.capstan.node.identity.DualSlotFile;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -78,20 +79,25 @@ public final class CatalogFile {
     }
 
     private boolean appendChanges(Catalog catalog) {
-        if (log == null) return false;
+        if (log == null || !catalog.answersThatHideShards().isEmpty()) return false;
         Optional<SortedSet<Bytes>> keys = catalog.keysChangedSince(savedChanges);
         return keys.isPresent()
                 && log.append(CatalogChanges.of(catalog.version(), keys.get(), catalog::row));
     }
 
     private Optional<String> writeAll(Catalog catalog) {
+        List<Bytes> heldBack = catalog.answersThatHideShards();
+        SortedMap<Bytes, Bytes> rows = new TreeMap<>(catalog.rows());
+        for (Bytes key : heldBack)
+            rows.compute(key, (_, _) -> catalog.rowAtVersion(key).orElse(null));
         WireWriter out = new WireWriter(4096);
-        out.i64(catalog.version()).varint(catalog.rows().size());
-        catalog.rows().forEach((key, value) -> out.bytes(key).bytes(value));
+        out.i64(catalog.version()).varint(rows.size());
+        rows.forEach((key, value) -> out.bytes(key).bytes(value));
         Bytes whole = out.take();
         Optional<String> toSync = file.write(whole);
         boolean appends =
                 toSync.isPresent()
+                        && heldBack.isEmpty()
                         && catalog.rows().size() >= CatalogChanges.LARGE_CATALOG
                         && clusterVersion.allows(Feature.CATALOG_CHANGE_LOG);
         log = appends ? new CatalogChangeLog(disk, whole) : null;

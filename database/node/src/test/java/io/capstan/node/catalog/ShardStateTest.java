@@ -12,6 +12,7 @@ import io.capstan.core.request.Condition;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.node.control.TableCreation;
+import io.capstan.node.harness.MemoryDisk;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -67,6 +68,13 @@ class ShardStateTest {
         catalog.updateFromAnswer(CatalogKeys.shard(id(1)), Optional.empty(), 1_000);
         assertThat(catalog.shardState(NEXT)).isEqualTo(new ShardState.Unknown());
         assertThat(catalog.shardState(id(1))).isEqualTo(new ShardState.Unknown());
+
+        MemoryDisk disk = new MemoryDisk();
+        new CatalogFile(disk).save(catalog);
+        Catalog restarted = new Catalog();
+        new CatalogFile(disk).load(restarted);
+        assertThat(restarted.shardState(NEXT)).isEqualTo(new ShardState.Unknown());
+        assertThat(restarted.shardState(id(1))).isEqualTo(new ShardState.Live(shards.get(1)));
     }
 
     @Test
