@@ -13,6 +13,7 @@ public final class DoorSimulator {
             String policy,
             String level,
             String workload,
+            boolean reshard,
             long fromSeed,
             long toSeed,
             int operations,
