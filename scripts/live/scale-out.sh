@@ -93,8 +93,8 @@ check_commits() {
 }
 
 begin_cluster --disk held
-on 1 cluster set balance.delay=3s node.replace_after=10s split.size=512KiB >/dev/null
 pgbench -i -q "$(sql_url 1 2 3)"
+on 1 cluster set balance.delay=3s node.replace_after=10s split.size=350KiB >/dev/null
 : >"$work/moves"
 moved_before=0
 run_pgbench &
