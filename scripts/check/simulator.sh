@@ -18,6 +18,7 @@ transactions  3  300 raft --ops 600 --workload transactions --isolation snapshot
 transactions  3  300 raft --ops 600 --workload transactions --isolation read-committed
 sql           1  300 raft --ops 400 --workload sql
 nodes         4 1000 raft --ops 400 --workload nodes
+nodes         2  100 raft --ops 400 --workload nodes-healing
 alter         3   40 raft --ops 400 --alter replicas=5,commit_wait=on
 alter         3   40 quorum --ops 400 --alter replicas=5 --policy conditional=on
 alter         3   40 quorum --ops 400 --alter replicas=5 --policy consistency=linearizable

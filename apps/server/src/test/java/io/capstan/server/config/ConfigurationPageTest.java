@@ -2,6 +2,7 @@ package io.capstan.server.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.capstan.core.catalog.ClusterSetting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,6 +32,13 @@ class ConfigurationPageTest {
         for (String block : page.split("```ini\n", -1)) examples.add(block.split("```", -1)[0]);
         assertThat(examples).hasSize(2);
         assertThat(TestConfigs.errors(examples.get(1))).isEmpty();
+    }
+
+    @Test
+    void everySettingOfTheClusterIsInTheManual() throws IOException {
+        String jobs = Files.readString(Path.of("../../docs/operate/jobs.md"));
+        for (ClusterSetting setting : ClusterSetting.values())
+            assertThat(jobs).contains("\n| `" + setting.settingName() + "` |");
     }
 
     private String row(Setting<?> setting) {

@@ -116,9 +116,13 @@ class NodeCommandIT {
     @Test
     void aKilledNodeIsReplacedDuringWrites() throws IOException {
         NodeProcess lost = threeNodesWithATable();
+        assertThat(output("cluster", "settings")).containsPattern("healing +on");
+        // The test decides where the replicas are.
+        output("cluster", "set", "balancing=off");
         assertThat(start(4, "data4").firstLine()).startsWith("ready name=n4");
         assertThat(run("node", "replace", "n3", "--with", "n2")).isEqualTo(ExitCode.FAILED);
         assertThat(err.toString()).contains("CAP-1308", "capstan node remove n3");
+        jobsDrainANodeAndMoveAReplica();
         lost.kill();
         Path during = rows("during");
         CompletableFuture<Integer> imported =
@@ -127,16 +131,31 @@ class NodeCommandIT {
 
         String told = output("node", "replace", "n3", "--with", "n4");
 
-        assertThat(told.lines().toList().getLast()).isEqualTo("job 1: replace n3 with n4: done");
+        assertThat(told.lines().toList().getLast()).isEqualTo("job 4: replace n3 with n4: done");
         assertThat(imported.join()).isEqualTo(ExitCode.OK);
         assertThat(output("shard", "list")).doesNotContain("n3").contains("n4");
         assertThat(output("shard", "verify").lines()).hasSize(7);
         assertThat(output("kv", "scan", "--table", "words").lines()).hasSize(2 * ROWS);
+        assertThat(output("job", "list")).contains("drain node n4", "replace n3 with n4");
         assertThat(output("node", "list")).contains("n4").doesNotContain(address(3));
         assertThat(run("node", "remove", "n3")).isEqualTo(ExitCode.FAILED);
         assertThat(err.toString()).contains("CAP-1306", "was removed from the cluster already");
 
         removedNodeRefusesToStart();
+    }
+
+    private void jobsDrainANodeAndMoveAReplica() {
+        assertThat(output("node", "drain", "n4")).endsWith("job 1: drain node n4: done\n");
+        assertThat(output("status")).contains("capstan node undrain n4");
+        assertThat(run("shard", "move", "s2", "--from", "n3", "--to", "n4")).isEqualTo(ExitCode.FAILED);
+        assertThat(err.toString()).contains("n4 takes no replicas");
+        output("node", "undrain", "n4");
+        output("shard", "move", "s2", "--from", "n3", "--to", "n4");
+        output("shard", "move", "s2", "--leader", "--to", "n4");
+        assertThat(output("job", "show", "2")).contains("move shard s2 of words from n3 to n4", "done");
+        assertThat(output("job", "list", "--json")).contains("{\"job\":3,\"work\":\"leader\"");
+        assertThat(run("job", "cancel", "2")).isEqualTo(ExitCode.FAILED);
+        assertThat(err.toString()).contains("job 2 has ended");
     }
 
     /// At the first start its peers tell the node that it was removed; later it knows by itself.
