@@ -39,7 +39,7 @@ public record Job(
     /// How `detail` begins if the job cannot go on until somebody decides how.
     public static final String NEEDS_DECISION = "needs a decision: ";
 
-    /// The catalog stores the position of a state in this list.
+    /// The catalog stores the position of a state in this list. Those of ended jobs come last.
     public enum State {
         RUNNING,
         /// The job takes no further step, and keeps its shards.

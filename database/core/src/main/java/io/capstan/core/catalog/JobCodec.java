@@ -22,11 +22,12 @@ public enum JobCodec implements Codec<Job> {
 
     @Override
     public void write(Job job, WireWriter out) {
-        out.u8(FORMAT).i64(job.id()).text(job.kind()).text(job.description());
+        out.u8(FORMAT).u8(STATES.indexOf(job.state()));
+        out.i64(job.id()).text(job.kind()).text(job.description());
         out.varint(job.shards().size());
         for (ShardId shard : job.shards()) out.i64(shard.value());
         out.bytes(job.data()).bool(job.automatic());
-        out.u8(STATES.indexOf(job.state())).bool(job.cancellable());
+        out.bool(job.cancellable());
         out.varint(job.step()).varint(job.done()).varint(job.total()).text(job.detail());
         HybridTimeCodec.INSTANCE.write(job.started(), out);
         HybridTimeCodec.INSTANCE.write(job.updated(), out);
@@ -36,6 +37,7 @@ public enum JobCodec implements Codec<Job> {
     public Job read(WireReader in) {
         int format = in.u8();
         if (format != FORMAT) throw new MalformedDataException("unknown job format: " + format);
+        Job.State state = state(in.u8());
         return new Job(
                 in.i64(),
                 in.text(),
@@ -43,7 +45,7 @@ public enum JobCodec implements Codec<Job> {
                 shards(in),
                 in.bytes(),
                 in.bool(),
-                state(in.u8()),
+                state,
                 in.bool(),
                 in.varintAsInt(),
                 in.varint(),
@@ -51,6 +53,11 @@ public enum JobCodec implements Codec<Job> {
                 in.text(),
                 HybridTimeCodec.INSTANCE.read(in),
                 HybridTimeCodec.INSTANCE.read(in));
+    }
+
+    /// Whether the row is that of a job that has ended; much cheaper than decoding it.
+    public static boolean hasEnded(Bytes row) {
+        return row.length() > 1 && row.at(0) == FORMAT && row.at(1) >= STATES.indexOf(Job.State.DONE);
     }
 
     /// Empty for a row of a later release.

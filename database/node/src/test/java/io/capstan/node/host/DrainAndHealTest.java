@@ -80,6 +80,31 @@ class DrainAndHealTest {
         assertThat(NodeStates.takesReplicas(cluster.catalog(), cluster.id("n3"))).isTrue();
     }
 
+    @Test
+    void drainsNeverLeaveTheSystemGroupWithOneVoter() {
+        var cluster = new JobCluster(4, RAFT + " replicas=1");
+        cluster.node("n4").stallFlushes(true);
+        cluster.start(new DrainNode(cluster.id("n3")));
+
+        assertThat(cluster.refusal(new DrainNode(cluster.id("n2")))).contains("table 'system'");
+    }
+
+    @Test
+    void aSystemGroupOfFiveKeepsADeadVoterAndShrinksForADrain() {
+        var cluster = new JobCluster(5, RAFT);
+        cluster.client.createTable(cluster.node("n1"), "wide", JobCluster.policy("replicas=5"));
+        cluster.await("five voters", _ -> cluster.holders(ShardId.SYSTEM).size() == 5);
+        cluster.ask(new AdminOperation.DropTable("wide"));
+        cluster.set(HEALING);
+        cluster.world.kill("n3");
+
+        cluster.awaitJob(HealJob.KIND, job -> job.state() == State.DONE);
+        assertThat(cluster.holders(ShardId.SYSTEM)).hasSize(5);
+
+        assertThat(cluster.awaitEnd(cluster.start(new DrainNode(cluster.id("n2")))).state()).isEqualTo(State.DONE);
+        assertThat(cluster.holders(ShardId.SYSTEM)).containsExactly("n1", "n4", "n5");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {RAFT, QUORUM + " conditional=on"})
     void aHealedNodeReturnsDropsItsReplicasAndCanGetNewOnes(String options) {

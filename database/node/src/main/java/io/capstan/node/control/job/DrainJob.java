@@ -40,8 +40,8 @@ public final class DrainJob implements JobKind, JobSource {
 
     /// The unfinished job that drains this node.
     public static Optional<Job> on(Catalog catalog, NodeId node) {
-        return Jobs.ofKind(catalog, KIND).stream()
-                .filter(job -> !job.hasEnded() && node(job).equals(node))
+        return Jobs.unfinished(catalog).stream()
+                .filter(job -> job.kind().equals(KIND) && node(job).equals(node))
                 .findFirst();
     }
 
@@ -50,16 +50,13 @@ public final class DrainJob implements JobKind, JobSource {
         List<NodeId> others =
                 catalog.nodes().stream()
                         .map(NodeEntry::id)
-                        .filter(other ->
-                                !other.equals(node)
-                                        && alive.test(other)
-                                        && NodeStates.takesReplicas(catalog, other))
+                        .filter(other -> !other.equals(node) && NodeStates.takesReplicas(catalog, other))
                         .toList();
         return NodeStates.shardsOn(catalog, node).stream()
+                .filter(shard -> NodeStates.hasVoter(shard, node) && !NodeStates.shrinksWithout(catalog, shard, node))
                 .filter(shard ->
-                        NodeStates.hasVoter(shard, node) && !shrinksSafely(catalog, shard, node))
-                .filter(shard ->
-                        others.stream().allMatch(other -> NodeStates.hasVoter(shard, other)))
+                        others.size() < shard.configuration().voters().size()
+                                || others.stream().filter(alive).allMatch(other -> NodeStates.hasVoter(shard, other)))
                 .reduce((_, later) -> later)
                 .map(shard ->
                         "no other live node can take the replica of table '"
@@ -67,12 +64,6 @@ public final class DrainJob implements JobKind, JobSource {
                                 + "' from "
                                 + catalog.nameOf(node)
                                 + "; start a new node first");
-    }
-
-    /// From five voters to three, but not from three to one, which would survive no failure.
-    private static boolean shrinksSafely(Catalog catalog, ShardDescriptor shard, NodeId node) {
-        return NodeStates.shrinksWithout(catalog, shard, node)
-                && NodeStates.systemSizeWithout(catalog, node) > 1;
     }
 
     private static NodeId node(Job job) {

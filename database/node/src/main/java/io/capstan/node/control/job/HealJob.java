@@ -134,9 +134,7 @@ public final class HealJob implements JobKind, JobSource {
     /// the other four survive a further failure as three would.
     private static List<ShardDescriptor> shardsToHeal(Catalog catalog, NodeId node) {
         return NodeStates.shardsOn(catalog, node).stream()
-                .filter(shard ->
-                        !NodeStates.shrinksWithout(catalog, shard, node)
-                                || NodeStates.systemSizeWithout(catalog, node) == 1)
+                .filter(shard -> !NodeStates.shrinksWithout(catalog, shard, node))
                 .toList();
     }
 

@@ -35,7 +35,10 @@ public final class Jobs {
     }
 
     public static List<Job> unfinished(Catalog catalog) {
-        return all(catalog).stream().filter(job -> !job.hasEnded()).toList();
+        return catalog.rows().subMap(JobKeys.JOBS, JobKeys.JOBS.prefixEnd()).values().stream()
+                .filter(row -> !JobCodec.hasEnded(row))
+                .flatMap(row -> JobCodec.decodeIfKnown(row).stream())
+                .toList();
     }
 
     public static List<Job> ofKind(Catalog catalog, String kind) {

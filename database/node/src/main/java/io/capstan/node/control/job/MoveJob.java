@@ -62,8 +62,8 @@ public final class MoveJob implements JobKind {
 
     /// The unfinished moves to this node.
     public static List<Job> towards(Catalog catalog, NodeId node) {
-        return Jobs.ofKind(catalog, KIND).stream()
-                .filter(job -> !job.hasEnded() && to(job).equals(node))
+        return Jobs.unfinished(catalog).stream()
+                .filter(job -> job.kind().equals(KIND) && to(job).equals(node))
                 .toList();
     }
 

@@ -47,11 +47,12 @@ public final class NodeStates {
         return shard.replicaOn(node).filter(shard.configuration()::isVoter).isPresent();
     }
 
-    /// Whether the system group has more voters than it needs without this node. It then gives up
-    /// the node's replica without a successor.
+    /// Whether the shard is the system group, has five voters, and needs only three without this
+    /// node. Only a removal takes it from three to one, which survives no failure.
     public static boolean shrinksWithout(Catalog catalog, ShardDescriptor shard, NodeId node) {
-        return shard.shard().equals(ShardId.SYSTEM)
-                && shard.configuration().voters().size() > systemSizeWithout(catalog, node);
+        if (!shard.shard().equals(ShardId.SYSTEM)) return false;
+        int size = systemSizeWithout(catalog, node);
+        return size > 1 && shard.configuration().voters().size() > size;
     }
 
     /// The size of the system group for the nodes that take replicas, without this one.
