@@ -57,7 +57,7 @@ record NodeRemovals(Catalog catalog, NodeWatch nodes, MemberChanges changes, Pen
     }
 
     private boolean hasReplicas(NodeId node) {
-        return catalog.shards().stream().anyMatch(shard -> shard.replicaOn(node).isPresent());
+        return !catalog.shardsOn(node).isEmpty();
     }
 
     /// Starts as many moves as allowed. Returns the obstacle, empty for none.

@@ -33,10 +33,11 @@ public record HealingPlan() implements WorkloadPlan {
                 new TableSpec(RAFT_TABLE, 2, 3), new TableSpec("t2", 2, 3).withOptions(majorities));
     }
 
-    /// A write at `one` survives no loss of data, and no member change by hand.
+    /// A write at `one` survives no loss of data, and no member change by hand. Learners that a
+    /// fault adds would look like those that a job has left behind.
     @Override
     public boolean tolerates(FaultKind kind) {
-        return new NodesPlan().tolerates(kind);
+        return new NodesPlan().tolerates(kind) && kind != FaultKind.ISOLATE_LEADER_AND_LEARNERS;
     }
 
     @Override

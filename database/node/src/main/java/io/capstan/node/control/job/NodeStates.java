@@ -38,9 +38,7 @@ public final class NodeStates {
 
     /// The shards that have any member on the node.
     public static List<ShardDescriptor> shardsOn(Catalog catalog, NodeId node) {
-        return catalog.shards().stream()
-                .filter(shard -> shard.replicaOn(node).isPresent())
-                .toList();
+        return List.copyOf(catalog.shardsOn(node).values());
     }
 
     public static boolean hasVoter(ShardDescriptor shard, NodeId node) {
