@@ -86,7 +86,7 @@ public final class JobRunner implements CatalogActor {
         if (!shard.equals(ShardId.SYSTEM)) return false;
         leading = leader.equals(self);
         changes.reset();
-        nodes.reset();
+        nodes.reset(leader);
         return hasWork();
     }
 

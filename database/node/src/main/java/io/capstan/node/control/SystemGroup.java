@@ -214,7 +214,8 @@ record SystemGroup(
     }
 
     private boolean isLeaving(NodeId node) {
-        return NodeStates.isLeaving(catalog, node) || (NodeStates.isDrained(catalog, node) && fullSize() > 1);
+        return NodeStates.isLeaving(catalog, node)
+                || (NodeStates.isDrained(catalog, node) && fullSize() > 1);
     }
 
     private boolean isAlive(NodeId node) {

@@ -101,7 +101,8 @@ class DrainAndHealTest {
         cluster.awaitJob(HealJob.KIND, job -> job.state() == State.DONE);
         assertThat(cluster.holders(ShardId.SYSTEM)).hasSize(5);
 
-        assertThat(cluster.awaitEnd(cluster.start(new DrainNode(cluster.id("n2")))).state()).isEqualTo(State.DONE);
+        assertThat(cluster.awaitEnd(cluster.start(new DrainNode(cluster.id("n2")))).state())
+                .isEqualTo(State.DONE);
         assertThat(cluster.holders(ShardId.SYSTEM)).containsExactly("n1", "n4", "n5");
     }
 
@@ -172,6 +173,20 @@ class DrainAndHealTest {
 
         assertThat(cluster.awaitEnd(heal).state()).isEqualTo(State.DONE);
         cluster.assertNothingIsLost("n4");
+    }
+
+    @Test
+    void healingEndsIfTheNodeReturnsAndRunsTheJobItself() {
+        var cluster = new JobCluster(3, RAFT);
+        cluster.set(HEALING);
+        cluster.world.kill("n3");
+        Job heal = awaitDecision(cluster);
+        cluster.world.start("n3");
+        cluster.world.run(Duration.ofSeconds(3));
+
+        cluster.start(new MoveLeader(ShardId.SYSTEM, cluster.id("n3")));
+
+        assertThat(cluster.awaitEnd(heal).detail()).isEqualTo("the node has returned");
     }
 
     @Test

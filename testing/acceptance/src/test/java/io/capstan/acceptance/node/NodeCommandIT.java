@@ -147,12 +147,14 @@ class NodeCommandIT {
     private void jobsDrainANodeAndMoveAReplica() {
         assertThat(output("node", "drain", "n4")).endsWith("job 1: drain node n4: done\n");
         assertThat(output("status")).contains("capstan node undrain n4");
-        assertThat(run("shard", "move", "s2", "--from", "n3", "--to", "n4")).isEqualTo(ExitCode.FAILED);
+        assertThat(run("shard", "move", "s2", "--from", "n3", "--to", "n4"))
+                .isEqualTo(ExitCode.FAILED);
         assertThat(err.toString()).contains("n4 takes no replicas");
         output("node", "undrain", "n4");
         output("shard", "move", "s2", "--from", "n3", "--to", "n4");
         output("shard", "move", "s2", "--leader", "--to", "n4");
-        assertThat(output("job", "show", "2")).contains("move shard s2 of words from n3 to n4", "done");
+        assertThat(output("job", "show", "2"))
+                .contains("move shard s2 of words from n3 to n4", "done");
         assertThat(output("job", "list", "--json")).contains("{\"job\":3,\"work\":\"leader\"");
         assertThat(run("job", "cancel", "2")).isEqualTo(ExitCode.FAILED);
         assertThat(err.toString()).contains("job 2 has ended");

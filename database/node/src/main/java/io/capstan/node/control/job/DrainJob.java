@@ -50,13 +50,18 @@ public final class DrainJob implements JobKind, JobSource {
         List<NodeId> others =
                 catalog.nodes().stream()
                         .map(NodeEntry::id)
-                        .filter(other -> !other.equals(node) && NodeStates.takesReplicas(catalog, other))
+                        .filter(other ->
+                                !other.equals(node) && NodeStates.takesReplicas(catalog, other))
                         .toList();
         return NodeStates.shardsOn(catalog, node).stream()
-                .filter(shard -> NodeStates.hasVoter(shard, node) && !NodeStates.shrinksWithout(catalog, shard, node))
+                .filter(shard ->
+                        NodeStates.hasVoter(shard, node)
+                                && !NodeStates.shrinksWithout(catalog, shard, node))
                 .filter(shard ->
                         others.size() < shard.configuration().voters().size()
-                                || others.stream().filter(alive).allMatch(other -> NodeStates.hasVoter(shard, other)))
+                                || others.stream()
+                                        .filter(alive)
+                                        .allMatch(other -> NodeStates.hasVoter(shard, other)))
                 .reduce((_, later) -> later)
                 .map(shard ->
                         "no other live node can take the replica of table '"

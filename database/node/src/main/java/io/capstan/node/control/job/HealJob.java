@@ -94,7 +94,9 @@ public final class HealJob implements JobKind, JobSource {
         boolean returned =
                 context.isAlive(node)
                         && context.nodes().aliveFor(node).compareTo(RETURNED_AFTER) >= 0;
-        return returned ? Optional.of("the node has returned") : Optional.empty();
+        return returned || context.nodes().leadsSystemGroup(node)
+                ? Optional.of("the node has returned")
+                : Optional.empty();
     }
 
     /// A silent node that holds nothing, because it was drained or healed, does not count.

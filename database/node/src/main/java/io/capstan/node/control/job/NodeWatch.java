@@ -21,6 +21,7 @@ public final class NodeWatch {
     private final Function<NodeId, Duration> aliveFor;
     private SortedMap<NodeId, Duration> deadFor = new TreeMap<>();
     private long observedNanos;
+    private NodeId leader = NodeId.NONE;
 
     public NodeWatch(Function<NodeId, Liveness> liveness, Function<NodeId, Duration> aliveFor) {
         this.liveness = liveness;
@@ -43,6 +44,11 @@ public final class NodeWatch {
         return aliveFor.apply(node);
     }
 
+    /// The runner's own node, for which [#aliveFor] counts no time.
+    public boolean leadsSystemGroup(NodeId node) {
+        return node.equals(leader);
+    }
+
     public Duration deadFor(NodeId node) {
         return deadFor.getOrDefault(node, Duration.ZERO);
     }
@@ -62,7 +68,8 @@ public final class NodeWatch {
     }
 
     /// The system group has another leader.
-    public void reset() {
+    public void reset(NodeId newLeader) {
+        leader = newLeader;
         deadFor.clear();
     }
 }
