@@ -41,7 +41,8 @@ is_near_share() { # FIELD
 }
 
 is_balanced() { # NODES
-    on 1 balance --json >"$work/balance" 2>/dev/null && grep -q '"running":\[\],"steps":\[\]' "$work/balance" &&
+    on 1 balance --json >"$work/balance" 2>/dev/null && grep -q '"running":\[\]' "$work/balance" &&
+        ! grep -qE '"kind":"(move|leader)"' "$work/balance" &&
         [ "$(of_ready replicas | wc -l)" -eq "$1" ] && [ "$(replicas)" -eq $((3 * $(shards))) ] &&
         is_near_share replicas && is_near_share bytes && is_near_share leaders
 }
