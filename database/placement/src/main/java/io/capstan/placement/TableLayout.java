@@ -14,6 +14,7 @@ import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.placement.ring.HashRing;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// Creates the first descriptors of a new table's shards, with consecutive shard ids, epoch 1, and
 /// replicas 1 to n on the nodes that the ring chooses. If spares count for writes, the next nodes
@@ -27,6 +28,12 @@ public final class TableLayout {
     /// the caller has already refused the table otherwise.
     public static List<ShardDescriptor> of(
             TableId table, TablePolicy policy, ShardId first, HashRing ring) {
+        return of(table, policy, first, ring, PlacementRule.NONE);
+    }
+
+    /// The same, where the rule may pass over some of the ring's nodes.
+    public static List<ShardDescriptor> of(
+            TableId table, TablePolicy policy, ShardId first, HashRing ring, PlacementRule rule) {
         Invariant.check(
                 ring.size() >= policy.replicas(),
                 "%s nodes for %s replicas",
@@ -35,7 +42,7 @@ public final class TableLayout {
         List<ShardDescriptor> shards = new ArrayList<>(policy.shards());
         for (KeyRange range : ShardRanges.of(policy.partitioning(), policy.shards())) {
             ShardId shard = new ShardId(first.value() + shards.size());
-            List<Member> members = members(ring.owners(shard, policy.replicas() + spares(policy)));
+            List<Member> members = members(nodes(shard, policy, ring, rule));
             shards.add(
                     new ShardDescriptor(
                             shard,
@@ -47,6 +54,15 @@ public final class TableLayout {
                             configuration(members, policy.replicas())));
         }
         return shards;
+    }
+
+    /// The nodes of the voters, then those of the spares.
+    private static List<NodeId> nodes(ShardId shard, TablePolicy policy, HashRing ring, PlacementRule rule) {
+        int count = policy.replicas() + spares(policy);
+        if (rule.isIndifferent()) return ring.owners(shard, count);
+        List<NodeId> clockwise = ring.owners(shard, ring.size());
+        List<NodeId> voters = rule.choose(List.of(), clockwise, policy.replicas());
+        return Stream.concat(voters.stream(), clockwise.stream()).distinct().limit(count).toList();
     }
 
     private static int spares(TablePolicy policy) {

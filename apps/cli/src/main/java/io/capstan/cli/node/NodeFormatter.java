@@ -19,13 +19,15 @@ public final class NodeFormatter {
     private final Optional<ClusterReport> report;
     private final List<JobEntry> jobs;
     private final List<NodeId> drained;
+    private final LocalityColumn localities;
 
     /// `report`: the nodes' own status; empty if none could be asked.
     public NodeFormatter(
             List<NodeEntry> nodes,
             Optional<ClusterReport> report,
             List<JobEntry> jobs,
-            List<NodeId> drained) {
+            List<NodeId> drained, LocalityColumn localities) {
+        this.localities = localities;
         this.drained = drained;
         this.nodes = nodes.stream().sorted(Comparator.comparing(NodeEntry::name)).toList();
         this.report = report;
@@ -35,17 +37,17 @@ public final class NodeFormatter {
     /// For people.
     public List<String> lines() {
         TextTable rows =
-                new TextTable("NODE", "ID", "ADDRESS", "REPLICAS", "LEADS", "JOB", "STATE");
+                new TextTable(localities.titles("NODE", "ID", "ADDRESS", "REPLICAS", "LEADS", "JOB", "STATE"));
         for (NodeEntry node : nodes) {
             NodeState standing = nodeState(node);
-            rows.row(
+            rows.row(localities.row(
                     node.name(),
                     node.id().toString(),
                     node.address(),
                     Integer.toString(standing.replicas()),
                     Long.toString(standing.leads()),
                     job(node).map(job -> Long.toString(job.id())).orElse("-"),
-                    standing.state() + (drained.contains(node.id()) ? ", drained" : ""));
+                    standing.state() + (drained.contains(node.id()) ? ", drained" : "")));
         }
         return rows.lines();
     }
@@ -66,7 +68,7 @@ public final class NodeFormatter {
                         .put("leads", standing.leads());
         job(node).ifPresent(job -> json.put("job", job.id()));
         if (drained.contains(node.id())) json.put("drained", true);
-        return json.put("state", standing.state()).toString();
+        return json.putAll(localities.fields(node.name())).put("state", standing.state()).toString();
     }
 
     private NodeState nodeState(NodeEntry node) {

@@ -4,6 +4,7 @@ import io.capstan.cli.common.ExitCode;
 import io.capstan.cli.common.ServerOptions;
 import io.capstan.cli.common.Terminal;
 import io.capstan.cli.job.RemovalFormatter;
+import io.capstan.cli.node.LocalityColumn;
 import io.capstan.client.net.Address;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.server.health.ClusterReport;
@@ -58,15 +59,15 @@ public final class StatusCommand implements Callable<Integer> {
                     List<TableEntry> tables = map.tables();
                     RemovalFormatter removals = RemovalFormatter.of(map);
                     JobNotices jobs = JobNotices.of(map);
+LocalityColumn localities = LocalityColumn.of(map);
                     List<String> lines =
                             json
-                                    ? new StatusFormatter(report.get(), tables, removals, jobs)
+                                    ? new StatusFormatter(report.get(), tables, removals, jobs, localities)
                                             .json()
                                     : new StatusFormatter(
                                                     report.get(),
                                                     SqlTableNames.renamed(client, tables),
-                                                    removals,
-                                                    jobs)
+                                                    removals, jobs, localities)
                                             .lines(map.shards(), map.nodes());
                     lines.forEach(terminal.out()::println);
                     return report.get().isHealthy() ? ExitCode.OK : ExitCode.FAILED;

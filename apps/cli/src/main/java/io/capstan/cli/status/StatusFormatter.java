@@ -3,6 +3,7 @@ package io.capstan.cli.status;
 import io.capstan.cli.common.JsonObject;
 import io.capstan.cli.common.TextTable;
 import io.capstan.cli.job.RemovalFormatter;
+import io.capstan.cli.node.LocalityColumn;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.shard.ShardDescriptor;
@@ -17,7 +18,7 @@ import java.util.stream.Collectors;
 
 /// Formats the output of `capstan status`.
 record StatusFormatter(
-        ClusterReport report, List<TableEntry> tables, RemovalFormatter removals, JobNotices jobs) {
+        ClusterReport report, List<TableEntry> tables, RemovalFormatter removals, JobNotices jobs, LocalityColumn localities) {
     /// For people: problems with advice, tables of nodes, tables and shards, and the running jobs.
     List<String> lines(List<ShardDescriptor> shards, List<NodeEntry> nodes) {
         List<String> lines = new ArrayList<>();
@@ -27,14 +28,14 @@ record StatusFormatter(
         lines.addAll(jobs.advice(report, shards, nodes));
         lines.add(FaultTolerance.describe(report, tables, shards));
         lines.add("");
-        TextTable nodeRows = new TextTable("NODE", "ADDRESS", "REPLICAS", "LEADS", "STATE");
+        TextTable nodeRows = new TextTable(localities.titles("NODE", "ADDRESS", "REPLICAS", "LEADS", "STATE"));
         for (ClusterReport.Node node : report.nodes())
-            nodeRows.row(
+            nodeRows.row(localities.row(
                     node.name(),
                     node.address(),
                     Integer.toString(node.replicas()),
                     Long.toString(node.leads()),
-                    report.state(node));
+                    report.state(node)));
         lines.addAll(nodeRows.lines());
         lines.add("");
         SuspicionFormatter suspicions = new SuspicionFormatter(report);
@@ -112,7 +113,7 @@ record StatusFormatter(
                 .put("address", node.address())
                 .put("replicas", node.replicas())
                 .put("leads", node.leads())
-                .put("state", report.state(node))
+                .putAll(localities.fields(node.name())).put("state", report.state(node))
                 .toString();
     }
 

@@ -1,5 +1,6 @@
 package io.capstan.server.config;
 
+import io.capstan.core.locality.Locality;
 import io.capstan.server.local.LocalPorts;
 import io.capstan.server.port.network.EventLoops;
 import java.nio.file.Path;
@@ -66,6 +67,10 @@ final class NodeSchema {
                             + " is one. Required at the first start, and after all nodes got new"
                             + " addresses.");
 
+    static final Setting<Locality> LOCALITY =
+            Setting.of("locality", "--locality", new LocalityType(), new DefaultValue.None<>(),
+                    "The node's region, its zone, or both. Replicas spread over them.");
+
     static final Setting<Path> CERTS =
             Setting.of(
                     "certs",
@@ -93,7 +98,7 @@ final class NodeSchema {
                     "The number of event loops, one thread each.");
 
     static final List<Setting<?>> ALL =
-            List.of(NAME, DATA, LISTEN, ADMIN, ADVERTISE, JOIN, CERTS, INSECURE, LOOPS);
+            List.of(NAME, DATA, LISTEN, ADMIN, ADVERTISE, JOIN, LOCALITY, CERTS, INSECURE, LOOPS);
 
     private NodeSchema() {}
 

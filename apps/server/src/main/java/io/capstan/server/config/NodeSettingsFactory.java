@@ -1,5 +1,6 @@
 package io.capstan.server.config;
 
+import io.capstan.core.locality.Locality;
 import io.capstan.core.protocol.ReplicationOptions;
 import io.capstan.membership.liveness.LivenessOptions;
 import io.capstan.node.host.HostOptions;
@@ -104,7 +105,7 @@ public final class NodeSettingsFactory {
                         given.of(HostSchema.SUSPECT_AFTER),
                         given.of(HostSchema.DEAD_AFTER)),
                 log(given),
-                given.find(HostSchema.DEFAULT_LEVEL));
+                given.find(HostSchema.DEFAULT_LEVEL), given.find(NodeSchema.LOCALITY).orElse(Locality.NONE));
     }
 
     /// The advertised admin address. A node that listens on all interfaces advertises the host of

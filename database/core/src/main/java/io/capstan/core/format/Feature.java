@@ -52,7 +52,11 @@ public enum Feature {
     CATALOG_CHANGE_LOG(8),
 
     /// The reports in which nodes tell the sizes and loads of their shards.
-    SHARD_STATISTICS(8);
+    SHARD_STATISTICS(8),
+
+    /// The localities of nodes and the placements of tables. An older node would put replicas
+    /// anywhere.
+    REGIONS(8);
 
     private final int since;
 

@@ -8,9 +8,12 @@ import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.ConfirmedSteps;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.NodeEntryCodec;
+import io.capstan.core.format.Feature;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.id.ShardId;
+import io.capstan.core.locality.Localities;
+import io.capstan.core.locality.Locality;
 import io.capstan.core.policy.PolicyChange;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.Mutation;
@@ -30,7 +33,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /// Publishes in the system table what this node is responsible for: the bootstrap rows (as the
-/// first leader of the system group), the node's own row, the steps of policy changes that it has
+/// first leader of the system group), the node's row and locality, the steps of policy changes that it has
 /// completed, and the rows of the shards it leads.
 ///
 /// It compares the actual state with the catalog and writes the differences, one conditional change
@@ -57,6 +60,7 @@ public final class CatalogPublisher implements CatalogActor {
     private final SystemTableRequests calls;
     private final InitialCluster initialCluster;
     private final NodeEntry self;
+    private final Bytes locality;
     private final List<Mutation> firstRows;
     private final SortedMap<ShardId, ShardDescriptor> committed = new TreeMap<>();
     private final SortedMap<ShardId, Long> ledShards = new TreeMap<>();
@@ -68,7 +72,7 @@ public final class CatalogPublisher implements CatalogActor {
             SystemTableRequests calls,
             InitialCluster initialCluster,
             NodeEntry self) {
-        this(catalog, calls, initialCluster, self, List.of());
+        this(catalog, calls, initialCluster, self, Locality.NONE, List.of());
     }
 
     /// `firstRows`: the wanted version and the settings of a cluster that this node bootstraps.
@@ -76,8 +80,8 @@ public final class CatalogPublisher implements CatalogActor {
             Catalog catalog,
             SystemTableRequests calls,
             InitialCluster initialCluster,
-            NodeEntry self,
-            List<Mutation> firstRows) {
+            NodeEntry self, Locality locality, List<Mutation> firstRows) {
+        this.locality = Bytes.utf8(locality.toString());
         this.firstRows = List.copyOf(firstRows);
         this.catalog = catalog;
         this.calls = calls;
@@ -120,7 +124,7 @@ public final class CatalogPublisher implements CatalogActor {
     /// Whether the catalog lacks something that this node is responsible for.
     public boolean hasWork() {
         return isBootstrapDue()
-                || isOwnRowDue()
+                || isOwnRowDue() || isLocalityDue()
                 || isConfirmationDue()
                 || ledShards.keySet().stream().anyMatch(this::isShardRowDue)
                 || catalog.intents().stream().anyMatch(intent -> !newBounds(intent).isEmpty());
@@ -129,6 +133,8 @@ public final class CatalogPublisher implements CatalogActor {
     @Override
     public void timerFired(CurrentTime now, Outbox<NoMessage> out) {
         if (!hasWork()) return;
+        // First, so that a joining node is rarely seen without it.
+        if (isLocalityDue()) writeRow(now, Localities.key(self.id()), locality, out);
         if (isBootstrapDue()) writeBootstrapRows(now, out);
         else if (isOwnRowDue()) writeOwnRow(now, out);
         if (isConfirmationDue())
@@ -157,6 +163,13 @@ public final class CatalogPublisher implements CatalogActor {
         return catalog.version() > 0
                 && !catalog.isRemoved(self.id())
                 && catalog.node(self.id()).filter(self::equals).isEmpty();
+    }
+
+    /// Older nodes ignore the row, so it need not wait until the wanted version is reached.
+    private boolean isLocalityDue() {
+        return !catalog.row(Localities.key(self.id())).orElse(Bytes.EMPTY).equals(locality)
+                && catalog.wantedVersion() >= Feature.REGIONS.since()
+                && !catalog.isRemoved(self.id());
     }
 
     private boolean isConfirmationDue() {

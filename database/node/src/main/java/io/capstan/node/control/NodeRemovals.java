@@ -10,6 +10,7 @@ import io.capstan.core.catalog.JobKeys;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.NodeEntryCodec;
 import io.capstan.core.id.NodeId;
+import io.capstan.core.locality.Localities;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.Mutation;
@@ -87,7 +88,7 @@ record NodeRemovals(Catalog catalog, NodeWatch nodes, MemberChanges changes, Pen
                     handsOver
                             ? Optional.of(from)
                             : target.filter(node -> !NodeStates.hasVoter(shard, node))
-                                    .or(() -> placement.of(shard));
+                                    .filter(placement.ruleOf(shard)::allows).or(() -> placement.of(shard, from));
             // A spare or a learner is removed even if no other node can take one.
             if (!NodeStates.hasVoter(shard, leaving)) to = to.or(() -> Optional.of(leaving));
             if (to.isEmpty())
@@ -144,6 +145,8 @@ record NodeRemovals(Catalog catalog, NodeWatch nodes, MemberChanges changes, Pen
                         CatalogKeys.removedNode(node), NodeEntryCodec.INSTANCE.encode(entry)));
         if (NodeStates.isDrained(catalog, node))
             rows.add(new Mutation.Delete(JobKeys.drained(node)));
+        if (catalog.row(Localities.key(node)).isPresent())
+            rows.add(new Mutation.Delete(Localities.key(node)));
         write(turn, job.withState(State.DONE, ""), rows);
     }
 

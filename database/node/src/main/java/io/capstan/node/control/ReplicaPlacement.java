@@ -2,9 +2,12 @@ package io.capstan.node.control;
 
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.id.NodeId;
+import io.capstan.core.locality.Localities;
+import io.capstan.core.locality.Placement;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.control.job.NodeStates;
+import io.capstan.placement.PlacementRule;
 import io.capstan.placement.ring.HashRing;
 import io.capstan.placement.ring.RingNode;
 import java.util.List;
@@ -14,14 +17,15 @@ import java.util.function.Predicate;
 /// Chooses where the replicas of a node that is being emptied go: to the ring's first node,
 /// clockwise from the shard, that is alive, is not being emptied itself, and has no voter of the
 /// shard yet. Nodes with a spare come last, because the spare would have to be removed.
+/// The [PlacementRule] goes before that order.
 ///
 /// A pure function of the catalog and of the live nodes, so that another runner of the job makes
 /// the same choice.
-record ReplicaPlacement(List<NodeId> candidates, HashRing ring) {
+record ReplicaPlacement(Catalog catalog, Localities localities, List<NodeId> candidates, HashRing ring) {
     static ReplicaPlacement of(Catalog catalog, Predicate<NodeId> alive, NodeId leaving) {
         List<NodeId> places = candidates(catalog, alive, leaving);
         return new ReplicaPlacement(
-                places, HashRing.of(places.stream().map(RingNode::of).toList()));
+                catalog, Localities.in(catalog.rows()), places, HashRing.of(places.stream().map(RingNode::of).toList()));
     }
 
     /// All nodes that can take a new replica.
@@ -38,10 +42,15 @@ record ReplicaPlacement(List<NodeId> candidates, HashRing ring) {
                 .toList();
     }
 
-    /// Empty if no node can take a replica of the shard.
-    Optional<NodeId> of(ShardDescriptor shard) {
-        List<NodeId> without =
+    PlacementRule ruleOf(ShardDescriptor shard) {
+        return new PlacementRule(localities, Placement.in(catalog.rows(), shard.table()));
+    }
+
+    /// Empty if no node can take the shard's replica on `from`.
+    Optional<NodeId> of(ShardDescriptor shard, NodeId from) {
+        List<NodeId> free =
                 inOrder(shard).stream().filter(node -> !NodeStates.hasVoter(shard, node)).toList();
+        List<NodeId> without = ruleOf(shard).bestSuccessors(NodeStates.voters(shard), from, free);
         return without.stream()
                 .filter(node -> shard.replicaOn(node).isEmpty() || shard.holdsRowsOn(node))
                 .findFirst()
@@ -53,8 +62,9 @@ record ReplicaPlacement(List<NodeId> candidates, HashRing ring) {
         return inOrder(shard).stream().filter(node -> shard.replicaOn(node).isEmpty()).findFirst();
     }
 
-    /// The candidates, clockwise from the shard.
+    /// The candidates that the table's placement allows, clockwise from the shard.
     List<NodeId> inOrder(ShardDescriptor shard) {
-        return candidates.isEmpty() ? List.of() : ring.owners(shard.shard(), candidates.size());
+        if (candidates.isEmpty()) return List.of();
+        return ring.owners(shard.shard(), candidates.size()).stream().filter(ruleOf(shard)::allows).toList();
     }
 }

@@ -6,8 +6,8 @@ import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.AdminOperation.MemberChange;
 import io.capstan.core.shard.Member;
 import io.capstan.core.shard.ShardDescriptor;
-import io.capstan.node.control.job.NodeStates;
 import io.capstan.node.control.job.ReplicaMove;
+import io.capstan.placement.PlacementRule;
 import io.capstan.replication.quorum.membership.MembershipTransition;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -17,7 +17,7 @@ import java.util.function.Predicate;
 
 /// Works out the member change that brings a shard to a number of replicas. New replicas go to the
 /// first free nodes of the ring. The replicas on unavailable nodes leave first, then the ring's
-/// last.
+/// last. The [PlacementRule] goes before the ring's order.
 record ShardResize(int replicas, ReplicaPlacement placement) {
     boolean hasSize(ShardDescriptor shard) {
         return shard.configuration().voters().size() == replicas;
@@ -67,12 +67,20 @@ record ShardResize(int replicas, ReplicaPlacement placement) {
                         nodes.contains(member.node())
                                 ? nodes.indexOf(member.node())
                                 : nodes.size()));
-        for (NodeId node : nodes)
-            if (voters.size() < replicas && !NodeStates.hasVoter(shard, node))
-                voters.add(newVoter(shard, node, voters));
-        return voters.size() < replicas
-                ? Optional.empty()
-                : Optional.of(voters.subList(0, replicas));
+        List<NodeId> present = voters.stream().map(Member::node).toList();
+        List<NodeId> chosen = choose(placement.ruleOf(shard), present, nodes);
+        voters.removeIf(voter -> !chosen.contains(voter.node()));
+        for (NodeId node : chosen)
+            if (!present.contains(node)) voters.add(newVoter(shard, node, voters));
+        return voters.size() < replicas ? Optional.empty() : Optional.of(voters);
+    }
+
+    /// A shard either gains voters or loses some. In `present`, the unavailable nodes come last.
+    private List<NodeId> choose(PlacementRule rule, List<NodeId> present, List<NodeId> available) {
+        if (present.size() < replicas)
+            return rule.choose(present, available.stream().filter(node -> !present.contains(node)).toList(), replicas);
+        List<NodeId> usable = present.stream().filter(available::contains).toList();
+        return usable.size() < replicas ? present.subList(0, replicas) : rule.choose(List.of(), usable, replicas);
     }
 
     /// Only then does a node have two members ([ReplicaReplacement]).

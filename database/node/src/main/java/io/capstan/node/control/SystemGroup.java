@@ -17,6 +17,7 @@ import io.capstan.node.catalog.BootstrapRows;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.control.job.NodeStates;
 import io.capstan.node.control.job.ReplicaMove;
+import io.capstan.placement.PlacementRule;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -122,7 +123,7 @@ record SystemGroup(
             boolean urgent = size <= mostReplicas() || voters.size() == size - 1;
             Stream<NodeId> ready =
                     newcomers().stream().filter(node -> urgent || hasWaitedEnough(node));
-            List<NodeId> grown = Stream.concat(voters.stream(), ready).limit(size).toList();
+            List<NodeId> grown = rule().choose(voters, ready.toList(), size);
             if (grown.size() == size) return Optional.of(grown);
         }
         return Optional.empty();
@@ -136,14 +137,16 @@ record SystemGroup(
     /// Empty unless most of the new voters are alive: the change could not be committed, and
     /// nothing after it.
     private Optional<List<NodeId>> shrunk(int size) {
-        List<NodeId> kept =
+        List<NodeId> staying =
                 Stream.concat(voters().stream(), newcomers().stream())
                         .filter(node -> !isLeaving(node))
                         .sorted(
                                 Comparator.comparing((NodeId node) -> !isAlive(node))
                                         .thenComparing(node -> !node.equals(self)))
-                        .limit(size)
                         .toList();
+        List<NodeId> alive = staying.stream().filter(this::isAlive).toList();
+        List<NodeId> kept =
+                alive.size() < size ? staying.stream().limit(size).toList() : rule().choose(List.of(), alive, size);
         boolean serves = 2 * kept.stream().filter(this::isAlive).count() > size;
         return kept.size() == size && serves ? Optional.of(kept) : Optional.empty();
     }
@@ -187,6 +190,10 @@ record SystemGroup(
     private boolean isLearnerOn(NodeId node) {
         return shard().members().stream()
                 .anyMatch(member -> member.node().equals(node) && isTemporaryLearner(member));
+    }
+
+    private PlacementRule rule() {
+        return PlacementRule.in(catalog.rows(), TableId.SYSTEM);
     }
 
     private int mostReplicas() {

@@ -9,6 +9,8 @@ import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
+import io.capstan.core.locality.Localities;
+import io.capstan.core.locality.Placement;
 import io.capstan.core.policy.PolicyCheck;
 import io.capstan.core.policy.PolicyOptions;
 import io.capstan.core.request.Condition;
@@ -20,6 +22,7 @@ import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.wire.ShardDescriptorCodec;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.catalog.SystemTableRequests;
+import io.capstan.placement.PlacementRule;
 import io.capstan.placement.TableLayout;
 import io.capstan.placement.ring.HashRing;
 import io.capstan.placement.ring.RingNode;
@@ -75,6 +78,11 @@ public record TableCreation(TableEntry table, List<Condition> conditions, List<M
 
     public static TableCreation of(
             Catalog catalog, String name, TablePolicy policy, Collection<NodeId> nodes) {
+        return of(catalog, name, policy, Placement.NONE, nodes);
+    }
+
+    /// The placement must allow all `nodes`.
+    static TableCreation of(Catalog catalog, String name, TablePolicy policy, Placement placement, Collection<NodeId> nodes) {
         TableId table = new TableId(next(catalog, CatalogKeys.NEXT_TABLE));
         ShardId first = new ShardId(next(catalog, CatalogKeys.NEXT_SHARD));
         HashRing ring = HashRing.of(nodes.stream().map(RingNode::of).toList());
@@ -84,7 +92,10 @@ public record TableCreation(TableEntry table, List<Condition> conditions, List<M
             mutations.add(new Mutation.Put(CatalogKeys.commitWait(name), Bytes.EMPTY));
         mutations.add(
                 new Mutation.Put(CatalogKeys.table(name), TableEntryCodec.INSTANCE.encode(entry)));
-        for (ShardDescriptor shard : TableLayout.of(table, policy, first, ring))
+        if (!placement.isNone())
+            mutations.add(new Mutation.Put(Placement.key(table), Bytes.utf8(placement.toString())));
+        var rule = new PlacementRule(Localities.in(catalog.rows()), placement);
+        for (ShardDescriptor shard : TableLayout.of(table, policy, first, ring, rule))
             mutations.add(
                     new Mutation.Put(
                             CatalogKeys.shard(shard.shard()),

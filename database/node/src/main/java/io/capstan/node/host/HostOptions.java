@@ -2,6 +2,7 @@ package io.capstan.node.host;
 
 import io.capstan.core.Invariant;
 import io.capstan.core.consistency.Consistency;
+import io.capstan.core.locality.Locality;
 import io.capstan.core.protocol.ReplicationOptions;
 import io.capstan.membership.liveness.LivenessOptions;
 import io.capstan.storage.log.LogOptions;
@@ -26,6 +27,7 @@ import java.util.Optional;
 /// - `log`: segments, reserve and cache of the node's log.
 /// - `defaultLevel`: the default level of tables created without one; empty: the default of their
 ///   policy.
+/// - `locality`: its region and zone, for the catalog.
 public record HostOptions(
         String name,
         String address,
@@ -36,7 +38,7 @@ public record HostOptions(
         long rowCacheBytes,
         LivenessOptions liveness,
         LogOptions log,
-        Optional<Consistency> defaultLevel) {
+        Optional<Consistency> defaultLevel, Locality locality) {
     public HostOptions {
         Invariant.check(!name.isEmpty(), "a node without a name");
         Invariant.check(!diskStallAfter.isNegative(), "disk stall after %s", diskStallAfter);
@@ -55,7 +57,7 @@ public record HostOptions(
                 64L << 20,
                 LivenessOptions.DEFAULT,
                 LogOptions.DEFAULT,
-                Optional.empty());
+                Optional.empty(), Locality.NONE);
     }
 
     public HostOptions with(ReplicationOptions other) {
@@ -69,7 +71,7 @@ public record HostOptions(
                 rowCacheBytes,
                 liveness,
                 log,
-                defaultLevel);
+                defaultLevel, locality);
     }
 
     public HostOptions withAdminAddress(String other) {
@@ -83,7 +85,11 @@ public record HostOptions(
                 rowCacheBytes,
                 liveness,
                 log,
-                defaultLevel);
+                defaultLevel, locality);
+    }
+
+    public HostOptions with(Locality other) {
+        return new HostOptions(name, address, adminAddress, replication, diskStallAfter, flushAfterBytes, rowCacheBytes, liveness, log, defaultLevel, other);
     }
 
     public HostOptions with(LogOptions other) {
@@ -97,6 +103,6 @@ public record HostOptions(
                 rowCacheBytes,
                 liveness,
                 other,
-                defaultLevel);
+                defaultLevel, locality);
     }
 }

@@ -371,8 +371,7 @@ final class HostWiring {
                         catalog,
                         calls,
                         identity.initialCluster(),
-                        ownEntry,
-                        program.rowsOfNewCluster()),
+                        ownEntry, options.locality(), program.rowsOfNewCluster()),
                 new CatalogFetcher(catalog, calls),
                 new ClusterOperations(
                         catalog,

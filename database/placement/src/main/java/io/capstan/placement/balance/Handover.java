@@ -22,6 +22,9 @@ interface Handover {
     interface Candidates {
         void consider(PlannedShard shard, int from, int to);
 
+        /// Whether a handover that helps has been considered.
+        boolean hasBest();
+
         /// Passes on the shards that count in the tally, until one of them helps and enough have
         /// been compared.
         void sample(List<PlannedShard> shards, Consumer<PlannedShard> offer);

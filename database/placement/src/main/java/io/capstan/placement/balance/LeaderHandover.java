@@ -29,9 +29,15 @@ record LeaderHandover(Nodes nodes) implements Handover {
 
     @Override
     public Optional<Obstacle> obstacle(PlannedShard shard, int from, int to) {
+        if (shard.rule.prefersAsLeader(nodes.get(from).id()) && !shard.rule.prefersAsLeader(nodes.get(to).id()))
+            return Optional.of(Obstacle.LEADER_PREFERENCE);
         if (shard.view.pinnedLeaders().contains(nodes.get(from).id())
                 || shard.view.pinnedLeaders().contains(nodes.get(to).id()))
             return Optional.of(Obstacle.PINNED);
+        return obstacleAtTarget(from, to);
+    }
+
+    Optional<Obstacle> obstacleAtTarget(int from, int to) {
         if (nodes.withoutNewLeaders.contains(nodes.get(to).id()))
             return Optional.of(Obstacle.RESTING);
         // A leader with a full disk refuses writes that its followers could store.

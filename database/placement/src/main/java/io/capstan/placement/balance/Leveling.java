@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Invariants
 /// 1. A step has a cause: a node is more than the tolerance from its share. Its partner is on the
-///    other side of the share, so nothing is parked on a node that must pass it on.
+///    other side of the share, so nothing is parked on a node that must pass it on. Only where no
+///    such partner helps may it be any node of the same region.
 /// 2. A step lowers the summed cost of all tallies, even if every measurement, as a part of the
 ///    mean, is off by its noise ([Tally#certainGain]).
 ///
@@ -140,6 +141,11 @@ final class Leveling {
                 compared++;
                 offer.accept(shard);
             }
+        }
+
+        @Override
+        public boolean hasBest() {
+            return best != null;
         }
 
         /// 0 for a handover that does not help.

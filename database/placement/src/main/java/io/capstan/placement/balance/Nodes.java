@@ -1,6 +1,7 @@
 package io.capstan.placement.balance;
 
 import io.capstan.core.id.NodeId;
+import io.capstan.core.locality.Localities;
 import io.capstan.placement.balance.NodeView.State;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -9,6 +10,8 @@ import java.util.List;
 
 /// The nodes of one round, numbered from 0 in the order of their ids, and the shards on each.
 final class Nodes {
+    final Localities localities;
+
     private final List<NodeView> views;
     private final long[] ids;
     private final List<List<PlannedShard>> shards = new ArrayList<>();
@@ -20,7 +23,8 @@ final class Nodes {
 
     final List<NodeId> withoutNewLeaders = new ArrayList<>();
 
-    Nodes(List<NodeView> nodes) {
+    Nodes(List<NodeView> nodes, Localities localities) {
+        this.localities = localities;
         views = nodes.stream().sorted(Comparator.comparing(NodeView::id)).toList();
         ids = views.stream().mapToLong(node -> node.id().value()).toArray();
         for (int node = 0; node < ids.length; node++) shards.add(new ArrayList<>());
@@ -44,6 +48,10 @@ final class Nodes {
     /// The shards that the node holds before this round's steps.
     List<PlannedShard> shardsOn(int node) {
         return shards.get(node);
+    }
+
+    int distance(int node, int other) {
+        return localities.of(get(node).id()).distanceTo(localities.of(get(other).id()));
     }
 
     boolean isReady(int node) {

@@ -7,6 +7,8 @@ enum Obstacle {
     MEMBER_AWAY("some shards have a replica on a node that is not ready"),
     PINNED("some shards were changed a short while ago, or wait for a new node to prove steady"),
     RESTING("a node has just failed to take a shard, or has given up leading one"),
+    SPREAD("some replicas must stay in their regions and zones"),
+    LEADER_PREFERENCE("some tables prefer their leaders where they are"),
     DISK("a disk would be nearly full"),
     SHARD_LIMIT("a node has reached split.max_shards_per_node"),
     NO_GAIN("no possible step would make the cluster more even");

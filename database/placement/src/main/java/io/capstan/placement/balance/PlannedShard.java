@@ -1,12 +1,14 @@
 package io.capstan.placement.balance;
 
 import io.capstan.core.id.NodeId;
+import io.capstan.placement.PlacementRule;
 import java.util.Arrays;
 import java.util.List;
 
 /// A shard during one round: the numbers of its nodes, and the tallies in which it counts.
 final class PlannedShard {
     final ShardView view;
+    final PlacementRule rule;
 
     /// Without nodes that have left the cluster.
     final int[] holders;
@@ -24,8 +26,9 @@ final class PlannedShard {
     boolean busy;
 
     PlannedShard(
-            ShardView view, Nodes nodes, List<Tally> replicaTallies, List<Tally> leaderTallies) {
+            ShardView view, PlacementRule rule, Nodes nodes, List<Tally> replicaTallies, List<Tally> leaderTallies) {
         this.view = view;
+        this.rule = rule;
         this.replicaTallies = replicaTallies;
         this.leaderTallies = leaderTallies;
         int[] numbers = new int[view.holders().size()];

@@ -2,6 +2,9 @@ package io.capstan.placement.balance;
 
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.id.NodeId;
+import io.capstan.core.locality.Localities;
+import io.capstan.core.locality.Placement;
+import io.capstan.placement.PlacementRule;
 import io.capstan.placement.balance.Plan.Amount;
 import io.capstan.placement.balance.Plan.NodeShare;
 import java.util.ArrayList;
@@ -19,12 +22,14 @@ import java.util.stream.Stream;
 /// | order | steps | chosen by |
 /// | --- | --- | --- |
 /// | 1 | splits and merges | [Resizing] |
-/// | 2 | moves of replicas | [Leveling] with [ReplicaHandover] |
-/// | 3 | transfers of leadership | [Leveling] with [LeaderHandover] |
+/// | 2 | moves and transfers that regions and zones ask for | [Repairs] |
+/// | 3 | moves of replicas | [Leveling] with [ReplicaHandover] |
+/// | 4 | transfers of leadership | [Leveling] with [LeaderHandover] |
 public final class Planner {
     private final Nodes nodes;
     private final BalanceOptions options;
     private final Resizing resizing;
+    private final Repairs repairs;
     private final Tally replicas;
     private final Tally bytes;
     private final Tally load;
@@ -39,9 +44,15 @@ public final class Planner {
     // Those in which the shards of the present table count.
     private List<Tally> replicaTallies = List.of();
     private List<Tally> leaderTallies = List.of();
+    private PlacementRule rule = PlacementRule.NONE;
 
     public Planner(List<NodeView> nodes, BalanceOptions options) {
-        this.nodes = new Nodes(nodes);
+        this(nodes, Localities.NONE, options);
+    }
+
+    public Planner(List<NodeView> nodes, Localities localities, BalanceOptions options) {
+        this.nodes = new Nodes(nodes, localities);
+        repairs = new Repairs(this.nodes, options);
         this.options = options;
         resizing = new Resizing(this.nodes, options);
         replicas = tally(Measure.REPLICAS, "");
@@ -58,6 +69,11 @@ public final class Planner {
     /// The next shards belong to this table, which has so many. They come in the order of their
     /// keys.
     public void beginTable(TableEntry table, int shards) {
+        beginTable(table, Placement.NONE, shards);
+    }
+
+    public void beginTable(TableEntry table, Placement placement, int shards) {
+        rule = new PlacementRule(nodes.localities, placement);
         replicaTallies = new ArrayList<>(List.of(replicas, bytes, load));
         leaderTallies = new ArrayList<>(List.of(leaders, leaderLoad));
         if (shards == 1 || shards * table.policy().replicas() < nodes.size()) return;
@@ -68,7 +84,7 @@ public final class Planner {
     }
 
     public void add(ShardView view) {
-        PlannedShard shard = new PlannedShard(view, nodes, replicaTallies, leaderTallies);
+        PlannedShard shard = new PlannedShard(view, rule, nodes, replicaTallies, leaderTallies);
         for (int node : shard.holders) {
             nodes.shardsOn(node).add(shard);
             for (Tally tally : shard.replicaTallies) tally.add(node, view);
@@ -78,6 +94,13 @@ public final class Planner {
             else if (view.hasLog()) tally.addUnassigned(view);
         }
         resizing.add(shard);
+        repairs.add(shard);
+    }
+
+    /// The system group counts in no share. It moves only to spread over regions and zones.
+    public void addSystemGroup(ShardView view) {
+        var anywhere = new PlacementRule(nodes.localities, Placement.NONE);
+        repairs.add(new PlannedShard(view, anywhere, nodes, List.of(), List.of()));
     }
 
     /// The node gets no replica in this round.
@@ -100,10 +123,12 @@ public final class Planner {
         List<Step> steps = new ArrayList<>();
         List<String> notes = new ArrayList<>();
         resizing.plan(limits.splitsAndMerges(), steps, notes);
+        int moves = repairs.planMoves(round, limits.moves(), steps, notes);
+        int transfers = repairs.planTransfers(limits.transfers(), steps);
         new Leveling(nodes, new ReplicaHandover(nodes, options))
-                .plan(ofReplicas, round, limits.moves(), steps, notes);
+                .plan(ofReplicas, round, limits.moves() - moves, steps, notes);
         new Leveling(nodes, new LeaderHandover(nodes))
-                .plan(ofLeaders, round, limits.transfers(), steps, notes);
+                .plan(ofLeaders, round, limits.transfers() - transfers, steps, notes);
         return new Plan(shares, List.copyOf(steps), List.copyOf(notes));
     }
 

@@ -1,15 +1,17 @@
 package io.capstan.placement.balance;
 
+import io.capstan.core.id.NodeId;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
 /// The rules for moving a replica.
 ///
 /// Invariant: a move never lowers the number of failures that a shard survives. It exchanges one
-/// replica for one on a node that has none, and only while all of them are up. A rule about zones
-/// or regions belongs in [#obstacle] too; nothing else knows where a replica may go.
+/// replica for one on a node that has none, and only while all of them are up. It never raises
+/// the shard's cost under its [io.capstan.placement.PlacementRule].
 record ReplicaHandover(Nodes nodes, BalanceOptions options) implements Handover {
     /// A node is compared with so many others: those farthest on the other side of their share.
     private static final int MAX_PARTNERS = 4;
@@ -22,9 +24,23 @@ record ReplicaHandover(Nodes nodes, BalanceOptions options) implements Handover 
     @Override
     public void offer(Tally tally, int node, boolean gives, Candidates candidates) {
         int side = gives ? 1 : -1;
+        offer(tally, node, gives, other -> side * tally.deviation(other) < 0, candidates);
+        if (nodes.localities.isEmpty()) return;
+        // Where each region holds one replica of every shard, all nodes of a small region are above
+        // the share, and all of a large one below. They can only even out among themselves.
+        for (int distance = 1; distance >= 0 && !candidates.hasBest(); distance--) {
+            int within = distance;
+            offer(tally, node, gives,
+                    other -> nodes.distance(node, other) <= within && side * (tally.amount(node) - tally.amount(other)) > 0,
+                    candidates);
+        }
+    }
+
+    private void offer(Tally tally, int node, boolean gives, IntPredicate isPartner, Candidates candidates) {
+        int side = gives ? 1 : -1;
         List<Integer> partners =
                 IntStream.range(0, nodes.size())
-                        .filter(other -> nodes.isReady(other) && side * tally.deviation(other) < 0)
+                        .filter(other -> nodes.isReady(other) && isPartner.test(other))
                         .filter(other -> !gives || nodes.hasRoomFor(other, 0))
                         .boxed()
                         .sorted(Comparator.comparingDouble(other -> side * tally.amount(other)))
@@ -44,9 +60,20 @@ record ReplicaHandover(Nodes nodes, BalanceOptions options) implements Handover 
     @Override
     public Optional<Obstacle> obstacle(PlannedShard shard, int from, int to) {
         if (!shard.complete) return Optional.of(Obstacle.MEMBER_AWAY);
+        if (worsensPlacement(shard, nodes.get(from).id(), nodes.get(to).id())) return Optional.of(Obstacle.SPREAD);
         if (shard.view.pinnedReplicas().contains(nodes.get(from).id())
                 || shard.view.pinnedReplicas().contains(nodes.get(to).id()))
             return Optional.of(Obstacle.PINNED);
+        return obstacleAtTarget(shard, to);
+    }
+
+    private static boolean worsensPlacement(PlannedShard shard, NodeId from, NodeId to) {
+        if (!shard.rule.allows(to)) return true;
+        List<NodeId> holders = shard.view.holders();
+        return !shard.rule.isIndifferent() && shard.rule.costAfterMove(holders, from, to) > shard.rule.cost(holders);
+    }
+
+    Optional<Obstacle> obstacleAtTarget(PlannedShard shard, int to) {
         if (nodes.withoutNewReplicas.contains(nodes.get(to).id()))
             return Optional.of(Obstacle.RESTING);
         if (!nodes.hasRoomFor(to, shard.view.usage().bytes())) return Optional.of(Obstacle.DISK);

@@ -4,6 +4,7 @@ import io.capstan.core.Invariant;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.id.ClusterId;
 import io.capstan.core.id.NodeId;
+import io.capstan.core.locality.Locality;
 import io.capstan.core.random.Randomness;
 import io.capstan.membership.liveness.LivenessOptions;
 import io.capstan.node.host.HostOptions;
@@ -120,8 +121,7 @@ public final class World {
                         options.flushAfterBytes(),
                         ROW_CACHE_BYTES,
                         LivenessOptions.DEFAULT,
-                        options.log(),
-                        Optional.empty());
+                        options.log(), Optional.empty(), Locality.NONE);
         Randomness own = random.stream("node" + place).stream(name);
         SimNode node =
                 new SimNode(this, place, of, new NodeDevices(scheduler, own.stream("body")), own);

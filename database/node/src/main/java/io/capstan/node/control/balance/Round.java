@@ -1,7 +1,10 @@
 package io.capstan.node.control.balance;
 
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
+import io.capstan.core.locality.Localities;
+import io.capstan.core.locality.Placement;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.statistics.ClusterStatistics;
 import io.capstan.node.catalog.Catalog;
@@ -12,7 +15,7 @@ import io.capstan.placement.balance.Planner;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/// Shows the planner all shards but the system group's, a limited number in each turn.
+/// Shows the planner all shards, a limited number in each turn.
 final class Round {
     /// The most shards of one turn; they take about ten milliseconds. A larger cluster's round
     /// takes several turns, a second apart.
@@ -41,11 +44,14 @@ final class Round {
         catalog = context.catalog();
         this.history = history;
         this.nodes = nodes;
-        planner = new Planner(nodes.all(), options);
+        Localities localities = Localities.in(catalog.rows());
+        planner = new Planner(nodes.all(), localities, options);
         views = new ShardViews(context, statistics, options, history, nodes);
         startNanos = context.now().monotonicNanos();
         for (TableEntry table : catalog.tables())
             if (!table.id().equals(TableId.SYSTEM)) tables.add(table);
+        if (!localities.isEmpty())
+            planner.addSystemGroup(views.of(catalog.table(TableId.SYSTEM).orElseThrow(), catalog.shard(ShardId.SYSTEM).orElseThrow()));
     }
 
     /// Returns whether all shards have been added.
@@ -55,7 +61,7 @@ final class Round {
             TableEntry table = tables.getFirst();
             if (shardsOfFirst.isEmpty()) {
                 shardsOfFirst.addAll(catalog.shardsOf(table.id()).values());
-                planner.beginTable(table, shardsOfFirst.size());
+                planner.beginTable(table, Placement.in(catalog.rows(), table.id()), shardsOfFirst.size());
             }
             for (; !shardsOfFirst.isEmpty() && added < end; added++)
                 planner.add(views.of(table, shardsOfFirst.removeFirst()));

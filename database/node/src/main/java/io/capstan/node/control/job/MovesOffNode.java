@@ -3,9 +3,12 @@ package io.capstan.node.control.job;
 import io.capstan.core.catalog.Job;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.id.NodeId;
+import io.capstan.core.locality.Localities;
+import io.capstan.core.locality.Placement;
 import io.capstan.core.policy.PolicyChange;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.node.catalog.Catalog;
+import io.capstan.placement.PlacementRule;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -17,7 +20,8 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /// Chooses the next moves that empty a node, for a drain or for healing. Each replica goes to the
-/// live node that holds the fewest, so that the balancer has little to move afterwards.
+/// live node that holds the fewest, so that the balancer has little to move afterwards. The
+/// [PlacementRule] goes before that.
 final class MovesOffNode {
     /// The most moves off one node at once: each fills a replica, and the cluster must go on
     /// serving. The others wait.
@@ -29,6 +33,7 @@ final class MovesOffNode {
     private final JobContext context;
     private final Catalog catalog;
     private final NodeId node;
+    private final Localities localities;
     private final SortedMap<NodeId, Integer> replicaCounts = new TreeMap<>();
     private final SortedMap<NodeId, Job> recentFailures = new TreeMap<>();
     private final List<NewJob> moves = new ArrayList<>();
@@ -40,6 +45,7 @@ final class MovesOffNode {
         this.context = context;
         catalog = context.catalog();
         this.node = node;
+        localities = Localities.in(catalog.rows());
         for (NodeEntry other : catalog.nodes())
             if (context.isAlive(other.id()) && NodeStates.takesReplicas(catalog, other.id()))
                 replicaCounts.put(other.id(), 0);
@@ -84,9 +90,10 @@ final class MovesOffNode {
 
     private void plan(ShardDescriptor shard) {
         boolean needsSuccessor = NodeStates.hasVoter(shard, node);
+        var rule = new PlacementRule(localities, Placement.in(catalog.rows(), shard.table()));
         List<NodeId> free =
                 replicaCounts.keySet().stream()
-                        .filter(other -> !NodeStates.hasVoter(shard, other))
+                        .filter(other -> !NodeStates.hasVoter(shard, other) && rule.allows(other))
                         .toList();
         int before = obstacles.size();
         HandOver.obstacle(catalog, shard, node, context::isAlive).ifPresent(obstacles::add);
@@ -97,9 +104,9 @@ final class MovesOffNode {
                             Obstacle.Cause.NO_NODE,
                             "no other live node can take a replica of table '"
                                     + Jobs.tableName(catalog, shard)
-                                    + "'"));
+ + (rule.placement().places().isEmpty() ? "'" : "' within its placement " + rule.placement().placesText())));
         if (obstacles.size() > before || running + moves.size() >= MAX_MOVES) return;
-        if (needsSuccessor) moveToOneOf(free, shard);
+        if (needsSuccessor) moveToOneOf(rule.bestSuccessors(NodeStates.voters(shard), node, free), shard);
         else moves.add(MoveJob.of(catalog, shard, node, NodeId.NONE, true));
     }
 

@@ -41,6 +41,15 @@ public final class NodeStates {
         return List.copyOf(catalog.shardsOn(node).values());
     }
 
+    /// The nodes with a voter of the shard.
+    public static List<NodeId> voters(ShardDescriptor shard) {
+        return shard.members().stream()
+                .filter(member -> shard.configuration().isVoter(member.replica()))
+                .map(Member::node)
+                .distinct()
+                .toList();
+    }
+
     public static boolean hasVoter(ShardDescriptor shard, NodeId node) {
         return shard.replicaOn(node).filter(shard.configuration()::isVoter).isPresent();
     }

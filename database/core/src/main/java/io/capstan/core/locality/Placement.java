@@ -1,0 +1,133 @@
+package io.capstan.core.locality;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.Internal;
+import io.capstan.core.consistency.ParseResult;
+import io.capstan.core.id.TableId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/// Where a table wants its replicas and its leaders. The system table has it as text under
+/// `placement/` and the table's id in eight bytes.
+///
+/// - `places`: every replica is in one of them; empty for anywhere.
+/// - `leaderPreference`: the leaders are there while a replica there is up; [Locality#NONE] for
+///   anywhere.
+@Internal
+public record Placement(List<Locality> places, Locality leaderPreference) {
+    public static final Placement NONE = new Placement(List.of(), Locality.NONE);
+    public static final Bytes PREFIX = Bytes.utf8("placement/");
+
+    // The names of the options, and the value that removes one.
+    public static final String PLACES = "placement";
+    public static final String LEADER_PREFERENCE = "leader_preference";
+    private static final String UNSET = "none";
+
+    /// A placement with more is refused.
+    private static final int MAX_PLACES = 32;
+
+    public Placement {
+        places = List.copyOf(places);
+    }
+
+    public static Bytes key(TableId table) {
+        return PREFIX.concat(Bytes.ofLong(table.value()));
+    }
+
+    /// From rows of the system table. A row that this version cannot read counts as missing.
+    public static Placement in(SortedMap<Bytes, Bytes> rows, TableId table) {
+        Bytes row = rows.get(key(table));
+        if (row == null) return NONE;
+        SortedMap<String, String> options = new TreeMap<>();
+        for (String option : row.utf8().split(" ", -1)) {
+            String[] pair = option.split("=", 2);
+            if (pair.length == 2) options.put(pair[0], pair[1]);
+        }
+        return NONE.with(options) instanceof ParseResult.Value<Placement>(Placement its) ? its : NONE;
+    }
+
+    /// This placement with some options changed.
+    public ParseResult<Placement> with(Map<String, String> options) {
+        try {
+            Placement next = this;
+            for (Map.Entry<String, String> option : options.entrySet())
+                next = next.with(option.getKey(), option.getValue());
+            return new ParseResult.Value<>(next);
+        } catch (IllegalArgumentException invalid) {
+            return new ParseResult.Invalid<>(String.valueOf(invalid.getMessage()));
+        }
+    }
+
+    private Placement with(String option, String text) {
+        boolean unset = text.equals(UNSET);
+        if (option.equals(PLACES)) return new Placement(unset ? List.of() : places(text), leaderPreference);
+        if (option.equals(LEADER_PREFERENCE))
+            return new Placement(places, unset ? Locality.NONE : locality(option, text));
+        throw new IllegalArgumentException("unknown option '" + option + "'");
+    }
+
+    /// Zones belong to the region before them: `region=eu,zone=a,zone=b,region=us` is two zones of
+    /// `eu` and all of `us`.
+    private static List<Locality> places(String text) {
+        List<Locality> places = new ArrayList<>();
+        String region = "";
+        for (String each : text.split(",", -1)) {
+            Locality part = locality(PLACES, each);
+            if (part.zone().isEmpty()) {
+                if (region.isEmpty() && !places.isEmpty())
+                    throw new IllegalArgumentException(
+                            PLACES + ": name a region before its zones, as in region=eu,zone=a");
+                region = part.region();
+            } else {
+                places.remove(new Locality(region, ""));
+            }
+            places.add(new Locality(region, part.zone()));
+            if (places.size() > MAX_PLACES)
+                throw new IllegalArgumentException(PLACES + ": name at most " + MAX_PLACES + " regions and zones");
+        }
+        return places;
+    }
+
+    private static Locality locality(String option, String text) {
+        return switch (Locality.parse(text)) {
+            case ParseResult.Value<Locality>(Locality locality) -> locality;
+            case ParseResult.Invalid<Locality>(String why) -> throw new IllegalArgumentException(option + ": " + why);
+        };
+    }
+
+    public boolean isNone() {
+        return equals(NONE);
+    }
+
+    public boolean allows(Locality node) {
+        for (Locality place : places) if (place.contains(node)) return true;
+        return places.isEmpty();
+    }
+
+    /// True for every node if there is no preference.
+    public boolean prefersAsLeader(Locality node) {
+        return leaderPreference.contains(node);
+    }
+
+    /// The options that are set, as [#with] reads them.
+    public SortedMap<String, String> options() {
+        SortedMap<String, String> options = new TreeMap<>();
+        if (!places.isEmpty()) options.put(PLACES, placesText());
+        if (!leaderPreference.isNone()) options.put(LEADER_PREFERENCE, leaderPreference.toString());
+        return options;
+    }
+
+    public String placesText() {
+        return places.stream().map(Locality::toString).collect(Collectors.joining(","));
+    }
+
+    /// Also the value of its row: `leader_preference=region=eu placement=region=eu,region=us`.
+    @Override
+    public String toString() {
+        return options().entrySet().stream().map(Map.Entry::toString).collect(Collectors.joining(" "));
+    }
+}
