@@ -7,6 +7,9 @@ import io.capstan.cli.common.Terminal;
 import io.capstan.client.ReadOptions;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
+import io.capstan.client.net.ClusterCatalog;
+import io.capstan.client.net.ClusterJobs;
+import io.capstan.client.net.ClusterPlacements;
 import io.capstan.core.catalog.SystemGroupSize;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.TablePolicy;
@@ -19,6 +22,7 @@ import io.capstan.core.request.Outcome;
 import io.capstan.node.control.TableCreation;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine;
@@ -43,6 +47,7 @@ final class TableAlterCommand implements Callable<Integer> {
     private final PolicyFlags flags = new PolicyFlags(true);
 
     @Mixin private ServerOptions server = new ServerOptions();
+    @Mixin private PlacementFlags placementFlags = new PlacementFlags();
 
     @Parameters(paramLabel = "NAME", description = "The table's name.")
     private String name = "";
@@ -69,10 +74,28 @@ final class TableAlterCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        SortedMap<String, String> placement = placementFlags.given(server);
+        if (!placement.isEmpty()) {
+            if (!flags.given().isEmpty() || dryRun)
+                throw server.usage("--placement and --leader-preference need a command of their own, without --dry-run and the options of the policy");
+            return server.withClient(terminal, "repeat the command", client -> place(client, placement));
+        }
         if (flags.given().isEmpty())
             throw server.usage("name an option to change, such as --replicas 5");
         return server.withClient(
                 terminal, "repeat the command to wait for the change", this::alter);
+    }
+
+    private int place(CapstanClient client, SortedMap<String, String> options) {
+        TableEntry table = client.table(name).entry();
+        new ClusterPlacements(client).place(name, options);
+        ClusterCatalog catalog = client.catalog(ReadOptions.DEFAULT);
+        terminal.out().println(TableCommand.describe(table, catalog.systemVoters(), ClusterPlacements.card(catalog, table), json));
+        terminal.err().println(
+                ClusterJobs.settings(catalog).balancing()
+                        ? "note: the balancer moves replicas and leaders in the background; see capstan balance --explain"
+                        : "note: nothing moves while balancing is paused; to continue, run: capstan balance resume");
+        return ExitCode.OK;
     }
 
     private int alter(CapstanClient client) {

@@ -9,14 +9,18 @@ import io.capstan.cli.common.Terminal;
 import io.capstan.client.ReadOptions;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
+import io.capstan.client.net.ClusterPlacements;
 import io.capstan.client.net.SystemGroupGrowth;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.consistency.QuorumPolicy;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.locality.Localities;
+import io.capstan.core.locality.Placement;
 import io.capstan.core.policy.GuaranteeCard;
 import io.capstan.core.policy.Guarantees;
+import io.capstan.core.policy.PlacementCard;
 import io.capstan.core.policy.PolicyChange;
 import io.capstan.core.policy.PolicyCheck;
 import io.capstan.core.policy.PolicyOptions;
@@ -24,7 +28,9 @@ import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.sqlstore.SqlTableNames;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -74,8 +80,10 @@ public final class TableCommand implements Runnable {
     int create(
             @Mixin ServerOptions server,
             @Parameters(paramLabel = "NAME", description = "The table's name.") String name,
-            @Option(names = "--json", description = "Print JSON.") boolean json) {
-        TablePolicy policy =
+            @Mixin PlacementFlags placementFlags,
+@Option(names = "--json", description = "Print JSON.") boolean json) {
+SortedMap<String, String> placement = placementFlags.given(server);
+TablePolicy policy =
                 switch (PolicyOptions.parse(flags.given())) {
                     case PolicyCheck.Refused refused -> throw server.usage(refused.toString());
                     case PolicyCheck.Accepted accepted -> {
@@ -88,9 +96,9 @@ public final class TableCommand implements Runnable {
                 name,
                 client -> {
                     refuseExisting(client, name, server.requestTimeout().dividedBy(2));
-                    client.createTable(
+                    new ClusterPlacements(client).create(
                             new AdminOperation.CreateTable(
-                                    name, policy, flags.given().containsKey("consistency")));
+                                    name, policy, flags.given().containsKey("consistency")), placement);
                     TableEntry table = client.table(name).entry();
                     if (lacksSpares(client, table))
                         terminal.err()
@@ -98,7 +106,7 @@ public final class TableCommand implements Runnable {
                                         "note: no node is free to accept writes for others; nodes"
                                                 + " that join later will");
                     int voters = SystemGroupGrowth.await(client, table.policy().replicas());
-                    return json ? json(table).toString() : card(table, voters);
+                    return describe(table, voters, placementOfNew(client, table), json);
                 });
     }
 
@@ -113,6 +121,19 @@ public final class TableCommand implements Runnable {
         throw CapstanException.refused(
                 ErrorCode.TABLE_EXISTS,
                 "there is a table '" + name + "' already; use another name");
+    }
+
+    /// The table exists, so a catalog that cannot be read must not make the command fail.
+    private static PlacementCard placementOfNew(CapstanClient client, TableEntry table) {
+        try {
+            return ClusterPlacements.card(client.catalog(ReadOptions.DEFAULT), table);
+        } catch (CapstanException unavailable) {
+            return new PlacementCard(Localities.NONE, table.id(), table.policy(), Placement.NONE, List.of());
+        }
+    }
+
+    static String describe(TableEntry table, int systemVoters, PlacementCard placement, boolean json) {
+        return json ? json(table).putAll(placement.fields()).toString() : card(table, systemVoters) + placement.lines();
     }
 
     private static boolean lacksSpares(CapstanClient client, TableEntry table) {
@@ -153,7 +174,7 @@ public final class TableCommand implements Runnable {
                 terminal,
                 (_, map) -> {
                     TableEntry table = map.table(name);
-                    terminal.out().println(json ? json(table) : card(table, map.systemVoters()));
+                    terminal.out().println(describe(table, map.systemVoters(), ClusterPlacements.card(map, table), json));
                     map.policyChange(table.id())
                             .filter(PolicyChange::isRunning)
                             .ifPresent(change -> noteChange(change, map.progress(change)));

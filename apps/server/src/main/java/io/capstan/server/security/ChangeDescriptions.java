@@ -29,6 +29,9 @@ record ChangeDescriptions(Catalog catalog, ShardId shard) {
             case AdminOperation.CreateTable create ->
                     List.of("create table " + create.name() + " with " + options(create.policy()));
             case AdminOperation.CreateGrowingTable create -> of(create.table());
+            case AdminOperation.CreatePlacedTable create ->
+                    List.of(of(create.table()).getFirst() + ", " + text(create.options()));
+            case AdminOperation.PlaceTable place -> List.of("alter table " + place.name() + " to " + text(place.options()));
             case AdminOperation.JobOperation job -> List.of(describe(job));
             case AdminOperation.AlterTable alter ->
                     List.of("alter table " + alter.name() + " to " + options(alter.to()));
@@ -127,7 +130,11 @@ record ChangeDescriptions(Catalog catalog, ShardId shard) {
     }
 
     private static String options(TablePolicy policy) {
-        return PolicyOptions.toOptions(policy).entrySet().stream()
+        return text(PolicyOptions.toOptions(policy));
+    }
+
+    private static String text(Map<String, String> options) {
+        return options.entrySet().stream()
                 .map(Map.Entry::toString)
                 .collect(Collectors.joining(", "));
     }

@@ -199,6 +199,8 @@ final class RequestRules {
         switch (operation) {
             case AdminOperation.CreateTable create -> require(Grant.on(CREATE, create.name()));
             case AdminOperation.CreateGrowingTable create -> administer(create.table());
+            case AdminOperation.CreatePlacedTable create -> administer(create.table());
+            case AdminOperation.PlaceTable place -> require(Grant.on(ADMINISTER, place.name()));
             case AdminOperation.AlterTable alter -> require(Grant.on(ADMINISTER, alter.name()));
             case AdminOperation.DropTable drop -> require(Grant.on(ADMINISTER, drop.name()));
             case AdminOperation.BoundsRequest bounds ->

@@ -169,7 +169,7 @@ public final class GuaranteeCard {
                 policy.partitioning().name().toLowerCase(Locale.ROOT));
     }
 
-    private static String line(String name, String text) {
+    static String line(String name, String text) {
         return String.format(Locale.ROOT, "  %-11s %s", name, text);
     }
 }

@@ -7,6 +7,7 @@ import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.consistency.QuorumPolicy;
 import io.capstan.core.consistency.Suggestion;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.locality.Placement;
 import io.capstan.core.shard.Partitioning;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -61,8 +62,6 @@ public final class PolicyOptions {
                     "ack",
                     "min_in_sync",
                     "partition_key",
-                    "placement",
-                    "leader_preference",
                     "max_bytes");
 
     private final SortedMap<String, String> options;
@@ -140,6 +139,10 @@ public final class PolicyOptions {
 
     private void requireKnown(String key) {
         if (OPTIONS.contains(key)) return;
+        if (key.equals(Placement.PLACES) || key.equals(Placement.LEADER_PREFERENCE))
+            throw new InvalidOptionException(
+                    key + " is not part of a table's policy",
+                    "omit it, and then run: capstan table alter NAME --" + key.replace('_', '-') + " region=REGION");
         if (PLANNED.contains(key))
             throw new InvalidOptionException(
                     "this release does not support the option " + key,

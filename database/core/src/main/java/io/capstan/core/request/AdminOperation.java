@@ -158,6 +158,23 @@ public sealed interface AdminOperation extends Operation {
     @Internal
     record CreateGrowingTable(CreateTable table) implements ClusterAdminOperation {}
 
+    /// Like `table`, with the options of a [io.capstan.core.locality.Placement].
+    @Internal
+    record CreatePlacedTable(CreateTable table, SortedMap<String, String> options) implements ClusterAdminOperation {
+        public CreatePlacedTable {
+            options = Collections.unmodifiableSortedMap(new TreeMap<>(options));
+        }
+    }
+
+    /// Changes options of a table's [io.capstan.core.locality.Placement]. The balancer then moves
+    /// its replicas and leaders.
+    @Internal
+    record PlaceTable(String name, SortedMap<String, String> options) implements ClusterAdminOperation {
+        public PlaceTable {
+            options = Collections.unmodifiableSortedMap(new TreeMap<>(options));
+        }
+    }
+
     /// Starts a split or merge. The answer is [Result.Rows] with the row `task/<id>` of its job.
     @Internal
     sealed interface BoundsRequest extends ClusterAdminOperation {

@@ -33,6 +33,8 @@ public enum AdminOperationCodec implements Codec<AdminOperation> {
     private static final int MERGE_SHARDS = 17;
     private static final int JOB_OPERATION = 20;
     private static final int CREATE_GROWING_TABLE = 21;
+    private static final int CREATE_PLACED_TABLE = 40;
+    private static final int PLACE_TABLE = 41;
 
     @Override
     public void write(AdminOperation value, WireWriter out) {
@@ -66,11 +68,13 @@ public enum AdminOperationCodec implements Codec<AdminOperation> {
                 TablePolicyCodec.INSTANCE.write(from, out.u8(ALTER_TABLE).text(name));
                 TablePolicyCodec.INSTANCE.write(to, out);
             }
-            case AdminOperation.CreateGrowingTable(AdminOperation.CreateTable table) -> {
-                out.u8(CREATE_GROWING_TABLE).text(table.name());
-                TablePolicyCodec.INSTANCE.write(table.policy(), out);
-                out.bool(table.levelExplicit());
+            case AdminOperation.CreateGrowingTable(AdminOperation.CreateTable table) -> writeCreateTable(table, out.u8(CREATE_GROWING_TABLE));
+            case AdminOperation.CreatePlacedTable create -> {
+                writeCreateTable(create.table(), out.u8(CREATE_PLACED_TABLE));
+                JobOperationCodec.writeSettings(create.options(), out);
             }
+            case AdminOperation.PlaceTable place ->
+                    JobOperationCodec.writeSettings(place.options(), out.u8(PLACE_TABLE).text(place.name()));
             case AdminOperation.JobOperation job ->
                     JobOperationCodec.INSTANCE.write(job, out.u8(JOB_OPERATION));
             case AdminOperation.DropTable(String name) -> out.u8(DROP_TABLE).text(name);
@@ -112,6 +116,8 @@ public enum AdminOperationCodec implements Codec<AdminOperation> {
                     new AdminOperation.TransferLeadership(new ReplicaId(in.i64()));
             case CREATE_TABLE -> readCreateTable(in);
             case CREATE_GROWING_TABLE -> new AdminOperation.CreateGrowingTable(readCreateTable(in));
+            case CREATE_PLACED_TABLE -> new AdminOperation.CreatePlacedTable(readCreateTable(in), JobOperationCodec.settings(in));
+            case PLACE_TABLE -> new AdminOperation.PlaceTable(in.text(), JobOperationCodec.settings(in));
             case JOB_OPERATION -> JobOperationCodec.INSTANCE.read(in);
             case ALTER_TABLE ->
                     new AdminOperation.AlterTable(
@@ -133,6 +139,11 @@ public enum AdminOperationCodec implements Codec<AdminOperation> {
                     throw new MalformedDataException(
                             "unknown kind of administrative operation: " + kind);
         };
+    }
+
+    private static void writeCreateTable(AdminOperation.CreateTable table, WireWriter out) {
+        TablePolicyCodec.INSTANCE.write(table.policy(), out.text(table.name()));
+        out.bool(table.levelExplicit());
     }
 
     private static AdminOperation.CreateTable readCreateTable(WireReader in) {

@@ -35,10 +35,7 @@ enum JobOperationCodec implements Codec<JobOperation> {
                     out.u8(MOVE_LEADER).i64(shard.value()).i64(to.value());
             case DrainNode(NodeId node) -> out.u8(DRAIN_NODE).i64(node.value());
             case UndrainNode(NodeId node) -> out.u8(UNDRAIN_NODE).i64(node.value());
-            case ChangeSettings change -> {
-                out.u8(CHANGE_SETTINGS).varint(change.values().size());
-                change.values().forEach((name, text) -> out.text(name).text(text));
-            }
+            case ChangeSettings change -> writeSettings(change.values(), out.u8(CHANGE_SETTINGS));
         }
     }
 
@@ -68,7 +65,12 @@ enum JobOperationCodec implements Codec<JobOperation> {
         };
     }
 
-    private static SortedMap<String, String> settings(WireReader in) {
+    static void writeSettings(SortedMap<String, String> values, WireWriter out) {
+        out.varint(values.size());
+        values.forEach((name, text) -> out.text(name).text(text));
+    }
+
+    static SortedMap<String, String> settings(WireReader in) {
         SortedMap<String, String> values = new TreeMap<>();
         for (int left = in.count(); left > 0; left--) {
             String name = in.text();

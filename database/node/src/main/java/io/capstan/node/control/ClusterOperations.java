@@ -11,12 +11,15 @@ import io.capstan.core.catalog.JobEntry.Work;
 import io.capstan.core.catalog.JobEntryCodec;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.consistency.Consistency;
+import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.consistency.ReadPosition;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.format.Feature;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.id.ShardId;
+import io.capstan.core.locality.Localities;
+import io.capstan.core.locality.Placement;
 import io.capstan.core.policy.LevelResolver;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.ErrorCode;
@@ -33,6 +36,7 @@ import io.capstan.node.catalog.MemberVersions;
 import io.capstan.node.catalog.NoMessage;
 import io.capstan.node.catalog.SystemTableRequests;
 import io.capstan.node.control.job.NodeStates;
+import io.capstan.placement.PlacementRule;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -117,9 +121,11 @@ public final class ClusterOperations implements CatalogActor {
         }
         ClusterOperation operation =
                 switch (requested) {
-                    case AdminOperation.CreateTable create -> creation(create);
+                    case AdminOperation.CreateTable create -> creation(create, Placement.NONE);
+                    case AdminOperation.CreatePlacedTable create -> creation(create);
+                    case AdminOperation.PlaceTable place -> new Placements(catalog).change(place);
                     case AdminOperation.CreateGrowingTable create ->
-                            creation(create.table()).growing();
+                            creation(create.table(), Placement.NONE).growing();
                     case AdminOperation.JobOperation job ->
                             new JobRequests(catalog, now, alive).of(job);
                     case AdminOperation.BoundsRequest bounds ->
@@ -156,6 +162,8 @@ public final class ClusterOperations implements CatalogActor {
         Optional<? extends Outcome> atOnce =
                 switch (requested) {
                     case AdminOperation.CreateTable create -> creationRefusal(create);
+                    case AdminOperation.CreatePlacedTable create -> creationRefusal(create);
+                    case AdminOperation.PlaceTable _ -> catalog.versionRefusal(Feature.REGIONS, "a placement");
                     case AdminOperation.CreateGrowingTable create ->
                             creationRefusal(create.table());
                     case AdminOperation.JobOperation _ ->
@@ -188,7 +196,13 @@ public final class ClusterOperations implements CatalogActor {
                         "too many cluster operations are running; try again later"));
     }
 
-    private TableCreation creation(AdminOperation.CreateTable create) {
+    private TableCreation creation(AdminOperation.CreatePlacedTable create) {
+        if (Placement.NONE.with(create.options()) instanceof ParseResult.Value<Placement>(Placement placement))
+            return creation(create.table(), placement);
+        throw Invariant.violation("%s was not refused", create);
+    }
+
+    private TableCreation creation(AdminOperation.CreateTable create, Placement placement) {
         TablePolicy policy = create.policy();
         return TableCreation.of(
                 catalog,
@@ -196,7 +210,13 @@ public final class ClusterOperations implements CatalogActor {
                 create.levelExplicit()
                         ? policy
                         : LevelResolver.withClusterDefault(policy, defaultLevel),
-                nodesForNewTable(policy.replicas()));
+                placement, nodesForNewTable(policy.replicas(), placement));
+    }
+
+    private Optional<Outcome.Refused> creationRefusal(AdminOperation.CreatePlacedTable create) {
+        return creationRefusal(create.table())
+                .or(() -> catalog.versionRefusal(Feature.REGIONS, "a placement"))
+                .or(() -> new Placements(catalog).refusal(create.table().policy(), Placement.NONE.with(create.options())));
     }
 
     private Optional<Outcome.Refused> creationRefusal(AdminOperation.CreateTable create) {
@@ -236,8 +256,9 @@ public final class ClusterOperations implements CatalogActor {
 
     /// The nodes that are not considered dead. Others are added only to reach the number of
     /// replicas: a shard that is placed on two dead nodes and a live one would never serve.
-    private List<NodeId> nodesForNewTable(int replicas) {
-        List<NodeId> targets = placementTargets();
+    private List<NodeId> nodesForNewTable(int replicas, Placement placement) {
+        var rule = new PlacementRule(Localities.in(catalog.rows()), placement);
+        List<NodeId> targets = placementTargets().stream().filter(rule::allows).toList();
         Predicate<NodeId> dead = node -> liveness.apply(node) == Liveness.DEAD;
         long live = targets.stream().filter(dead.negate()).count();
         return targets.stream()

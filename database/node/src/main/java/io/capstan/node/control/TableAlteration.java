@@ -9,6 +9,7 @@ import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.TableId;
+import io.capstan.core.locality.Placement;
 import io.capstan.core.policy.AlterRules;
 import io.capstan.core.policy.PolicyChange;
 import io.capstan.core.policy.PolicyCheck;
@@ -59,7 +60,8 @@ record TableAlteration(
                     key, catalog.row(key).orElseThrow(), conditions, List.of(), Optional.empty());
         Optional<Outcome.Refused> refusal =
                 tableRefusal(table, last, alter)
-                        .or(() -> nodeRefusal(catalog, alter.to(), nodes, alive));
+                        .or(() -> nodeRefusal(catalog, alter.to(), nodes, alive))
+.or(() -> new Placements(catalog).refusal(alter.to(), Placement.in(catalog.rows(), table.id())));
         if (refusal.isPresent()) return refusing(conditions, refusal);
         Bytes value =
                 PolicyChangeCodec.INSTANCE.encode(

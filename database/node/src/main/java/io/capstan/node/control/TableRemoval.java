@@ -7,6 +7,7 @@ import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.catalog.TableEntryCodec;
 import io.capstan.core.format.Feature;
 import io.capstan.core.id.TableId;
+import io.capstan.core.locality.Placement;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
@@ -56,6 +57,8 @@ record TableRemoval(TableEntry table, List<Condition> conditions, List<Mutation>
             mutations.add(new Mutation.Delete(CatalogKeys.commitWait(name)));
         if (catalog.policyChange(table.id()).isPresent())
             mutations.add(new Mutation.Delete(CatalogKeys.policyChange(table.id())));
+        if (catalog.row(Placement.key(table.id())).isPresent())
+            mutations.add(new Mutation.Delete(Placement.key(table.id())));
         if (catalog.row(JobKeys.growing(table.id())).isPresent())
             mutations.add(new Mutation.Delete(JobKeys.growing(table.id())));
         for (ShardDescriptor shard : catalog.shardsOf(table.id()).values())

@@ -1,12 +1,54 @@
 package io.capstan.client.net;
 
 import io.capstan.core.Internal;
+import io.capstan.core.catalog.CatalogKeys;
+import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.format.Feature;
+import io.capstan.core.id.TableId;
 import io.capstan.core.locality.Localities;
+import io.capstan.core.locality.Placement;
+import io.capstan.core.policy.PlacementCard;
+import io.capstan.core.request.AdminOperation;
+import io.capstan.core.request.ErrorCode;
+import java.util.List;
+import java.util.SortedMap;
 
 /// Reads the localities of nodes, and reads and changes the placements of tables.
 @Internal
 public record ClusterPlacements(CapstanClient client) {
     public static Localities localities(ClusterCatalog catalog) {
         return Localities.in(catalog.rows(Localities.PREFIX));
+    }
+
+    public static Placement placement(ClusterCatalog catalog, TableId table) {
+        return Placement.in(catalog.rows(Placement.key(table)), table);
+    }
+
+    public static PlacementCard card(ClusterCatalog catalog, TableEntry table) {
+        Localities localities = localities(catalog);
+        Placement placement = placement(catalog, table.id());
+        boolean hasLines = !localities.isEmpty() || !placement.isNone();
+        return new PlacementCard(localities, table.id(), table.policy(), placement, hasLines ? catalog.shards() : List.of());
+    }
+
+    /// `options`: those of a [Placement], perhaps none.
+    public void create(AdminOperation.CreateTable table, SortedMap<String, String> options) {
+        if (options.isEmpty()) client.createTable(table);
+        else run(new AdminOperation.CreatePlacedTable(table, options));
+    }
+
+    /// Returns before any replica has moved.
+    public void place(String table, SortedMap<String, String> options) {
+        run(new AdminOperation.PlaceTable(table, options));
+    }
+
+    /// A node of an earlier release would not answer such a request at all.
+    private void run(AdminOperation.ClusterAdminOperation operation) {
+        int needed = Feature.REGIONS.since();
+        if (client.systemTable().get(CatalogKeys.WANTED_VERSION).filter(row -> row.value().longAt(0) >= needed).isEmpty())
+            throw CapstanException.refused(
+                    ErrorCode.INCOMPATIBLE_VERSION,
+                    "a placement needs cluster version " + needed + "; upgrade all nodes, then run: capstan upgrade finish");
+        new ClusterAdministration(client).run(operation);
     }
 }

@@ -4,6 +4,8 @@ import io.capstan.core.Bytes;
 import io.capstan.core.catalog.Job;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
+import io.capstan.core.locality.Localities;
+import io.capstan.core.locality.Placement;
 import io.capstan.core.request.AdminOperation.ChangeMembers;
 import io.capstan.core.request.AdminOperation.MemberChange;
 import io.capstan.core.request.Outcome;
@@ -90,6 +92,9 @@ public final class MoveJob implements JobKind {
         if (!NodeStates.takesReplicas(catalog, to))
             return Optional.of(
                     target + " takes no replicas, because it is drained or being removed");
+        Placement placement = Placement.in(catalog.rows(), shard.table());
+        if (!placement.places().isEmpty() && !placement.allows(Localities.in(catalog.rows()).of(to)))
+            return Optional.of(target + " is outside the table's placement, " + placement.placesText() + "; choose another node");
         if (!answers.test(to))
             return Optional.of(target + " is not alive; start it, or choose another node");
         if (NodeStates.hasVoter(shard, to) && !shard.configuration().isJoint())

@@ -1,0 +1,80 @@
+package io.capstan.core.policy;
+
+import io.capstan.core.Internal;
+import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.id.TableId;
+import io.capstan.core.locality.Localities;
+import io.capstan.core.locality.Locality;
+import io.capstan.core.locality.Placement;
+import io.capstan.core.shard.ShardDescriptor;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/// The lines of a table's guarantee card about regions and zones. `allShards`: those of the
+/// cluster.
+@Internal
+public record PlacementCard(
+        Localities localities, TableId table, TablePolicy policy, Placement placement, List<ShardDescriptor> allShards) {
+    /// Each after a newline; empty in a cluster without localities.
+    public String lines() {
+        if (localities.isEmpty() && placement.isNone()) return "";
+        Survival own = survival(table, policy);
+        Survival system = survival(TableId.SYSTEM, TablePolicy.DEFAULT);
+        List<String> lines = new ArrayList<>();
+        if (!placement.places().isEmpty()) lines.add(GuaranteeCard.line("placement", placement.placesText() + outsideText()));
+        if (!placement.leaderPreference().isNone())
+            lines.add(GuaranteeCard.line("leaders", "preferably in " + placement.leaderPreference()));
+        lines.add(GuaranteeCard.line("zones", verdict("zone", own.fatalZones(), system.fatalZones())));
+        lines.add(GuaranteeCard.line("regions", verdict("region", own.fatalRegions(), system.fatalRegions())));
+        return "\n" + String.join("\n", lines);
+    }
+
+    /// The same for programs.
+    public SortedMap<String, Object> fields() {
+        SortedMap<String, Object> fields = new TreeMap<>(placement.options());
+        if (!placement.places().isEmpty()) fields.put("shards_outside_placement", shardsOutside());
+        if (localities.isEmpty()) return fields;
+        fields.put("survives_zone", survival(table, policy).fatalZones().isEmpty());
+        fields.put("survives_region", survival(table, policy).fatalRegions().isEmpty());
+        return fields;
+    }
+
+    private Survival survival(TableId id, TablePolicy its) {
+        return new Survival(localities, its, shardsOf(id));
+    }
+
+    private List<ShardDescriptor> shardsOf(TableId id) {
+        return allShards.stream().filter(shard -> shard.table().equals(id)).toList();
+    }
+
+    private long shardsOutside() {
+        return shardsOf(table).stream()
+                .filter(shard -> shard.members().stream().anyMatch(member -> !placement.allows(localities.of(member.node()))))
+                .count();
+    }
+
+    private String outsideText() {
+        return shardsOutside() == 0
+                ? ""
+                : "; " + shardsOutside() + " of " + shardsOf(table).size() + " shards still have a replica elsewhere (see capstan balance --explain)";
+    }
+
+    private String verdict(String area, List<Locality> fatal, List<Locality> fatalToSystem) {
+        if (fatal.contains(Locality.NONE)) return "unknown: its nodes name no " + area;
+        if (!fatal.isEmpty())
+            return policy.quorum().isEmpty()
+                    ? "does not survive the loss of " + oneOf(fatal)
+                    : "may refuse requests or lose writes with the loss of " + oneOf(fatal);
+        String survives = "survives the loss of any one " + area + " with every acknowledged write";
+        return fatalToSystem.isEmpty() || fatalToSystem.contains(Locality.NONE)
+                ? survives
+                : survives + "; the system group does not survive that of " + oneOf(fatalToSystem);
+    }
+
+    private static String oneOf(List<Locality> areas) {
+        return areas.stream().map(Locality::toString).collect(Collectors.joining(" or "));
+    }
+}

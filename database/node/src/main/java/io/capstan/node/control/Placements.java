@@ -1,0 +1,127 @@
+package io.capstan.node.control;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.catalog.CatalogKeys;
+import io.capstan.core.catalog.NodeEntry;
+import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.consistency.ParseResult;
+import io.capstan.core.consistency.QuorumPolicy;
+import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.id.NodeId;
+import io.capstan.core.id.TableId;
+import io.capstan.core.locality.Localities;
+import io.capstan.core.locality.Locality;
+import io.capstan.core.locality.Placement;
+import io.capstan.core.policy.PolicyChange;
+import io.capstan.core.request.AdminOperation;
+import io.capstan.core.request.Condition;
+import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Mutation;
+import io.capstan.core.request.Outcome;
+import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.node.catalog.Catalog;
+import io.capstan.node.catalog.SystemTableRequests;
+import io.capstan.node.control.job.NodeStates;
+import io.capstan.placement.PlacementRule;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/// Changes the [Placement] of a table, and refuses whatever would leave one that cannot be met. A
+/// node that is down still counts for a placement: it may return.
+record Placements(Catalog catalog) {
+    /// Why a table with this policy cannot have the placement; empty if it can.
+    Optional<Outcome.Refused> refusal(TablePolicy policy, ParseResult<Placement> wanted) {
+        return switch (wanted) {
+            case ParseResult.Invalid<Placement>(String why) -> impossible(why);
+            case ParseResult.Value<Placement>(Placement placement) -> refusal(policy, placement);
+        };
+    }
+
+    Optional<Outcome.Refused> refusal(TablePolicy policy, Placement placement) {
+        if (placement.isNone()) return Optional.empty();
+        if (policy.quorum().isPresent() && !placement.leaderPreference().isNone())
+            return impossible("a table with replication=quorum has no leaders; omit leader_preference");
+        if (policy.quorum().filter(QuorumPolicy::sloppy).isPresent())
+            return impossible("with sloppy=on any node may store the table's writes; use either that or a placement");
+        return nodeRefusal(policy.replicas(), placement);
+    }
+
+    private Optional<Outcome.Refused> nodeRefusal(int replicas, Placement placement) {
+        Localities localities = Localities.in(catalog.rows());
+        List<Locality> all =
+                catalog.nodes().stream()
+                        .map(NodeEntry::id)
+                        .filter(node -> NodeStates.takesReplicas(catalog, node))
+                        .map(localities::of)
+                        .toList();
+        Optional<Locality> empty =
+                Stream.concat(placement.places().stream(), Stream.of(placement.leaderPreference()))
+                        .filter(place -> all.stream().noneMatch(place::contains))
+                        .findFirst();
+        if (empty.isPresent())
+            return lacksNodes("no node that takes replicas is in " + empty.get()
+                    + "; start one with --locality " + empty.get() + ", or see capstan node list");
+        List<Locality> allowed = all.stream().filter(placement::allows).toList();
+        if (allowed.size() < replicas)
+            return lacksNodes(replicas + " replicas need as many nodes in " + placement.placesText()
+                    + ", which has " + allowed.size() + "; add nodes there, widen the placement, or use replicas=" + allowed.size());
+        if (allowed.stream().noneMatch(placement::prefersAsLeader))
+            return impossible("leader_preference " + placement.leaderPreference()
+                    + " is outside the placement " + placement.placesText() + "; change one of them");
+        return Optional.empty();
+    }
+
+    /// Why a replica on this node has nowhere to go within its table's placement; empty if all have.
+    Optional<Outcome.Refused> refusalToEmpty(NodeId node, Predicate<NodeId> alive) {
+        Localities localities = Localities.in(catalog.rows());
+        List<NodeId> others = ReplicaPlacement.candidates(catalog, alive, node);
+        for (ShardDescriptor shard : catalog.shardsOn(node).values()) {
+            var rule = new PlacementRule(localities, Placement.in(catalog.rows(), shard.table()));
+            if (rule.placement().places().isEmpty() || !NodeStates.hasVoter(shard, node)) continue;
+            if (others.stream().anyMatch(other -> rule.allows(other) && !NodeStates.hasVoter(shard, other))) continue;
+            return lacksNodes("no other live node in " + rule.placement().placesText()
+                    + " can take the replica of table '" + catalog.table(shard.table()).map(TableEntry::name).orElse("?")
+                    + "' from " + catalog.nameOf(node) + "; start a node there, or widen the table's placement");
+        }
+        return Optional.empty();
+    }
+
+    /// A refusal is given once the system group has confirmed the table's rows.
+    ClusterOperation change(AdminOperation.PlaceTable request) {
+        List<Bytes> read = new ArrayList<>(List.of(CatalogKeys.table(request.name())));
+        TableEntry table = catalog.table(request.name()).orElse(null);
+        if (table == null)
+            return change(read, List.of(), refused(ErrorCode.UNKNOWN_TABLE, "there is no table '" + request.name() + "'"));
+        if (table.id().equals(TableId.SYSTEM))
+            return change(read, List.of(), refused(ErrorCode.SYSTEM_TABLE, "the system table cannot be altered"));
+        Bytes key = Placement.key(table.id());
+        read.addAll(List.of(key, CatalogKeys.policyChange(table.id())));
+        TablePolicy policy = catalog.policyChange(table.id()).map(PolicyChange::to).orElse(table.policy());
+        ParseResult<Placement> wanted = Placement.in(catalog.rows(), table.id()).with(request.options());
+        Optional<Outcome.Refused> refusal = refusal(policy, wanted);
+        if (refusal.isPresent() || !(wanted instanceof ParseResult.Value<Placement>(Placement next)))
+            return change(read, List.of(), refusal);
+        Mutation row = next.isNone() ? new Mutation.Delete(key) : new Mutation.Put(key, Bytes.utf8(next.toString()));
+        return change(read, List.of(row), Optional.empty());
+    }
+
+    private ClusterOperation change(List<Bytes> read, List<Mutation> mutations, Optional<Outcome.Refused> refusal) {
+        List<Condition> conditions = read.stream().map(key -> SystemTableRequests.unchanged(catalog, key)).toList();
+        return new TableAlteration(Bytes.EMPTY, Bytes.EMPTY, conditions, mutations, refusal);
+    }
+
+    private static Optional<Outcome.Refused> impossible(String why) {
+        return refused(ErrorCode.IMPOSSIBLE_POLICY, why);
+    }
+
+    private static Optional<Outcome.Refused> lacksNodes(String why) {
+        return refused(ErrorCode.NOT_ENOUGH_NODES, why);
+    }
+
+    private static Optional<Outcome.Refused> refused(ErrorCode code, String message) {
+        return Optional.of(new Outcome.Refused(code, message));
+    }
+}
