@@ -3,25 +3,33 @@ package io.capstan.node.router;
 import io.capstan.core.actor.Liveness;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.id.NodeId;
+import io.capstan.core.locality.Localities;
+import io.capstan.core.locality.Locality;
 import io.capstan.core.request.Query;
 import io.capstan.core.shard.Member;
 import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.node.catalog.Catalog;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 
 /// Selects the member of a shard that is asked next.
 final class ReplicaSelector {
     private final RouterContext context;
     private final LeaderCache leaders;
+    private final Catalog catalog;
+    private Localities localities = Localities.NONE;
+    private long catalogChangesSeen = -1;
 
-    ReplicaSelector(RouterContext context, LeaderCache leaders) {
+    ReplicaSelector(RouterContext context, LeaderCache leaders, Catalog catalog) {
+        this.catalog = catalog;
         this.context = context;
         this.leaders = leaders;
     }
 
     /// The presumed leader for requests that only it can answer well; a local replica for a weak
-    /// read; else the members in turn, first those considered alive. A digest request names its
-    /// replica.
+    /// read; else the members in turn, first those considered alive, and of those the nearest. A
+    /// digest request names its replica.
     NodeId select(RoutedRequest each, ShardDescriptor shard) {
         if (each.request.operation() instanceof Query.Digest digest)
             return shard.nodeOf(digest.replica()).orElseThrow();
@@ -43,9 +51,20 @@ final class ReplicaSelector {
         for (Member member : shard.holders())
             (context.liveness(member.node()) == Liveness.ALIVE ? alive : doubted)
                     .add(member.node());
+        sortByDistance(alive);
         alive.addAll(doubted);
         for (NodeId node : alive) if (!each.askedNodes.contains(node)) return node;
         return alive.isEmpty() ? context.self() : alive.get(each.attempts % alive.size());
+    }
+
+    /// This node's zone, then its region, then the others.
+    private void sortByDistance(List<NodeId> nodes) {
+        if (catalogChangesSeen != catalog.changes()) {
+            catalogChangesSeen = catalog.changes();
+            localities = Localities.in(catalog.rows());
+        }
+        Locality own = localities.of(context.self());
+        if (!own.isNone()) nodes.sort(Comparator.comparingInt(node -> own.distanceTo(localities.of(node))));
     }
 
     /// Whether a member considered alive has not been asked yet.

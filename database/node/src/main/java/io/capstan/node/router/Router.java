@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// origin.
 ///
 /// Commands and linearizable reads go to the presumed leader; weaker reads to a local replica
-/// first, then to others. The router follows redirects, and repeats a request or asks another
+/// first, then to the nearest. The router follows redirects, and repeats a request or asks another
 /// replica if one does not answer. At the deadline an open request becomes `Unknown` if an attempt
 /// may have taken effect, else the last refusal.
 ///
@@ -74,7 +74,7 @@ public final class Router implements HostPart {
         this.context = context;
         this.catalog = catalog;
         this.random = random;
-        this.selector = new ReplicaSelector(context, leaders);
+        this.selector = new ReplicaSelector(context, leaders, catalog);
     }
 
     @Override
