@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /// A node that can be paused, stopped and started again within its process, as the fault lab does.
 /// Its owner does not notice this: [#ended] completes only when the node is closed or fails.
@@ -32,6 +33,7 @@ public final class RestartableNode implements AutoCloseable {
     private CompletableFuture<Void> resumed = new CompletableFuture<>();
     private Optional<ConsoleHandler> console = Optional.empty();
     private List<FaultyNetwork.LinkRule> linkRules = List.of();
+    private List<FaultyNetwork.LinkRule> lastingLinkRules = List.of();
 
     /// Launches the node. Call [#awaitReady] next.
     public RestartableNode(Supplier<NodeRunner> launcher) {
@@ -77,7 +79,13 @@ public final class RestartableNode implements AutoCloseable {
     /// Cuts or delays what this node sends to others, also after a restart.
     public synchronized void setLinkRules(List<FaultyNetwork.LinkRule> rules) {
         linkRules = rules;
-        runner.links().setRules(rules);
+        runner.links().setRules(Stream.concat(rules.stream(), lastingLinkRules.stream()).toList());
+    }
+
+    /// Rules for the links that [#setLinkRules] does not name.
+    public synchronized void setLastingLinkRules(List<FaultyNetwork.LinkRule> rules) {
+        lastingLinkRules = rules;
+        setLinkRules(linkRules);
     }
 
     public synchronized void changeTo(State wanted) {

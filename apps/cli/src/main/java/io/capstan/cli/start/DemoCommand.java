@@ -11,6 +11,7 @@ import io.capstan.client.net.Address;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
 import io.capstan.client.net.ClientBuilder;
+import io.capstan.client.net.ClusterPlacements;
 import io.capstan.client.net.Table;
 import io.capstan.console.Console;
 import io.capstan.console.lab.SampleTables;
@@ -18,12 +19,14 @@ import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.SystemGroupSize;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.locality.Locality;
 import io.capstan.server.Addresses;
 import io.capstan.server.ProgramClasses;
 import io.capstan.server.RestartableNode;
 import io.capstan.server.config.ConsoleSettings;
 import io.capstan.server.local.LocalCluster;
 import io.capstan.server.local.LocalPorts;
+import io.capstan.server.local.LocalRegions;
 import io.capstan.server.port.PortFailure;
 import io.capstan.server.telemetry.AsyncLogHandler;
 import io.capstan.server.telemetry.LogFormat;
@@ -61,6 +64,7 @@ import picocli.CommandLine.Spec;
         })
 public final class DemoCommand implements Callable<Integer> {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
     private static final int FIRST_PORT = 1024;
     private static final int LAST_PORT = 65_000;
 
@@ -73,6 +77,10 @@ public final class DemoCommand implements Callable<Integer> {
             paramLabel = "N",
             description = "Number of nodes, 1 to 9 (default: ${DEFAULT-VALUE}).")
     private int nodes = 3;
+
+    @Option(names = "--regions", paramLabel = "N",
+            description = "Divide the nodes among so many regions, up to 5, with a delay of 20 ms between them.")
+    private int regions;
 
     @Option(
             names = "--keep",
@@ -116,6 +124,9 @@ public final class DemoCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         if (nodes < 1 || nodes > LocalCluster.Plan.MAX_NODES)
             throw usage("--nodes takes 1 to " + LocalCluster.Plan.MAX_NODES + ", not " + nodes);
+        if (regions < 0 || regions > LocalRegions.MAX)
+            throw usage("--regions takes 1 to " + LocalRegions.MAX + ", not " + regions);
+        if (regions > nodes) throw usage(regions + " regions need as many nodes; add --nodes " + regions);
         if (port != null && port != 0 && (port < FIRST_PORT || port > LAST_PORT))
             throw usage("--port takes 0 or " + FIRST_PORT + " to " + LAST_PORT + ", not " + port);
         Path folder = keep != null ? keep : TemporaryFolders.create("demo");
@@ -125,7 +136,7 @@ public final class DemoCommand implements Callable<Integer> {
         try {
             AsyncLogHandler.installQuiet(LogFormat.AUTO, "demo");
             if (secure) security = Optional.of(DemoSecurity.in(folder.resolve("certs")));
-            LocalCluster cluster = LocalCluster.start(plan, security.map(DemoSecurity::folder));
+            LocalCluster cluster = LocalCluster.start(plan, security.map(DemoSecurity::folder), new LocalRegions(regions));
             Runtime.getRuntime().addShutdownHook(new Thread(() -> end(cluster, folder)));
             shutdown.setAction(() -> {
                 end(cluster, folder);
@@ -180,6 +191,7 @@ public final class DemoCommand implements Callable<Integer> {
     private void printNodes(LocalCluster cluster, Path folder) {
         for (NodeEntry node : cluster.entries()) {
             int admin = LocalPorts.adminOf(Address.parse(node.address()).port());
+Locality locality = new LocalRegions(regions).localityOf(cluster.entries().indexOf(node));
             terminal.out()
                     .println(
                             node.name()
@@ -190,7 +202,7 @@ public final class DemoCommand implements Callable<Integer> {
                                     + "127.0.0.1:"
                                     + admin
                                     + "/status  "
-                                    + folder.resolve(node.name()));
+                                    + folder.resolve(node.name()) + (locality.isNone() ? "" : "  " + locality));
         }
         String server =
                 usesDefaultPort(cluster)
@@ -219,6 +231,9 @@ public final class DemoCommand implements Callable<Integer> {
         terminal.out().println("  ./capstan kv get hello" + server);
         terminal.out().println("  ./capstan kv put ann milk --table carts" + server);
         terminal.out().println("  ./capstan status" + server);
+        if (regions > 1)
+            terminal.out().println("Between regions a message takes " + LocalRegions.DELAY.toMillis()
+                    + " ms. Compare kv get --trace with and without --consistency eventual.");
         if (!sample) terminal.out().println("--sample adds a small SQL database to query.");
         if (keep == null)
             terminal.out().println("The data is deleted when the demo ends; --keep DIR keeps it.");
@@ -248,13 +263,21 @@ public final class DemoCommand implements Callable<Integer> {
         security.map(DemoSecurity::root).ifPresent(builder::credentials);
         try (CapstanClient client = builder.build()) {
             security.ifPresent(demo -> demo.createUser(client));
-            for (Table table : new SampleTables(client, replicas).createAndAwait()) {
+            if (regions > 0) awaitLocalities(client, cluster.nodes().size());
+for (Table table : new SampleTables(client, replicas).createAndAwait()) {
                 terminal.out()
-                        .println(TableCommand.card(table.entry(), SystemGroupSize.forNodes(nodes)));
+                        .println(TableCommand.card(table.entry(), SystemGroupSize.forNodes(nodes)) + ClusterPlacements.card(client.catalog(ReadOptions.DEFAULT), table.entry()).lines());
                 terminal.out().println();
             }
             if (sample) createSample(cluster, client);
         }
+    }
+
+    /// Tables that are created earlier would spread over the regions only later, by moving.
+    private static void awaitLocalities(CapstanClient client, int count) {
+        long endNanos = System.nanoTime() + PATIENCE.toNanos();
+        while (ClusterPlacements.localities(client.catalog(ReadOptions.DEFAULT)).byNode().size() < count
+                && System.nanoTime() - endNanos < 0) client.runtime().sleep(POLL_INTERVAL);
     }
 
     private void createSample(LocalCluster cluster, CapstanClient client) throws SQLException {

@@ -51,6 +51,7 @@ public final class LocalCluster implements AutoCloseable {
     private final Map<NodeId, RestartableNode> nodes = new LinkedHashMap<>();
     private final InitialCluster initialCluster;
     private final Optional<Path> certificates;
+    private final LocalRegions regions;
 
     /// Starts all nodes; they have recovered and listen when this returns. Throws a [PortFailure]
     /// whose message tells people what failed.
@@ -60,10 +61,15 @@ public final class LocalCluster implements AutoCloseable {
 
     /// With a folder of `certificates`, which all nodes share, the cluster is secure.
     public static LocalCluster start(Plan plan, Optional<Path> certificates) {
-        return new LocalCluster(plan, certificates);
+        return start(plan, certificates, LocalRegions.NONE);
     }
 
-    private LocalCluster(Plan plan, Optional<Path> certificates) {
+    public static LocalCluster start(Plan plan, Optional<Path> certificates, LocalRegions regions) {
+        return new LocalCluster(plan, certificates, regions);
+    }
+
+    private LocalCluster(Plan plan, Optional<Path> certificates, LocalRegions regions) {
+        this.regions = regions;
         this.certificates = certificates;
         try {
             initialCluster = clusterFile(plan).founding();
@@ -76,7 +82,9 @@ public final class LocalCluster implements AutoCloseable {
                                         new RestartableNode(() -> launch(plan, entry))));
             for (NodeEntry entry : initialCluster.founders()) {
                 RestartableNode node = nodes.get(entry.id());
-                if (node != null) unlessRemoved(entry, node::awaitReady);
+                if (node == null) continue;
+node.setLastingLinkRules(regions.delaysFrom(entries().indexOf(entry), entries()));
+unlessRemoved(entry, node::awaitReady);
             }
         } catch (Throwable failure) {
             close();
@@ -140,7 +148,7 @@ public final class LocalCluster implements AutoCloseable {
         return NodeRunner.launch(
                 new NodeSettings(
                         HostOptions.named(entry.name(), entry.address())
-                                .withAdminAddress("127.0.0.1:" + admin.getPort()),
+                                .with(regions.localityOf(entries().indexOf(entry))).withAdminAddress("127.0.0.1:" + admin.getPort()),
                         new BootstrapSource.KnownCluster(initialCluster),
                         listen,
                         admin,
