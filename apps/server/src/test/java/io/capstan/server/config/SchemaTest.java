@@ -32,6 +32,7 @@ class SchemaTest {
                     "3s",
                     "2MiB",
                     "json",
+                    "region=eu,zone=a",
                     "bounded(5s)",
                     "http://127.0.0.1:4318/v1/traces");
 

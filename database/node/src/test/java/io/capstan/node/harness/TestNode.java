@@ -9,6 +9,7 @@ import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.ShardId;
+import io.capstan.core.locality.Locality;
 import io.capstan.core.port.Clock;
 import io.capstan.core.port.KvStore;
 import io.capstan.core.port.Network;
@@ -65,6 +66,7 @@ public final class TestNode implements HostObserver {
     public String address;
 
     public StartOptions startOptions = StartOptions.DEFAULT;
+    public Locality locality = Locality.NONE;
 
     /// The node whose data folder is on this machine.
     String nodeName;
