@@ -20,8 +20,8 @@ import java.util.SortedMap;
 /// 4. no replica where the table wants its leaders
 ///
 /// Counting pairs makes the most even spread the cheapest: five replicas in three regions have two
-/// pairs as 2+2+1, and three as 3+1+1. A node without a locality may be anywhere, so it forms a pair
-/// with every other.
+/// pairs as 2+2+1, and three as 3+1+1. A node without a locality may be anywhere, so it forms a
+/// pair with every other.
 ///
 /// Invariant: among equally good nodes the caller's order decides. So without localities, the rule
 /// changes no choice.
@@ -77,7 +77,8 @@ public record PlacementRule(Localities localities, Placement placement) {
     public List<NodeId> bestSuccessors(List<NodeId> holders, NodeId from, List<NodeId> candidates) {
         List<NodeId> allowed = candidates.stream().filter(this::allows).toList();
         if (isIndifferent()) return allowed;
-        long lowest = allowed.stream().mapToLong(to -> costAfterMove(holders, from, to)).min().orElse(0);
+        long lowest =
+                allowed.stream().mapToLong(to -> costAfterMove(holders, from, to)).min().orElse(0);
         return allowed.stream().filter(to -> costAfterMove(holders, from, to) == lowest).toList();
     }
 

@@ -57,7 +57,8 @@ public final class TableLayout {
     }
 
     /// The nodes of the voters, then those of the spares.
-    private static List<NodeId> nodes(ShardId shard, TablePolicy policy, HashRing ring, PlacementRule rule) {
+    private static List<NodeId> nodes(
+            ShardId shard, TablePolicy policy, HashRing ring, PlacementRule rule) {
         int count = policy.replicas() + spares(policy);
         if (rule.isIndifferent()) return ring.owners(shard, count);
         List<NodeId> clockwise = ring.owners(shard, ring.size());

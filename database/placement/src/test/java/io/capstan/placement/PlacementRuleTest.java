@@ -17,7 +17,9 @@ class PlacementRuleTest {
     private static Localities localities(String text) {
         SortedMap<NodeId, Locality> byNode = new TreeMap<>();
         for (String each : text.split(" ", -1))
-            byNode.put(new NodeId(byNode.size() + 1), new Locality(each.split("/", 2)[0], each.split("/", 2)[1]));
+            byNode.put(
+                    new NodeId(byNode.size() + 1),
+                    new Locality(each.split("/", 2)[0], each.split("/", 2)[1]));
         return new Localities(byNode);
     }
 
@@ -33,14 +35,19 @@ class PlacementRuleTest {
 
     @Test
     void replicasSpreadOverRegionsFirstAndThenOverZones() {
-        var rule = new PlacementRule(localities("eu/a eu/a eu/b eu/c us/a us/a asia/a"), Placement.NONE);
+        var rule =
+                new PlacementRule(
+                        localities("eu/a eu/a eu/b eu/c us/a us/a asia/a"), Placement.NONE);
         assertThat(choose(rule, 7, 3)).containsExactly(1L, 5L, 7L);
         assertThat(choose(rule, 7, 5)).hasSize(5).contains(5L, 6L, 7L).containsAnyOf(3L, 4L);
     }
 
     @Test
     void oneReplicaIsWhereTheLeaderShouldBe() {
-        var rule = new PlacementRule(localities("a/a b/a c/a d/a"), new Placement(List.of(), new Locality("d", "")));
+        var rule =
+                new PlacementRule(
+                        localities("a/a b/a c/a d/a"),
+                        new Placement(List.of(), new Locality("d", "")));
         assertThat(choose(rule, 4, 3)).containsExactly(1L, 2L, 4L);
     }
 

@@ -17,7 +17,8 @@ public record LocalityColumn(SortedMap<String, Locality> byName) {
         Localities localities = ClusterPlacements.localities(catalog);
         SortedMap<String, Locality> byName = new TreeMap<>();
         if (!localities.isEmpty())
-            for (NodeEntry node : catalog.nodes()) byName.put(node.name(), localities.of(node.id()));
+            for (NodeEntry node : catalog.nodes())
+                byName.put(node.name(), localities.of(node.id()));
         return new LocalityColumn(byName);
     }
 

@@ -82,7 +82,8 @@ public final class NodeCommand implements Runnable {
                                     map.nodes(),
                                     report,
                                     jobs.jobs(),
-                                    ClusterJobs.drainedNodes(map), LocalityColumn.of(map));
+                                    ClusterJobs.drainedNodes(map),
+                                    LocalityColumn.of(map));
                     (json ? nodes.json() : nodes.lines()).forEach(terminal.out()::println);
                     if (!json && !jobs.lines().isEmpty()) terminal.out().println();
                     (json ? jobs.json() : jobs.lines()).forEach(terminal.out()::println);

@@ -26,7 +26,8 @@ public final class NodeFormatter {
             List<NodeEntry> nodes,
             Optional<ClusterReport> report,
             List<JobEntry> jobs,
-            List<NodeId> drained, LocalityColumn localities) {
+            List<NodeId> drained,
+            LocalityColumn localities) {
         this.localities = localities;
         this.drained = drained;
         this.nodes = nodes.stream().sorted(Comparator.comparing(NodeEntry::name)).toList();
@@ -37,17 +38,20 @@ public final class NodeFormatter {
     /// For people.
     public List<String> lines() {
         TextTable rows =
-                new TextTable(localities.titles("NODE", "ID", "ADDRESS", "REPLICAS", "LEADS", "JOB", "STATE"));
+                new TextTable(
+                        localities.titles(
+                                "NODE", "ID", "ADDRESS", "REPLICAS", "LEADS", "JOB", "STATE"));
         for (NodeEntry node : nodes) {
             NodeState standing = nodeState(node);
-            rows.row(localities.row(
-                    node.name(),
-                    node.id().toString(),
-                    node.address(),
-                    Integer.toString(standing.replicas()),
-                    Long.toString(standing.leads()),
-                    job(node).map(job -> Long.toString(job.id())).orElse("-"),
-                    standing.state() + (drained.contains(node.id()) ? ", drained" : "")));
+            rows.row(
+                    localities.row(
+                            node.name(),
+                            node.id().toString(),
+                            node.address(),
+                            Integer.toString(standing.replicas()),
+                            Long.toString(standing.leads()),
+                            job(node).map(job -> Long.toString(job.id())).orElse("-"),
+                            standing.state() + (drained.contains(node.id()) ? ", drained" : "")));
         }
         return rows.lines();
     }
@@ -68,7 +72,9 @@ public final class NodeFormatter {
                         .put("leads", standing.leads());
         job(node).ifPresent(job -> json.put("job", job.id()));
         if (drained.contains(node.id())) json.put("drained", true);
-        return json.putAll(localities.fields(node.name())).put("state", standing.state()).toString();
+        return json.putAll(localities.fields(node.name()))
+                .put("state", standing.state())
+                .toString();
     }
 
     private NodeState nodeState(NodeEntry node) {

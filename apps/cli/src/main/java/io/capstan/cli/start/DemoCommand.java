@@ -78,8 +78,11 @@ public final class DemoCommand implements Callable<Integer> {
             description = "Number of nodes, 1 to 9 (default: ${DEFAULT-VALUE}).")
     private int nodes = 3;
 
-    @Option(names = "--regions", paramLabel = "N",
-            description = "Divide the nodes among so many regions, up to 5, with a delay of 20 ms between them.")
+    @Option(
+            names = "--regions",
+            paramLabel = "N",
+            description =
+                    "Divide the nodes among so many regions, up to 5, with a delay of 20 ms between them.")
     private int regions;
 
     @Option(
@@ -126,7 +129,8 @@ public final class DemoCommand implements Callable<Integer> {
             throw usage("--nodes takes 1 to " + LocalCluster.Plan.MAX_NODES + ", not " + nodes);
         if (regions < 0 || regions > LocalRegions.MAX)
             throw usage("--regions takes 1 to " + LocalRegions.MAX + ", not " + regions);
-        if (regions > nodes) throw usage(regions + " regions need as many nodes; add --nodes " + regions);
+        if (regions > nodes)
+            throw usage(regions + " regions need as many nodes; add --nodes " + regions);
         if (port != null && port != 0 && (port < FIRST_PORT || port > LAST_PORT))
             throw usage("--port takes 0 or " + FIRST_PORT + " to " + LAST_PORT + ", not " + port);
         Path folder = keep != null ? keep : TemporaryFolders.create("demo");
@@ -136,7 +140,9 @@ public final class DemoCommand implements Callable<Integer> {
         try {
             AsyncLogHandler.installQuiet(LogFormat.AUTO, "demo");
             if (secure) security = Optional.of(DemoSecurity.in(folder.resolve("certs")));
-            LocalCluster cluster = LocalCluster.start(plan, security.map(DemoSecurity::folder), new LocalRegions(regions));
+            LocalCluster cluster =
+                    LocalCluster.start(
+                            plan, security.map(DemoSecurity::folder), new LocalRegions(regions));
             Runtime.getRuntime().addShutdownHook(new Thread(() -> end(cluster, folder)));
             shutdown.setAction(() -> {
                 end(cluster, folder);
@@ -191,7 +197,8 @@ public final class DemoCommand implements Callable<Integer> {
     private void printNodes(LocalCluster cluster, Path folder) {
         for (NodeEntry node : cluster.entries()) {
             int admin = LocalPorts.adminOf(Address.parse(node.address()).port());
-Locality locality = new LocalRegions(regions).localityOf(cluster.entries().indexOf(node));
+            Locality locality =
+                    new LocalRegions(regions).localityOf(cluster.entries().indexOf(node));
             terminal.out()
                     .println(
                             node.name()
@@ -202,7 +209,8 @@ Locality locality = new LocalRegions(regions).localityOf(cluster.entries().index
                                     + "127.0.0.1:"
                                     + admin
                                     + "/status  "
-                                    + folder.resolve(node.name()) + (locality.isNone() ? "" : "  " + locality));
+                                    + folder.resolve(node.name())
+                                    + (locality.isNone() ? "" : "  " + locality));
         }
         String server =
                 usesDefaultPort(cluster)
@@ -232,8 +240,11 @@ Locality locality = new LocalRegions(regions).localityOf(cluster.entries().index
         terminal.out().println("  ./capstan kv put ann milk --table carts" + server);
         terminal.out().println("  ./capstan status" + server);
         if (regions > 1)
-            terminal.out().println("Between regions a message takes " + LocalRegions.DELAY.toMillis()
-                    + " ms. Compare kv get --trace with and without --consistency eventual.");
+            terminal.out()
+                    .println(
+                            "Between regions a message takes "
+                                    + LocalRegions.DELAY.toMillis()
+                                    + " ms. Writes wait for a second region; reads at eventual do not.");
         if (!sample) terminal.out().println("--sample adds a small SQL database to query.");
         if (keep == null)
             terminal.out().println("The data is deleted when the demo ends; --keep DIR keeps it.");
@@ -264,9 +275,14 @@ Locality locality = new LocalRegions(regions).localityOf(cluster.entries().index
         try (CapstanClient client = builder.build()) {
             security.ifPresent(demo -> demo.createUser(client));
             if (regions > 0) awaitLocalities(client, cluster.nodes().size());
-for (Table table : new SampleTables(client, replicas).createAndAwait()) {
+            for (Table table : new SampleTables(client, replicas).createAndAwait()) {
                 terminal.out()
-                        .println(TableCommand.card(table.entry(), SystemGroupSize.forNodes(nodes)) + ClusterPlacements.card(client.catalog(ReadOptions.DEFAULT), table.entry()).lines());
+                        .println(
+                                TableCommand.card(table.entry(), SystemGroupSize.forNodes(nodes))
+                                        + ClusterPlacements.card(
+                                                        client.catalog(ReadOptions.DEFAULT),
+                                                        table.entry())
+                                                .lines());
                 terminal.out().println();
             }
             if (sample) createSample(cluster, client);
@@ -276,7 +292,8 @@ for (Table table : new SampleTables(client, replicas).createAndAwait()) {
     /// Tables that are created earlier would spread over the regions only later, by moving.
     private static void awaitLocalities(CapstanClient client, int count) {
         long endNanos = System.nanoTime() + PATIENCE.toNanos();
-        while (ClusterPlacements.localities(client.catalog(ReadOptions.DEFAULT)).byNode().size() < count
+        while (ClusterPlacements.localities(client.catalog(ReadOptions.DEFAULT)).byNode().size()
+                        < count
                 && System.nanoTime() - endNanos < 0) client.runtime().sleep(POLL_INTERVAL);
     }
 

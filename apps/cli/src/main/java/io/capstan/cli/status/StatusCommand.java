@@ -59,15 +59,22 @@ public final class StatusCommand implements Callable<Integer> {
                     List<TableEntry> tables = map.tables();
                     RemovalFormatter removals = RemovalFormatter.of(map);
                     JobNotices jobs = JobNotices.of(map);
-LocalityColumn localities = LocalityColumn.of(map);
+                    LocalityColumn localities = LocalityColumn.of(map);
                     List<String> lines =
                             json
-                                    ? new StatusFormatter(report.get(), tables, removals, jobs, localities)
+                                    ? new StatusFormatter(
+                                                    report.get(),
+                                                    tables,
+                                                    removals,
+                                                    jobs,
+                                                    localities)
                                             .json()
                                     : new StatusFormatter(
                                                     report.get(),
                                                     SqlTableNames.renamed(client, tables),
-                                                    removals, jobs, localities)
+                                                    removals,
+                                                    jobs,
+                                                    localities)
                                             .lines(map.shards(), map.nodes());
                     lines.forEach(terminal.out()::println);
                     return report.get().isHealthy() ? ExitCode.OK : ExitCode.FAILED;

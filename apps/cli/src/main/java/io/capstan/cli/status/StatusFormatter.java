@@ -18,7 +18,11 @@ import java.util.stream.Collectors;
 
 /// Formats the output of `capstan status`.
 record StatusFormatter(
-        ClusterReport report, List<TableEntry> tables, RemovalFormatter removals, JobNotices jobs, LocalityColumn localities) {
+        ClusterReport report,
+        List<TableEntry> tables,
+        RemovalFormatter removals,
+        JobNotices jobs,
+        LocalityColumn localities) {
     /// For people: problems with advice, tables of nodes, tables and shards, and the running jobs.
     List<String> lines(List<ShardDescriptor> shards, List<NodeEntry> nodes) {
         List<String> lines = new ArrayList<>();
@@ -28,14 +32,16 @@ record StatusFormatter(
         lines.addAll(jobs.advice(report, shards, nodes));
         lines.add(FaultTolerance.describe(report, tables, shards));
         lines.add("");
-        TextTable nodeRows = new TextTable(localities.titles("NODE", "ADDRESS", "REPLICAS", "LEADS", "STATE"));
+        TextTable nodeRows =
+                new TextTable(localities.titles("NODE", "ADDRESS", "REPLICAS", "LEADS", "STATE"));
         for (ClusterReport.Node node : report.nodes())
-            nodeRows.row(localities.row(
-                    node.name(),
-                    node.address(),
-                    Integer.toString(node.replicas()),
-                    Long.toString(node.leads()),
-                    report.state(node)));
+            nodeRows.row(
+                    localities.row(
+                            node.name(),
+                            node.address(),
+                            Integer.toString(node.replicas()),
+                            Long.toString(node.leads()),
+                            report.state(node)));
         lines.addAll(nodeRows.lines());
         lines.add("");
         SuspicionFormatter suspicions = new SuspicionFormatter(report);
@@ -113,7 +119,8 @@ record StatusFormatter(
                 .put("address", node.address())
                 .put("replicas", node.replicas())
                 .put("leads", node.leads())
-                .putAll(localities.fields(node.name())).put("state", report.state(node))
+                .putAll(localities.fields(node.name()))
+                .put("state", report.state(node))
                 .toString();
     }
 

@@ -10,12 +10,18 @@ import picocli.CommandLine.Option;
 
 /// A table's [Placement] as command-line options.
 final class PlacementFlags {
-    @Option(names = "--placement", paramLabel = "PLACES",
-            description = "The only regions and zones that may hold replicas, such as region=eu,region=us or region=eu,zone=a,zone=b; none for anywhere.")
+    @Option(
+            names = "--placement",
+            paramLabel = "PLACES",
+            description =
+                    "The only regions and zones that may hold replicas, such as region=eu,region=us or region=eu,zone=a,zone=b; none for anywhere.")
     private @Nullable String places;
 
-    @Option(names = "--leader-preference", paramLabel = "PLACE",
-            description = "The region or zone in which the leaders should be, such as region=eu; none for anywhere.")
+    @Option(
+            names = "--leader-preference",
+            paramLabel = "PLACE",
+            description =
+                    "The region or zone in which the leaders should be, such as region=eu; none for anywhere.")
     private @Nullable String leaderPreference;
 
     /// The options that were given, by their keys. Refuses malformed ones as wrong usage.
@@ -23,7 +29,8 @@ final class PlacementFlags {
         SortedMap<String, String> given = new TreeMap<>();
         if (places != null) given.put(Placement.PLACES, places);
         if (leaderPreference != null) given.put(Placement.LEADER_PREFERENCE, leaderPreference);
-        if (Placement.NONE.with(given) instanceof ParseResult.Invalid<Placement>(String why)) throw server.usage(why);
+        if (Placement.NONE.with(given) instanceof ParseResult.Invalid<Placement>(String why))
+            throw server.usage(why);
         return given;
     }
 }

@@ -77,8 +77,10 @@ final class TableAlterCommand implements Callable<Integer> {
         SortedMap<String, String> placement = placementFlags.given(server);
         if (!placement.isEmpty()) {
             if (!flags.given().isEmpty() || dryRun)
-                throw server.usage("--placement and --leader-preference need a command of their own, without --dry-run and the options of the policy");
-            return server.withClient(terminal, "repeat the command", client -> place(client, placement));
+                throw server.usage(
+                        "--placement and --leader-preference need a command of their own, without --dry-run and the options of the policy");
+            return server.withClient(
+                    terminal, "repeat the command", client -> place(client, placement));
         }
         if (flags.given().isEmpty())
             throw server.usage("name an option to change, such as --replicas 5");
@@ -90,11 +92,18 @@ final class TableAlterCommand implements Callable<Integer> {
         TableEntry table = client.table(name).entry();
         new ClusterPlacements(client).place(name, options);
         ClusterCatalog catalog = client.catalog(ReadOptions.DEFAULT);
-        terminal.out().println(TableCommand.describe(table, catalog.systemVoters(), ClusterPlacements.card(catalog, table), json));
-        terminal.err().println(
-                ClusterJobs.settings(catalog).balancing()
-                        ? "note: the balancer moves replicas and leaders in the background; see capstan balance --explain"
-                        : "note: nothing moves while balancing is paused; to continue, run: capstan balance resume");
+        terminal.out()
+                .println(
+                        TableCommand.describe(
+                                table,
+                                catalog.systemVoters(),
+                                ClusterPlacements.card(catalog, table),
+                                json));
+        terminal.err()
+                .println(
+                        ClusterJobs.settings(catalog).balancing()
+                                ? "note: the balancer moves replicas and leaders in the background; see capstan balance --explain"
+                                : "note: nothing moves while balancing is paused; to continue, run: capstan balance resume");
         return ExitCode.OK;
     }
 

@@ -81,9 +81,9 @@ public final class TableCommand implements Runnable {
             @Mixin ServerOptions server,
             @Parameters(paramLabel = "NAME", description = "The table's name.") String name,
             @Mixin PlacementFlags placementFlags,
-@Option(names = "--json", description = "Print JSON.") boolean json) {
-SortedMap<String, String> placement = placementFlags.given(server);
-TablePolicy policy =
+            @Option(names = "--json", description = "Print JSON.") boolean json) {
+        SortedMap<String, String> placement = placementFlags.given(server);
+        TablePolicy policy =
                 switch (PolicyOptions.parse(flags.given())) {
                     case PolicyCheck.Refused refused -> throw server.usage(refused.toString());
                     case PolicyCheck.Accepted accepted -> {
@@ -96,9 +96,11 @@ TablePolicy policy =
                 name,
                 client -> {
                     refuseExisting(client, name, server.requestTimeout().dividedBy(2));
-                    new ClusterPlacements(client).create(
-                            new AdminOperation.CreateTable(
-                                    name, policy, flags.given().containsKey("consistency")), placement);
+                    new ClusterPlacements(client)
+                            .create(
+                                    new AdminOperation.CreateTable(
+                                            name, policy, flags.given().containsKey("consistency")),
+                                    placement);
                     TableEntry table = client.table(name).entry();
                     if (lacksSpares(client, table))
                         terminal.err()
@@ -128,12 +130,16 @@ TablePolicy policy =
         try {
             return ClusterPlacements.card(client.catalog(ReadOptions.DEFAULT), table);
         } catch (CapstanException unavailable) {
-            return new PlacementCard(Localities.NONE, table.id(), table.policy(), Placement.NONE, List.of());
+            return new PlacementCard(
+                    Localities.NONE, table.id(), table.policy(), Placement.NONE, List.of());
         }
     }
 
-    static String describe(TableEntry table, int systemVoters, PlacementCard placement, boolean json) {
-        return json ? json(table).putAll(placement.fields()).toString() : card(table, systemVoters) + placement.lines();
+    static String describe(
+            TableEntry table, int systemVoters, PlacementCard placement, boolean json) {
+        return json
+                ? json(table).putAll(placement.fields()).toString()
+                : card(table, systemVoters) + placement.lines();
     }
 
     private static boolean lacksSpares(CapstanClient client, TableEntry table) {
@@ -174,7 +180,13 @@ TablePolicy policy =
                 terminal,
                 (_, map) -> {
                     TableEntry table = map.table(name);
-                    terminal.out().println(describe(table, map.systemVoters(), ClusterPlacements.card(map, table), json));
+                    terminal.out()
+                            .println(
+                                    describe(
+                                            table,
+                                            map.systemVoters(),
+                                            ClusterPlacements.card(map, table),
+                                            json));
                     map.policyChange(table.id())
                             .filter(PolicyChange::isRunning)
                             .ifPresent(change -> noteChange(change, map.progress(change)));

@@ -68,7 +68,11 @@ final class NodeSchema {
                             + " addresses.");
 
     static final Setting<Locality> LOCALITY =
-            Setting.of("locality", "--locality", new LocalityType(), new DefaultValue.None<>(),
+            Setting.of(
+                    "locality",
+                    "--locality",
+                    new LocalityType(),
+                    new DefaultValue.None<>(),
                     "The node's region, its zone, or both. Replicas spread over them.");
 
     static final Setting<Path> CERTS =

@@ -105,7 +105,8 @@ public final class NodeSettingsFactory {
                         given.of(HostSchema.SUSPECT_AFTER),
                         given.of(HostSchema.DEAD_AFTER)),
                 log(given),
-                given.find(HostSchema.DEFAULT_LEVEL), given.find(NodeSchema.LOCALITY).orElse(Locality.NONE));
+                given.find(HostSchema.DEFAULT_LEVEL),
+                given.find(NodeSchema.LOCALITY).orElse(Locality.NONE));
     }
 
     /// The advertised admin address. A node that listens on all interfaces advertises the host of

@@ -13,7 +13,8 @@ public sealed interface SettingType<T>
                 FolderType,
                 HttpUrlType,
                 ConsistencyType,
-                LocalityType, NodeNameType,
+                LocalityType,
+                NodeNameType,
                 SwitchType {
     /// Parses this text, which has no surrounding blanks; an error carries a message for people.
     ParseResult<T> parse(String text);

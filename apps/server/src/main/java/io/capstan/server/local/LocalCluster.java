@@ -83,8 +83,8 @@ public final class LocalCluster implements AutoCloseable {
             for (NodeEntry entry : initialCluster.founders()) {
                 RestartableNode node = nodes.get(entry.id());
                 if (node == null) continue;
-node.setLastingLinkRules(regions.delaysFrom(entries().indexOf(entry), entries()));
-unlessRemoved(entry, node::awaitReady);
+                node.setLastingLinkRules(regions.delaysFrom(entries().indexOf(entry), entries()));
+                unlessRemoved(entry, node::awaitReady);
             }
         } catch (Throwable failure) {
             close();
@@ -148,7 +148,8 @@ unlessRemoved(entry, node::awaitReady);
         return NodeRunner.launch(
                 new NodeSettings(
                         HostOptions.named(entry.name(), entry.address())
-                                .with(regions.localityOf(entries().indexOf(entry))).withAdminAddress("127.0.0.1:" + admin.getPort()),
+                                .with(regions.localityOf(entries().indexOf(entry)))
+                                .withAdminAddress("127.0.0.1:" + admin.getPort()),
                         new BootstrapSource.KnownCluster(initialCluster),
                         listen,
                         admin,

@@ -27,7 +27,9 @@ public record LocalRegions(int count) {
     List<FaultyNetwork.LinkRule> delaysFrom(int node, List<NodeEntry> all) {
         return IntStream.range(0, all.size())
                 .filter(other -> !localityOf(node).mayShareRegion(localityOf(other)))
-                .mapToObj(other -> new FaultyNetwork.LinkRule(all.get(other).address(), false, DELAY.toNanos()))
+                .mapToObj(other ->
+                        new FaultyNetwork.LinkRule(
+                                all.get(other).address(), false, DELAY.toNanos()))
                 .toList();
     }
 }

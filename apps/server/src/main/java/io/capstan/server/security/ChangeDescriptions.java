@@ -31,7 +31,8 @@ record ChangeDescriptions(Catalog catalog, ShardId shard) {
             case AdminOperation.CreateGrowingTable create -> of(create.table());
             case AdminOperation.CreatePlacedTable create ->
                     List.of(of(create.table()).getFirst() + ", " + text(create.options()));
-            case AdminOperation.PlaceTable place -> List.of("alter table " + place.name() + " to " + text(place.options()));
+            case AdminOperation.PlaceTable place ->
+                    List.of("alter table " + place.name() + " to " + text(place.options()));
             case AdminOperation.JobOperation job -> List.of(describe(job));
             case AdminOperation.AlterTable alter ->
                     List.of("alter table " + alter.name() + " to " + options(alter.to()));

@@ -29,7 +29,8 @@ public record Localities(SortedMap<NodeId, Locality> byNode) {
         SortedMap<NodeId, Locality> byNode = new TreeMap<>();
         for (Map.Entry<Bytes, Bytes> row : rows.subMap(PREFIX, PREFIX.prefixEnd()).entrySet())
             if (row.getKey().length() == PREFIX.length() + Long.BYTES
-                    && Locality.parse(row.getValue().utf8()) instanceof ParseResult.Value<Locality>(Locality its))
+                    && Locality.parse(row.getValue().utf8())
+                            instanceof ParseResult.Value<Locality>(Locality its))
                 byNode.put(new NodeId(row.getKey().longAt(PREFIX.length())), its);
         return new Localities(byNode);
     }

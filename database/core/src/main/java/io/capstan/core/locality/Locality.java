@@ -16,7 +16,8 @@ public record Locality(String region, String zone) {
     public static final int MAX_NAME_LENGTH = 64;
 
     private static final Pattern PART =
-            Pattern.compile("(region|zone)=[A-Za-z0-9][A-Za-z0-9._-]{0," + (MAX_NAME_LENGTH - 1) + "}");
+            Pattern.compile(
+                    "(region|zone)=[A-Za-z0-9][A-Za-z0-9._-]{0," + (MAX_NAME_LENGTH - 1) + "}");
 
     public static ParseResult<Locality> parse(String text) {
         SortedMap<String, String> parts = new TreeMap<>();
@@ -24,12 +25,19 @@ public record Locality(String region, String zone) {
             String part = each.strip();
             if (!PART.matcher(part).matches())
                 return new ParseResult.Invalid<>(
-                        "'" + part + "' is neither region=NAME nor zone=NAME; a name has at most "
-                                + MAX_NAME_LENGTH + " letters, digits, '.', '_' and '-'");
+                        "'"
+                                + part
+                                + "' is neither region=NAME nor zone=NAME; a name has at most "
+                                + MAX_NAME_LENGTH
+                                + " letters, digits, '.', '_' and '-'");
             String[] pair = part.split("=", 2);
             if (parts.put(pair[0], pair[1]) != null)
                 return new ParseResult.Invalid<>(
-                        "'" + text + "' has more than one " + pair[0] + "; write one, as in region=eu,zone=a");
+                        "'"
+                                + text
+                                + "' has more than one "
+                                + pair[0]
+                                + "; write one, as in region=eu,zone=a");
         }
         return new ParseResult.Value<>(
                 new Locality(parts.getOrDefault("region", ""), parts.getOrDefault("zone", "")));

@@ -47,7 +47,9 @@ public record Placement(List<Locality> places, Locality leaderPreference) {
             String[] pair = option.split("=", 2);
             if (pair.length == 2) options.put(pair[0], pair[1]);
         }
-        return NONE.with(options) instanceof ParseResult.Value<Placement>(Placement its) ? its : NONE;
+        return NONE.with(options) instanceof ParseResult.Value<Placement>(Placement its)
+                ? its
+                : NONE;
     }
 
     /// This placement with some options changed.
@@ -64,7 +66,8 @@ public record Placement(List<Locality> places, Locality leaderPreference) {
 
     private Placement with(String option, String text) {
         boolean unset = text.equals(UNSET);
-        if (option.equals(PLACES)) return new Placement(unset ? List.of() : places(text), leaderPreference);
+        if (option.equals(PLACES))
+            return new Placement(unset ? List.of() : places(text), leaderPreference);
         if (option.equals(LEADER_PREFERENCE))
             return new Placement(places, unset ? Locality.NONE : locality(option, text));
         throw new IllegalArgumentException("unknown option '" + option + "'");
@@ -87,7 +90,8 @@ public record Placement(List<Locality> places, Locality leaderPreference) {
             }
             places.add(new Locality(region, part.zone()));
             if (places.size() > MAX_PLACES)
-                throw new IllegalArgumentException(PLACES + ": name at most " + MAX_PLACES + " regions and zones");
+                throw new IllegalArgumentException(
+                        PLACES + ": name at most " + MAX_PLACES + " regions and zones");
         }
         return places;
     }
@@ -95,7 +99,8 @@ public record Placement(List<Locality> places, Locality leaderPreference) {
     private static Locality locality(String option, String text) {
         return switch (Locality.parse(text)) {
             case ParseResult.Value<Locality>(Locality locality) -> locality;
-            case ParseResult.Invalid<Locality>(String why) -> throw new IllegalArgumentException(option + ": " + why);
+            case ParseResult.Invalid<Locality>(String why) ->
+                    throw new IllegalArgumentException(option + ": " + why);
         };
     }
 
@@ -128,6 +133,8 @@ public record Placement(List<Locality> places, Locality leaderPreference) {
     /// Also the value of its row: `leader_preference=region=eu placement=region=eu,region=us`.
     @Override
     public String toString() {
-        return options().entrySet().stream().map(Map.Entry::toString).collect(Collectors.joining(" "));
+        return options().entrySet().stream()
+                .map(Map.Entry::toString)
+                .collect(Collectors.joining(" "));
     }
 }

@@ -17,18 +17,28 @@ import java.util.stream.Collectors;
 /// cluster.
 @Internal
 public record PlacementCard(
-        Localities localities, TableId table, TablePolicy policy, Placement placement, List<ShardDescriptor> allShards) {
+        Localities localities,
+        TableId table,
+        TablePolicy policy,
+        Placement placement,
+        List<ShardDescriptor> allShards) {
     /// Each after a newline; empty in a cluster without localities.
     public String lines() {
         if (localities.isEmpty() && placement.isNone()) return "";
         Survival own = survival(table, policy);
         Survival system = survival(TableId.SYSTEM, TablePolicy.DEFAULT);
         List<String> lines = new ArrayList<>();
-        if (!placement.places().isEmpty()) lines.add(GuaranteeCard.line("placement", placement.placesText() + outsideText()));
+        if (!placement.places().isEmpty())
+            lines.add(GuaranteeCard.line("placement", placement.placesText() + outsideText()));
         if (!placement.leaderPreference().isNone())
-            lines.add(GuaranteeCard.line("leaders", "preferably in " + placement.leaderPreference()));
-        lines.add(GuaranteeCard.line("zones", verdict("zone", own.fatalZones(), system.fatalZones())));
-        lines.add(GuaranteeCard.line("regions", verdict("region", own.fatalRegions(), system.fatalRegions())));
+            lines.add(
+                    GuaranteeCard.line("leaders", "preferably in " + placement.leaderPreference()));
+        lines.add(
+                GuaranteeCard.line(
+                        "zones", verdict("zone", own.fatalZones(), system.fatalZones())));
+        lines.add(
+                GuaranteeCard.line(
+                        "regions", verdict("region", own.fatalRegions(), system.fatalRegions())));
         return "\n" + String.join("\n", lines);
     }
 
@@ -52,14 +62,21 @@ public record PlacementCard(
 
     private long shardsOutside() {
         return shardsOf(table).stream()
-                .filter(shard -> shard.members().stream().anyMatch(member -> !placement.allows(localities.of(member.node()))))
+                .filter(shard ->
+                        shard.members().stream()
+                                .anyMatch(
+                                        member -> !placement.allows(localities.of(member.node()))))
                 .count();
     }
 
     private String outsideText() {
         return shardsOutside() == 0
                 ? ""
-                : "; " + shardsOutside() + " of " + shardsOf(table).size() + " shards still have a replica elsewhere (see capstan balance --explain)";
+                : "; "
+                        + shardsOutside()
+                        + " of "
+                        + shardsOf(table).size()
+                        + " shards still have a replica elsewhere (see capstan balance --explain)";
     }
 
     private String verdict(String area, List<Locality> fatal, List<Locality> fatalToSystem) {

@@ -58,11 +58,7 @@ public final class PolicyOptions {
                     "ttl");
 
     private static final List<String> PLANNED =
-            List.of(
-                    "ack",
-                    "min_in_sync",
-                    "partition_key",
-                    "max_bytes");
+            List.of("ack", "min_in_sync", "partition_key", "max_bytes");
 
     private final SortedMap<String, String> options;
     private final List<String> notices = new ArrayList<>();
@@ -142,7 +138,9 @@ public final class PolicyOptions {
         if (key.equals(Placement.PLACES) || key.equals(Placement.LEADER_PREFERENCE))
             throw new InvalidOptionException(
                     key + " is not part of a table's policy",
-                    "omit it, and then run: capstan table alter NAME --" + key.replace('_', '-') + " region=REGION");
+                    "omit it, and then run: capstan table alter NAME --"
+                            + key.replace('_', '-')
+                            + " region=REGION");
         if (PLANNED.contains(key))
             throw new InvalidOptionException(
                     "this release does not support the option " + key,

@@ -29,7 +29,8 @@ public record Survival(Localities localities, TablePolicy policy, List<ShardDesc
         return fatal(node -> node, Locality::mayShareZone);
     }
 
-    private List<Locality> fatal(UnaryOperator<Locality> areaOf, BiPredicate<Locality, Locality> mayShare) {
+    private List<Locality> fatal(
+            UnaryOperator<Locality> areaOf, BiPredicate<Locality, Locality> mayShare) {
         List<Locality> areas =
                 shards.stream()
                         .flatMap(shard -> shard.holders().stream())
@@ -40,7 +41,12 @@ public record Survival(Localities localities, TablePolicy policy, List<ShardDesc
                         .toList();
         if (areas.isEmpty()) return List.of(Locality.NONE);
         return areas.stream()
-                .filter(area -> !shards.stream().allMatch(shard -> survives(shard, node -> !mayShare.test(area, localities.of(node)))))
+                .filter(area ->
+                        !shards.stream()
+                                .allMatch(shard ->
+                                        survives(
+                                                shard,
+                                                node -> !mayShare.test(area, localities.of(node)))))
                 .toList();
     }
 
@@ -48,8 +54,12 @@ public record Survival(Localities localities, TablePolicy policy, List<ShardDesc
         if (policy.quorum().isEmpty()) return shard.hasMajority(remains);
         QuorumSizes sizes = new QuorumSizes(policy);
         long lost = shard.holders().stream().filter(member -> !remains.test(member.node())).count();
-        int needed = Math.max(sizes.writeQuorum(ReplicaCount.AS_TABLE), sizes.readQuorum(policy.consistency(), ReplicaCount.AS_TABLE));
-        return lost < sizes.guaranteedHolders() && policy.replicas() - lost >= needed
+        int needed =
+                Math.max(
+                        sizes.writeQuorum(ReplicaCount.AS_TABLE),
+                        sizes.readQuorum(policy.consistency(), ReplicaCount.AS_TABLE));
+        return lost < sizes.guaranteedHolders()
+                && policy.replicas() - lost >= needed
                 && (!sizes.isConditional() || shard.hasMajority(remains));
     }
 }

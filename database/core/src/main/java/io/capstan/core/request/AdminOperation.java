@@ -160,7 +160,8 @@ public sealed interface AdminOperation extends Operation {
 
     /// Like `table`, with the options of a [io.capstan.core.locality.Placement].
     @Internal
-    record CreatePlacedTable(CreateTable table, SortedMap<String, String> options) implements ClusterAdminOperation {
+    record CreatePlacedTable(CreateTable table, SortedMap<String, String> options)
+            implements ClusterAdminOperation {
         public CreatePlacedTable {
             options = Collections.unmodifiableSortedMap(new TreeMap<>(options));
         }
@@ -169,7 +170,8 @@ public sealed interface AdminOperation extends Operation {
     /// Changes options of a table's [io.capstan.core.locality.Placement]. The balancer then moves
     /// its replicas and leaders.
     @Internal
-    record PlaceTable(String name, SortedMap<String, String> options) implements ClusterAdminOperation {
+    record PlaceTable(String name, SortedMap<String, String> options)
+            implements ClusterAdminOperation {
         public PlaceTable {
             options = Collections.unmodifiableSortedMap(new TreeMap<>(options));
         }

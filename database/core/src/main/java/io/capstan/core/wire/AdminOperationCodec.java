@@ -68,13 +68,15 @@ public enum AdminOperationCodec implements Codec<AdminOperation> {
                 TablePolicyCodec.INSTANCE.write(from, out.u8(ALTER_TABLE).text(name));
                 TablePolicyCodec.INSTANCE.write(to, out);
             }
-            case AdminOperation.CreateGrowingTable(AdminOperation.CreateTable table) -> writeCreateTable(table, out.u8(CREATE_GROWING_TABLE));
+            case AdminOperation.CreateGrowingTable(AdminOperation.CreateTable table) ->
+                    writeCreateTable(table, out.u8(CREATE_GROWING_TABLE));
             case AdminOperation.CreatePlacedTable create -> {
                 writeCreateTable(create.table(), out.u8(CREATE_PLACED_TABLE));
                 JobOperationCodec.writeSettings(create.options(), out);
             }
             case AdminOperation.PlaceTable place ->
-                    JobOperationCodec.writeSettings(place.options(), out.u8(PLACE_TABLE).text(place.name()));
+                    JobOperationCodec.writeSettings(
+                            place.options(), out.u8(PLACE_TABLE).text(place.name()));
             case AdminOperation.JobOperation job ->
                     JobOperationCodec.INSTANCE.write(job, out.u8(JOB_OPERATION));
             case AdminOperation.DropTable(String name) -> out.u8(DROP_TABLE).text(name);
@@ -116,8 +118,11 @@ public enum AdminOperationCodec implements Codec<AdminOperation> {
                     new AdminOperation.TransferLeadership(new ReplicaId(in.i64()));
             case CREATE_TABLE -> readCreateTable(in);
             case CREATE_GROWING_TABLE -> new AdminOperation.CreateGrowingTable(readCreateTable(in));
-            case CREATE_PLACED_TABLE -> new AdminOperation.CreatePlacedTable(readCreateTable(in), JobOperationCodec.settings(in));
-            case PLACE_TABLE -> new AdminOperation.PlaceTable(in.text(), JobOperationCodec.settings(in));
+            case CREATE_PLACED_TABLE ->
+                    new AdminOperation.CreatePlacedTable(
+                            readCreateTable(in), JobOperationCodec.settings(in));
+            case PLACE_TABLE ->
+                    new AdminOperation.PlaceTable(in.text(), JobOperationCodec.settings(in));
             case JOB_OPERATION -> JobOperationCodec.INSTANCE.read(in);
             case ALTER_TABLE ->
                     new AdminOperation.AlterTable(

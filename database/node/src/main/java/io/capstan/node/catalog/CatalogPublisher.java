@@ -33,8 +33,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /// Publishes in the system table what this node is responsible for: the bootstrap rows (as the
-/// first leader of the system group), the node's row and locality, the steps of policy changes that it has
-/// completed, and the rows of the shards it leads.
+/// first leader of the system group), the node's row and locality, the steps of policy changes that
+/// it has completed, and the rows of the shards it leads.
 ///
 /// It compares the actual state with the catalog and writes the differences, one conditional change
 /// per key, until there are none. If a shard's log decides its members, the row follows the log.
@@ -80,7 +80,9 @@ public final class CatalogPublisher implements CatalogActor {
             Catalog catalog,
             SystemTableRequests calls,
             InitialCluster initialCluster,
-            NodeEntry self, Locality locality, List<Mutation> firstRows) {
+            NodeEntry self,
+            Locality locality,
+            List<Mutation> firstRows) {
         this.locality = Bytes.utf8(locality.toString());
         this.firstRows = List.copyOf(firstRows);
         this.catalog = catalog;
@@ -124,7 +126,8 @@ public final class CatalogPublisher implements CatalogActor {
     /// Whether the catalog lacks something that this node is responsible for.
     public boolean hasWork() {
         return isBootstrapDue()
-                || isOwnRowDue() || isLocalityDue()
+                || isOwnRowDue()
+                || isLocalityDue()
                 || isConfirmationDue()
                 || ledShards.keySet().stream().anyMatch(this::isShardRowDue)
                 || catalog.intents().stream().anyMatch(intent -> !newBounds(intent).isEmpty());

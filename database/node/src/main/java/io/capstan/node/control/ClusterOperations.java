@@ -163,7 +163,8 @@ public final class ClusterOperations implements CatalogActor {
                 switch (requested) {
                     case AdminOperation.CreateTable create -> creationRefusal(create);
                     case AdminOperation.CreatePlacedTable create -> creationRefusal(create);
-                    case AdminOperation.PlaceTable _ -> catalog.versionRefusal(Feature.REGIONS, "a placement");
+                    case AdminOperation.PlaceTable _ ->
+                            catalog.versionRefusal(Feature.REGIONS, "a placement");
                     case AdminOperation.CreateGrowingTable create ->
                             creationRefusal(create.table());
                     case AdminOperation.JobOperation _ ->
@@ -197,7 +198,8 @@ public final class ClusterOperations implements CatalogActor {
     }
 
     private TableCreation creation(AdminOperation.CreatePlacedTable create) {
-        if (Placement.NONE.with(create.options()) instanceof ParseResult.Value<Placement>(Placement placement))
+        if (Placement.NONE.with(create.options())
+                instanceof ParseResult.Value<Placement>(Placement placement))
             return creation(create.table(), placement);
         throw Invariant.violation("%s was not refused", create);
     }
@@ -210,13 +212,18 @@ public final class ClusterOperations implements CatalogActor {
                 create.levelExplicit()
                         ? policy
                         : LevelResolver.withClusterDefault(policy, defaultLevel),
-                placement, nodesForNewTable(policy.replicas(), placement));
+                placement,
+                nodesForNewTable(policy.replicas(), placement));
     }
 
     private Optional<Outcome.Refused> creationRefusal(AdminOperation.CreatePlacedTable create) {
         return creationRefusal(create.table())
                 .or(() -> catalog.versionRefusal(Feature.REGIONS, "a placement"))
-                .or(() -> new Placements(catalog).refusal(create.table().policy(), Placement.NONE.with(create.options())));
+                .or(() ->
+                        new Placements(catalog)
+                                .refusal(
+                                        create.table().policy(),
+                                        Placement.NONE.with(create.options())));
     }
 
     private Optional<Outcome.Refused> creationRefusal(AdminOperation.CreateTable create) {

@@ -48,8 +48,8 @@ record JobCreation(JobEntry job, List<Condition> conditions, List<Mutation> muta
                             case Work.Replace(NodeId node, NodeId replacement) ->
                                     unsuitable(catalog, node, replacement, alive);
                             case Work.Remove(NodeId node) -> withoutPlacement(catalog, node, alive);
-})
-.or(() -> new Placements(catalog).refusalToEmpty(work.node(), alive));
+                        })
+                .or(() -> new Placements(catalog).refusalToEmpty(work.node(), alive));
     }
 
     private static Optional<Outcome.Refused> unknown(Catalog catalog, NodeId node) {

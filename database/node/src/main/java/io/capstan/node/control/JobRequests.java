@@ -177,7 +177,12 @@ record JobRequests(Catalog catalog, CurrentTime now, Predicate<NodeId> alive) {
                             + " is already changing node "
                             + catalog.nameOf(node)
                             + "; wait until it is done (see capstan job list)");
-        Optional<String> obstacle = DrainJob.obstacle(catalog, node, alive).or(() -> new Placements(catalog).refusalToEmpty(node, alive).map(Outcome.Refused::message));
+        Optional<String> obstacle =
+                DrainJob.obstacle(catalog, node, alive)
+                        .or(() ->
+                                new Placements(catalog)
+                                        .refusalToEmpty(node, alive)
+                                        .map(Outcome.Refused::message));
         if (obstacle.isPresent()) return refuse(read, ErrorCode.NOT_ENOUGH_NODES, obstacle.get());
         return JobStart.of(catalog, now, List.of(DrainJob.of(catalog, node, false)));
     }

@@ -43,9 +43,11 @@ record Placements(Catalog catalog) {
     Optional<Outcome.Refused> refusal(TablePolicy policy, Placement placement) {
         if (placement.isNone()) return Optional.empty();
         if (policy.quorum().isPresent() && !placement.leaderPreference().isNone())
-            return impossible("a table with replication=quorum has no leaders; omit leader_preference");
+            return impossible(
+                    "a table with replication=quorum has no leaders; omit leader_preference");
         if (policy.quorum().filter(QuorumPolicy::sloppy).isPresent())
-            return impossible("with sloppy=on any node may store the table's writes; use either that or a placement");
+            return impossible(
+                    "with sloppy=on any node may store the table's writes; use either that or a placement");
         return nodeRefusal(policy.replicas(), placement);
     }
 
@@ -62,29 +64,51 @@ record Placements(Catalog catalog) {
                         .filter(place -> all.stream().noneMatch(place::contains))
                         .findFirst();
         if (empty.isPresent())
-            return lacksNodes("no node that takes replicas is in " + empty.get()
-                    + "; start one with --locality " + empty.get() + ", or see capstan node list");
+            return lacksNodes(
+                    "no node that takes replicas is in "
+                            + empty.get()
+                            + "; start one with --locality "
+                            + empty.get()
+                            + ", or see capstan node list");
         List<Locality> allowed = all.stream().filter(placement::allows).toList();
         if (allowed.size() < replicas)
-            return lacksNodes(replicas + " replicas need as many nodes in " + placement.placesText()
-                    + ", which has " + allowed.size() + "; add nodes there, widen the placement, or use replicas=" + allowed.size());
+            return lacksNodes(
+                    replicas
+                            + " replicas need as many nodes in "
+                            + placement.placesText()
+                            + ", which has "
+                            + allowed.size()
+                            + "; add nodes there, widen the placement, or use replicas="
+                            + allowed.size());
         if (allowed.stream().noneMatch(placement::prefersAsLeader))
-            return impossible("leader_preference " + placement.leaderPreference()
-                    + " is outside the placement " + placement.placesText() + "; change one of them");
+            return impossible(
+                    "leader_preference "
+                            + placement.leaderPreference()
+                            + " is outside the placement "
+                            + placement.placesText()
+                            + "; change one of them");
         return Optional.empty();
     }
 
-    /// Why a replica on this node has nowhere to go within its table's placement; empty if all have.
+    /// Why a replica on this node has nowhere to go within its table's placement; empty if all
+    /// have.
     Optional<Outcome.Refused> refusalToEmpty(NodeId node, Predicate<NodeId> alive) {
         Localities localities = Localities.in(catalog.rows());
         List<NodeId> others = ReplicaPlacement.candidates(catalog, alive, node);
         for (ShardDescriptor shard : catalog.shardsOn(node).values()) {
             var rule = new PlacementRule(localities, Placement.in(catalog.rows(), shard.table()));
             if (rule.placement().places().isEmpty() || !NodeStates.hasVoter(shard, node)) continue;
-            if (others.stream().anyMatch(other -> rule.allows(other) && !NodeStates.hasVoter(shard, other))) continue;
-            return lacksNodes("no other live node in " + rule.placement().placesText()
-                    + " can take the replica of table '" + catalog.table(shard.table()).map(TableEntry::name).orElse("?")
-                    + "' from " + catalog.nameOf(node) + "; start a node there, or widen the table's placement");
+            if (others.stream()
+                    .anyMatch(other -> rule.allows(other) && !NodeStates.hasVoter(shard, other)))
+                continue;
+            return lacksNodes(
+                    "no other live node in "
+                            + rule.placement().placesText()
+                            + " can take the replica of table '"
+                            + catalog.table(shard.table()).map(TableEntry::name).orElse("?")
+                            + "' from "
+                            + catalog.nameOf(node)
+                            + "; start a node there, or widen the table's placement");
         }
         return Optional.empty();
     }
@@ -94,22 +118,36 @@ record Placements(Catalog catalog) {
         List<Bytes> read = new ArrayList<>(List.of(CatalogKeys.table(request.name())));
         TableEntry table = catalog.table(request.name()).orElse(null);
         if (table == null)
-            return change(read, List.of(), refused(ErrorCode.UNKNOWN_TABLE, "there is no table '" + request.name() + "'"));
+            return change(
+                    read,
+                    List.of(),
+                    refused(ErrorCode.UNKNOWN_TABLE, "there is no table '" + request.name() + "'"));
         if (table.id().equals(TableId.SYSTEM))
-            return change(read, List.of(), refused(ErrorCode.SYSTEM_TABLE, "the system table cannot be altered"));
+            return change(
+                    read,
+                    List.of(),
+                    refused(ErrorCode.SYSTEM_TABLE, "the system table cannot be altered"));
         Bytes key = Placement.key(table.id());
         read.addAll(List.of(key, CatalogKeys.policyChange(table.id())));
-        TablePolicy policy = catalog.policyChange(table.id()).map(PolicyChange::to).orElse(table.policy());
-        ParseResult<Placement> wanted = Placement.in(catalog.rows(), table.id()).with(request.options());
+        TablePolicy policy =
+                catalog.policyChange(table.id()).map(PolicyChange::to).orElse(table.policy());
+        ParseResult<Placement> wanted =
+                Placement.in(catalog.rows(), table.id()).with(request.options());
         Optional<Outcome.Refused> refusal = refusal(policy, wanted);
-        if (refusal.isPresent() || !(wanted instanceof ParseResult.Value<Placement>(Placement next)))
+        if (refusal.isPresent()
+                || !(wanted instanceof ParseResult.Value<Placement>(Placement next)))
             return change(read, List.of(), refusal);
-        Mutation row = next.isNone() ? new Mutation.Delete(key) : new Mutation.Put(key, Bytes.utf8(next.toString()));
+        Mutation row =
+                next.isNone()
+                        ? new Mutation.Delete(key)
+                        : new Mutation.Put(key, Bytes.utf8(next.toString()));
         return change(read, List.of(row), Optional.empty());
     }
 
-    private ClusterOperation change(List<Bytes> read, List<Mutation> mutations, Optional<Outcome.Refused> refusal) {
-        List<Condition> conditions = read.stream().map(key -> SystemTableRequests.unchanged(catalog, key)).toList();
+    private ClusterOperation change(
+            List<Bytes> read, List<Mutation> mutations, Optional<Outcome.Refused> refusal) {
+        List<Condition> conditions =
+                read.stream().map(key -> SystemTableRequests.unchanged(catalog, key)).toList();
         return new TableAlteration(Bytes.EMPTY, Bytes.EMPTY, conditions, mutations, refusal);
     }
 

@@ -16,16 +16,20 @@ import java.util.function.Predicate;
 
 /// Chooses where the replicas of a node that is being emptied go: to the ring's first node,
 /// clockwise from the shard, that is alive, is not being emptied itself, and has no voter of the
-/// shard yet. Nodes with a spare come last, because the spare would have to be removed.
-/// The [PlacementRule] goes before that order.
+/// shard yet. Nodes with a spare come last, because the spare would have to be removed. The
+/// [PlacementRule] goes before that order.
 ///
 /// A pure function of the catalog and of the live nodes, so that another runner of the job makes
 /// the same choice.
-record ReplicaPlacement(Catalog catalog, Localities localities, List<NodeId> candidates, HashRing ring) {
+record ReplicaPlacement(
+        Catalog catalog, Localities localities, List<NodeId> candidates, HashRing ring) {
     static ReplicaPlacement of(Catalog catalog, Predicate<NodeId> alive, NodeId leaving) {
         List<NodeId> places = candidates(catalog, alive, leaving);
         return new ReplicaPlacement(
-                catalog, Localities.in(catalog.rows()), places, HashRing.of(places.stream().map(RingNode::of).toList()));
+                catalog,
+                Localities.in(catalog.rows()),
+                places,
+                HashRing.of(places.stream().map(RingNode::of).toList()));
     }
 
     /// All nodes that can take a new replica.
@@ -65,6 +69,8 @@ record ReplicaPlacement(Catalog catalog, Localities localities, List<NodeId> can
     /// The candidates that the table's placement allows, clockwise from the shard.
     List<NodeId> inOrder(ShardDescriptor shard) {
         if (candidates.isEmpty()) return List.of();
-        return ring.owners(shard.shard(), candidates.size()).stream().filter(ruleOf(shard)::allows).toList();
+        return ring.owners(shard.shard(), candidates.size()).stream()
+                .filter(ruleOf(shard)::allows)
+                .toList();
     }
 }

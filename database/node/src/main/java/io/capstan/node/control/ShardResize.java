@@ -78,9 +78,14 @@ record ShardResize(int replicas, ReplicaPlacement placement) {
     /// A shard either gains voters or loses some. In `present`, the unavailable nodes come last.
     private List<NodeId> choose(PlacementRule rule, List<NodeId> present, List<NodeId> available) {
         if (present.size() < replicas)
-            return rule.choose(present, available.stream().filter(node -> !present.contains(node)).toList(), replicas);
+            return rule.choose(
+                    present,
+                    available.stream().filter(node -> !present.contains(node)).toList(),
+                    replicas);
         List<NodeId> usable = present.stream().filter(available::contains).toList();
-        return usable.size() < replicas ? present.subList(0, replicas) : rule.choose(List.of(), usable, replicas);
+        return usable.size() < replicas
+                ? present.subList(0, replicas)
+                : rule.choose(List.of(), usable, replicas);
     }
 
     /// Only then does a node have two members ([ReplicaReplacement]).

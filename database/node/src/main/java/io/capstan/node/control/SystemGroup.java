@@ -146,7 +146,9 @@ record SystemGroup(
                         .toList();
         List<NodeId> alive = staying.stream().filter(this::isAlive).toList();
         List<NodeId> kept =
-                alive.size() < size ? staying.stream().limit(size).toList() : rule().choose(List.of(), alive, size);
+                alive.size() < size
+                        ? staying.stream().limit(size).toList()
+                        : rule().choose(List.of(), alive, size);
         boolean serves = 2 * kept.stream().filter(this::isAlive).count() > size;
         return kept.size() == size && serves ? Optional.of(kept) : Optional.empty();
     }

@@ -61,7 +61,11 @@ record TableAlteration(
         Optional<Outcome.Refused> refusal =
                 tableRefusal(table, last, alter)
                         .or(() -> nodeRefusal(catalog, alter.to(), nodes, alive))
-.or(() -> new Placements(catalog).refusal(alter.to(), Placement.in(catalog.rows(), table.id())));
+                        .or(() ->
+                                new Placements(catalog)
+                                        .refusal(
+                                                alter.to(),
+                                                Placement.in(catalog.rows(), table.id())));
         if (refusal.isPresent()) return refusing(conditions, refusal);
         Bytes value =
                 PolicyChangeCodec.INSTANCE.encode(

@@ -82,7 +82,12 @@ public record TableCreation(TableEntry table, List<Condition> conditions, List<M
     }
 
     /// The placement must allow all `nodes`.
-    static TableCreation of(Catalog catalog, String name, TablePolicy policy, Placement placement, Collection<NodeId> nodes) {
+    static TableCreation of(
+            Catalog catalog,
+            String name,
+            TablePolicy policy,
+            Placement placement,
+            Collection<NodeId> nodes) {
         TableId table = new TableId(next(catalog, CatalogKeys.NEXT_TABLE));
         ShardId first = new ShardId(next(catalog, CatalogKeys.NEXT_SHARD));
         HashRing ring = HashRing.of(nodes.stream().map(RingNode::of).toList());

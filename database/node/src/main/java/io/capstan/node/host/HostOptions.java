@@ -38,7 +38,8 @@ public record HostOptions(
         long rowCacheBytes,
         LivenessOptions liveness,
         LogOptions log,
-        Optional<Consistency> defaultLevel, Locality locality) {
+        Optional<Consistency> defaultLevel,
+        Locality locality) {
     public HostOptions {
         Invariant.check(!name.isEmpty(), "a node without a name");
         Invariant.check(!diskStallAfter.isNegative(), "disk stall after %s", diskStallAfter);
@@ -57,7 +58,8 @@ public record HostOptions(
                 64L << 20,
                 LivenessOptions.DEFAULT,
                 LogOptions.DEFAULT,
-                Optional.empty(), Locality.NONE);
+                Optional.empty(),
+                Locality.NONE);
     }
 
     public HostOptions with(ReplicationOptions other) {
@@ -71,7 +73,8 @@ public record HostOptions(
                 rowCacheBytes,
                 liveness,
                 log,
-                defaultLevel, locality);
+                defaultLevel,
+                locality);
     }
 
     public HostOptions withAdminAddress(String other) {
@@ -85,11 +88,23 @@ public record HostOptions(
                 rowCacheBytes,
                 liveness,
                 log,
-                defaultLevel, locality);
+                defaultLevel,
+                locality);
     }
 
     public HostOptions with(Locality other) {
-        return new HostOptions(name, address, adminAddress, replication, diskStallAfter, flushAfterBytes, rowCacheBytes, liveness, log, defaultLevel, other);
+        return new HostOptions(
+                name,
+                address,
+                adminAddress,
+                replication,
+                diskStallAfter,
+                flushAfterBytes,
+                rowCacheBytes,
+                liveness,
+                log,
+                defaultLevel,
+                other);
     }
 
     public HostOptions with(LogOptions other) {
@@ -103,6 +118,7 @@ public record HostOptions(
                 rowCacheBytes,
                 liveness,
                 other,
-                defaultLevel, locality);
+                defaultLevel,
+                locality);
     }
 }

@@ -371,7 +371,9 @@ final class HostWiring {
                         catalog,
                         calls,
                         identity.initialCluster(),
-                        ownEntry, options.locality(), program.rowsOfNewCluster()),
+                        ownEntry,
+                        options.locality(),
+                        program.rowsOfNewCluster()),
                 new CatalogFetcher(catalog, calls),
                 new ClusterOperations(
                         catalog,

@@ -64,7 +64,8 @@ final class ReplicaSelector {
             localities = Localities.in(catalog.rows());
         }
         Locality own = localities.of(context.self());
-        if (!own.isNone()) nodes.sort(Comparator.comparingInt(node -> own.distanceTo(localities.of(node))));
+        if (!own.isNone())
+            nodes.sort(Comparator.comparingInt(node -> own.distanceTo(localities.of(node))));
     }
 
     /// Whether a member considered alive has not been asked yet.

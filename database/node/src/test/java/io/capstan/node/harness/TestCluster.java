@@ -149,7 +149,10 @@ public final class TestCluster implements Clock {
     public TestNode start(String name, ProgramVersions program) {
         TestNode machine = machine(name);
         machine.start(
-                HostOptions.named(machine.nodeName, machine.address).with(replication).with(log).with(machine.locality),
+                HostOptions.named(machine.nodeName, machine.address)
+                        .with(replication)
+                        .with(log)
+                        .with(machine.locality),
                 Optional.of(founding),
                 program);
         byId.put(machine.id(), machine);

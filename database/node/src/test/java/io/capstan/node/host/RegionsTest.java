@@ -71,23 +71,31 @@ class RegionsTest {
     private static List<String> regions(Catalog catalog, String table) {
         Localities localities = Localities.in(catalog.rows());
         return catalog.shardsOf(catalog.table(table).orElseThrow().id()).values().stream()
-                .map(shard -> shard.members().stream()
-                        .map(member -> localities.of(member.node()).region())
-                        .sorted()
-                        .collect(Collectors.joining(" ")))
+                .map(shard ->
+                        shard.members().stream()
+                                .map(member -> localities.of(member.node()).region())
+                                .sorted()
+                                .collect(Collectors.joining(" ")))
                 .distinct()
                 .toList();
     }
 
     private void awaitRegions(String table, String expected) {
-        cluster.await(table + " is in " + expected, catalog -> regions(catalog, table).equals(List.of(expected)));
+        cluster.await(
+                table + " is in " + expected,
+                catalog -> regions(catalog, table).equals(List.of(expected)));
     }
 
     private String card(String name) {
         Catalog catalog = cluster.catalog();
         TableEntry table = catalog.table(name).orElseThrow();
-        return new PlacementCard(Localities.in(catalog.rows()), table.id(), table.policy(),
-                Placement.in(catalog.rows(), table.id()), List.copyOf(catalog.shards())).lines();
+        return new PlacementCard(
+                        Localities.in(catalog.rows()),
+                        table.id(),
+                        table.policy(),
+                        Placement.in(catalog.rows(), table.id()),
+                        List.copyOf(catalog.shards()))
+                .lines();
     }
 
     private void assertNothingMoves() {
@@ -107,24 +115,30 @@ class RegionsTest {
                 cluster.client.put(node, quorum, key, key);
                 cluster.world.run(Duration.ofMillis(100));
                 assertReadsInRegion(node, raft, key, Consistency.EVENTUAL);
-                assertReadsInRegion(node, raft, key, new Consistency.Bounded(Duration.ofSeconds(1)));
+                assertReadsInRegion(
+                        node, raft, key, new Consistency.Bounded(Duration.ofSeconds(1)));
                 assertReadsInRegion(node, quorum, key, Consistency.EVENTUAL);
             }
     }
 
     /// The region is cut off during the read, so asking another one would cost a timeout.
     private void assertReadsInRegion(TestNode node, TableId table, String key, Consistency level) {
-        cluster.world.partition(cluster.world.nodes().stream()
-                .filter(other -> other.locality.mayShareRegion(node.locality)).map(other -> other.name).toArray(String[]::new));
+        cluster.world.partition(
+                cluster.world.nodes().stream()
+                        .filter(other -> other.locality.mayShareRegion(node.locality))
+                        .map(other -> other.name)
+                        .toArray(String[]::new));
         long before = cluster.world.monotonicNanos();
         assertThat(cluster.client.get(node, table, key, level)).isEqualTo(key);
-        assertThat(Duration.ofNanos(cluster.world.monotonicNanos() - before)).isLessThan(Duration.ofMillis(10));
+        assertThat(Duration.ofNanos(cluster.world.monotonicNanos() - before))
+                .isLessThan(Duration.ofMillis(10));
         cluster.world.partition();
     }
 
     @Test
     void aTableThatHasSpreadSurvivesTheLossOfARegionWithEveryWrite() {
-        assertThat(card("carts")).contains("any one zone", "does not survive the loss of region=eu");
+        assertThat(card("carts"))
+                .contains("any one zone", "does not survive the loss of region=eu");
         cluster.set("balancing=on balance.delay=1s");
         awaitRegions("carts", "asia eu us");
         awaitRegions("system", "asia eu us");
@@ -150,7 +164,8 @@ class RegionsTest {
         assertNothingMoves();
 
         assertThat(cluster.holders(JobCluster.SHARD)).containsExactly("n4", "n5", "n6");
-        assertThat(Stream.of(2, 3).map(id -> cluster.world.leaderOf(new ShardId(id)))).containsOnly("n6");
+        assertThat(Stream.of(2, 3).map(id -> cluster.world.leaderOf(new ShardId(id))))
+                .containsOnly("n6");
         cluster.assertNothingIsLost("n6");
     }
 
@@ -161,7 +176,8 @@ class RegionsTest {
         TablePolicy three = JobCluster.policy(JobCluster.RAFT + " shards=4");
         TablePolicy five = JobCluster.policy(JobCluster.RAFT + " shards=4 replicas=5");
         alter(three, five);
-        assertThat(regions(cluster.catalog(), "orders")).allMatch(all -> all.matches("(asia ){1,2}(eu ){1,2}us( us)?"));
+        assertThat(regions(cluster.catalog(), "orders"))
+                .allMatch(all -> all.matches("(asia ){1,2}(eu ){1,2}us( us)?"));
         alter(five, three);
         assertThat(regions(cluster.catalog(), "orders")).containsExactly("asia eu us");
 
@@ -175,27 +191,50 @@ class RegionsTest {
     }
 
     private void alter(TablePolicy from, TablePolicy to) {
-        assertThat(cluster.ask(new AdminOperation.AlterTable("orders", from, to))).isInstanceOf(Outcome.Done.class);
+        assertThat(cluster.ask(new AdminOperation.AlterTable("orders", from, to)))
+                .isInstanceOf(Outcome.Done.class);
         cluster.await("the change ends", catalog -> catalog.runningPolicyChanges().isEmpty());
         cluster.world.run(Duration.ofSeconds(1));
     }
 
     @Test
     void whatWouldBreakAPlacementIsRefused() {
-        assertThat(refusal(createIn("region=us", "a", JobCluster.RAFT))).startsWith("3 replicas need as many nodes in region=us, which has 2");
-        assertThat(refusal(createIn("region=eu,region=mars", "a", JobCluster.RAFT))).contains("is in region=mars");
-        assertThat(refusal(createIn("region=eu", "a", JobCluster.QUORUM + " sloppy=on"))).contains("sloppy=on");
-        assertThat(refusal(createIn("eu", "a", JobCluster.RAFT))).contains("neither region=NAME nor zone=NAME");
+        assertThat(refusal(createIn("region=us", "a", JobCluster.RAFT)))
+                .startsWith("3 replicas need as many nodes in region=us, which has 2");
+        assertThat(refusal(createIn("region=eu,region=mars", "a", JobCluster.RAFT)))
+                .contains("is in region=mars");
+        assertThat(refusal(createIn("region=eu", "a", JobCluster.QUORUM + " sloppy=on")))
+                .contains("sloppy=on");
+        assertThat(refusal(createIn("eu", "a", JobCluster.RAFT)))
+                .contains("neither region=NAME nor zone=NAME");
         assertThat(cluster.catalog().table("a")).isEmpty();
 
         TableId table = TestClient.tableOf(createIn("region=eu", "a", JobCluster.RAFT));
         ShardId shard = List.copyOf(cluster.catalog().shardsOf(table).values()).getFirst().shard();
         assertThat(regions(cluster.catalog(), "a")).containsExactly("eu eu eu");
-        assertThat(refusal(cluster.ask(new PlaceTable("a", options("leader_preference", "region=us"))))).contains("outside the placement");
-        assertThat(refusal(cluster.ask(new AdminOperation.AlterTable("a", JobCluster.policy(JobCluster.RAFT), JobCluster.policy("replicas=5"))))).contains("which has 3");
-        assertThat(cluster.refusal(new AdminOperation.MoveReplica(shard, cluster.id("n2"), cluster.id("n4")))).contains("outside the table's placement");
-        assertThat(cluster.refusal(new AdminOperation.DrainNode(cluster.id("n2")))).contains("no other live node in region=eu");
-        assertThat(refusal(cluster.ask(new AdminOperation.RemoveNode(cluster.id("n2"))))).contains("no other live node in region=eu");
+        assertThat(
+                        refusal(
+                                cluster.ask(
+                                        new PlaceTable(
+                                                "a", options("leader_preference", "region=us")))))
+                .contains("outside the placement");
+        assertThat(
+                        refusal(
+                                cluster.ask(
+                                        new AdminOperation.AlterTable(
+                                                "a",
+                                                JobCluster.policy(JobCluster.RAFT),
+                                                JobCluster.policy("replicas=5")))))
+                .contains("which has 3");
+        assertThat(
+                        cluster.refusal(
+                                new AdminOperation.MoveReplica(
+                                        shard, cluster.id("n2"), cluster.id("n4"))))
+                .contains("outside the table's placement");
+        assertThat(cluster.refusal(new AdminOperation.DrainNode(cluster.id("n2"))))
+                .contains("no other live node in region=eu");
+        assertThat(refusal(cluster.ask(new AdminOperation.RemoveNode(cluster.id("n2")))))
+                .contains("no other live node in region=eu");
 
         cluster.ask(new AdminOperation.DropTable("a"));
         assertThat(cluster.catalog().row(Placement.key(table))).isEmpty();

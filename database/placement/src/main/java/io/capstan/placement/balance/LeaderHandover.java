@@ -29,7 +29,8 @@ record LeaderHandover(Nodes nodes) implements Handover {
 
     @Override
     public Optional<Obstacle> obstacle(PlannedShard shard, int from, int to) {
-        if (shard.rule.prefersAsLeader(nodes.get(from).id()) && !shard.rule.prefersAsLeader(nodes.get(to).id()))
+        if (shard.rule.prefersAsLeader(nodes.get(from).id())
+                && !shard.rule.prefersAsLeader(nodes.get(to).id()))
             return Optional.of(Obstacle.LEADER_PREFERENCE);
         if (shard.view.pinnedLeaders().contains(nodes.get(from).id())
                 || shard.view.pinnedLeaders().contains(nodes.get(to).id()))

@@ -26,7 +26,11 @@ final class PlannedShard {
     boolean busy;
 
     PlannedShard(
-            ShardView view, PlacementRule rule, Nodes nodes, List<Tally> replicaTallies, List<Tally> leaderTallies) {
+            ShardView view,
+            PlacementRule rule,
+            Nodes nodes,
+            List<Tally> replicaTallies,
+            List<Tally> leaderTallies) {
         this.view = view;
         this.rule = rule;
         this.replicaTallies = replicaTallies;

@@ -16,8 +16,8 @@ import java.util.stream.IntStream;
 /// leader elsewhere.
 ///
 /// Invariant: each step lowers the shard's cost or satisfies its leader preference, and no step of
-/// [Leveling] undoes either. So the two do not oscillate, and repairs need not wait for the pins
-/// of earlier steps.
+/// [Leveling] undoes either. So the two do not oscillate, and repairs need not wait for the pins of
+/// earlier steps.
 final class Repairs {
     /// The most misplaced shards for which one round looks for a move; the rounds take turns.
     private static final int MAX_EXAMINED = 64;
@@ -39,15 +39,21 @@ final class Repairs {
         this.nodes = nodes;
         replicas = new ReplicaHandover(nodes, options);
         leaders = new LeaderHandover(nodes);
-        List<NodeView> views = IntStream.range(0, nodes.size()).filter(nodes::stays).mapToObj(nodes::get).toList();
+        List<NodeView> views =
+                IntStream.range(0, nodes.size()).filter(nodes::stays).mapToObj(nodes::get).toList();
         staying = views.stream().map(NodeView::id).toList();
         withoutLocality =
-                views.stream().filter(node -> nodes.localities.of(node.id()).isNone()).map(NodeView::name).sorted().toList();
+                views.stream()
+                        .filter(node -> nodes.localities.of(node.id()).isNone())
+                        .map(NodeView::name)
+                        .sorted()
+                        .toList();
     }
 
     void add(PlannedShard shard) {
         if (shard.rule.isIndifferent()) return;
-        if (shard.leader >= 0 && !shard.rule.prefersAsLeader(shard.view.leader())) ledElsewhere.add(shard);
+        if (shard.leader >= 0 && !shard.rule.prefersAsLeader(shard.view.leader()))
+            ledElsewhere.add(shard);
         // While the nodes get their localities one by one, the first two would attract all shards.
         if (!withoutLocality.isEmpty() && shard.rule.placement().isNone()) return;
         if (shard.rule.cost(shard.view.holders()) > lowestCost(shard)) misplaced.add(shard);
@@ -64,17 +70,23 @@ final class Repairs {
     int planMoves(long round, int limit, List<Step> steps, List<String> notes) {
         int planned = 0;
         for (int i = 0; i < Math.min(misplaced.size(), MAX_EXAMINED) && planned < limit; i++) {
-            PlannedShard shard = misplaced.get((int) ((round * MAX_EXAMINED + i) % misplaced.size()));
-            Optional<Move> best = shard.busy || !shard.complete ? Optional.empty() : bestMove(shard);
+            PlannedShard shard =
+                    misplaced.get((int) ((round * MAX_EXAMINED + i) % misplaced.size()));
+            Optional<Move> best =
+                    shard.busy || !shard.complete ? Optional.empty() : bestMove(shard);
             if (best.isEmpty()) continue;
             steps.add(take(shard, best.get()));
             planned++;
         }
         if (planned < misplaced.size())
-            notes.add("shards that wait to move to other regions or zones: " + (misplaced.size() - planned));
+            notes.add(
+                    "shards that wait to move to other regions or zones: "
+                            + (misplaced.size() - planned));
         if (!nodes.localities.isEmpty() && !withoutLocality.isEmpty())
-            notes.add("no replica moves to spread over regions and zones until every node has a --locality;"
-                    + " it is missing on " + String.join(", ", withoutLocality));
+            notes.add(
+                    "no replica moves to spread over regions and zones until every node has a --locality;"
+                            + " it is missing on "
+                            + String.join(", ", withoutLocality));
         return planned;
     }
 
@@ -85,21 +97,34 @@ final class Repairs {
         for (int to = 0; to < nodes.size(); to++) {
             if (!canTake(shard, to)) continue;
             for (int from : shard.holders)
-                moves.add(new Move(from, to, shard.rule.costAfterMove(holders, nodes.get(from).id(), nodes.get(to).id())));
+                moves.add(
+                        new Move(
+                                from,
+                                to,
+                                shard.rule.costAfterMove(
+                                        holders, nodes.get(from).id(), nodes.get(to).id())));
         }
         long cost = shard.rule.cost(holders);
         return moves.stream()
                 .filter(move -> move.cost < cost)
-                .min(Comparator.comparingLong(Move::cost)
-                        .thenComparingInt(move -> nodes.replicas(move.to) - nodes.replicas(move.from)));
+                .min(
+                        Comparator.comparingLong(Move::cost)
+                                .thenComparingInt(move ->
+                                        nodes.replicas(move.to) - nodes.replicas(move.from)));
     }
 
     /// A shard that needs each of its replicas still waits until a new node has proved steady,
     /// unless its table asks for that node.
     private boolean canTake(PlannedShard shard, int to) {
         NodeId node = nodes.get(to).id();
-        boolean waits = shard.holders.length < 3 && shard.rule.placement().isNone() && shard.view.pinnedReplicas().contains(node);
-        return nodes.isReady(to) && !shard.isOn(to) && shard.rule.allows(node) && !waits
+        boolean waits =
+                shard.holders.length < 3
+                        && shard.rule.placement().isNone()
+                        && shard.view.pinnedReplicas().contains(node);
+        return nodes.isReady(to)
+                && !shard.isOn(to)
+                && shard.rule.allows(node)
+                && !waits
                 && replicas.obstacleAtTarget(shard, to).isEmpty();
     }
 
@@ -113,10 +138,15 @@ final class Repairs {
         PlacementRule rule = shard.rule;
         NodeView from = nodes.get(move.from);
         if (!rule.allows(from.id()))
-            return from.name() + " is outside the table's placement, " + rule.placement().placesText();
-        boolean forLeader = rule.prefersAsLeader(nodes.get(move.to).id())
-                && shard.view.holders().stream().noneMatch(rule::prefersAsLeader);
-        return forLeader ? preference(shard) : "its replicas then spread better over regions and zones";
+            return from.name()
+                    + " is outside the table's placement, "
+                    + rule.placement().placesText();
+        boolean forLeader =
+                rule.prefersAsLeader(nodes.get(move.to).id())
+                        && shard.view.holders().stream().noneMatch(rule::prefersAsLeader);
+        return forLeader
+                ? preference(shard)
+                : "its replicas then spread better over regions and zones";
     }
 
     /// Adds at most `limit` steps, and returns their number.
@@ -127,7 +157,8 @@ final class Repairs {
             Optional<Integer> to = shard.busy ? Optional.empty() : preferredLeader(shard);
             if (to.isEmpty()) continue;
             shard.busy = true;
-            for (Tally tally : shard.leaderTallies) tally.transfer(shard.leader, to.get(), shard.view);
+            for (Tally tally : shard.leaderTallies)
+                tally.transfer(shard.leader, to.get(), shard.view);
             steps.add(leaders.take(shard, shard.leader, to.get(), preference(shard)));
             planned++;
         }

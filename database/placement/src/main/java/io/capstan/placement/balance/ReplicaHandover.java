@@ -10,8 +10,8 @@ import java.util.stream.IntStream;
 /// The rules for moving a replica.
 ///
 /// Invariant: a move never lowers the number of failures that a shard survives. It exchanges one
-/// replica for one on a node that has none, and only while all of them are up. It never raises
-/// the shard's cost under its [io.capstan.placement.PlacementRule].
+/// replica for one on a node that has none, and only while all of them are up. It never raises the
+/// shard's cost under its [io.capstan.placement.PlacementRule].
 record ReplicaHandover(Nodes nodes, BalanceOptions options) implements Handover {
     /// A node is compared with so many others: those farthest on the other side of their share.
     private static final int MAX_PARTNERS = 4;
@@ -30,13 +30,19 @@ record ReplicaHandover(Nodes nodes, BalanceOptions options) implements Handover 
         // the share, and all of a large one below. They can only even out among themselves.
         for (int distance = 1; distance >= 0 && !candidates.hasBest(); distance--) {
             int within = distance;
-            offer(tally, node, gives,
-                    other -> nodes.distance(node, other) <= within && side * (tally.amount(node) - tally.amount(other)) > 0,
+            offer(
+                    tally,
+                    node,
+                    gives,
+                    other ->
+                            nodes.distance(node, other) <= within
+                                    && side * (tally.amount(node) - tally.amount(other)) > 0,
                     candidates);
         }
     }
 
-    private void offer(Tally tally, int node, boolean gives, IntPredicate isPartner, Candidates candidates) {
+    private void offer(
+            Tally tally, int node, boolean gives, IntPredicate isPartner, Candidates candidates) {
         int side = gives ? 1 : -1;
         List<Integer> partners =
                 IntStream.range(0, nodes.size())
@@ -60,7 +66,8 @@ record ReplicaHandover(Nodes nodes, BalanceOptions options) implements Handover 
     @Override
     public Optional<Obstacle> obstacle(PlannedShard shard, int from, int to) {
         if (!shard.complete) return Optional.of(Obstacle.MEMBER_AWAY);
-        if (worsensPlacement(shard, nodes.get(from).id(), nodes.get(to).id())) return Optional.of(Obstacle.SPREAD);
+        if (worsensPlacement(shard, nodes.get(from).id(), nodes.get(to).id()))
+            return Optional.of(Obstacle.SPREAD);
         if (shard.view.pinnedReplicas().contains(nodes.get(from).id())
                 || shard.view.pinnedReplicas().contains(nodes.get(to).id()))
             return Optional.of(Obstacle.PINNED);
@@ -70,7 +77,8 @@ record ReplicaHandover(Nodes nodes, BalanceOptions options) implements Handover 
     private static boolean worsensPlacement(PlannedShard shard, NodeId from, NodeId to) {
         if (!shard.rule.allows(to)) return true;
         List<NodeId> holders = shard.view.holders();
-        return !shard.rule.isIndifferent() && shard.rule.costAfterMove(holders, from, to) > shard.rule.cost(holders);
+        return !shard.rule.isIndifferent()
+                && shard.rule.costAfterMove(holders, from, to) > shard.rule.cost(holders);
     }
 
     Optional<Obstacle> obstacleAtTarget(PlannedShard shard, int to) {

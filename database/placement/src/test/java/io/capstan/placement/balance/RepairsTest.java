@@ -19,25 +19,48 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class RepairsTest {
-    private static final TableEntry TABLE = new TableEntry(new TableId(2), "t", TablePolicy.DEFAULT);
-    private static final BalanceOptions OPTIONS = new BalanceOptions(1L << 30, 1_000, 10_000, Duration.ofMinutes(1));
+    private static final TableEntry TABLE =
+            new TableEntry(new TableId(2), "t", TablePolicy.DEFAULT);
+    private static final BalanceOptions OPTIONS =
+            new BalanceOptions(1L << 30, 1_000, 10_000, Duration.ofMinutes(1));
 
     private final SortedMap<NodeId, Locality> localities = new TreeMap<>();
     private final List<List<NodeId>> shards = new ArrayList<>();
 
     /// 24 shards on the first three nodes. There is one node for each region in the text.
     private void start(String regions) {
-        for (String region : regions.split(" ", -1)) localities.put(new NodeId(localities.size() + 1), new Locality(region, ""));
-        for (int i = 0; i < 24; i++) shards.add(new ArrayList<>(localities.keySet().stream().limit(3).toList()));
+        for (String region : regions.split(" ", -1))
+            localities.put(new NodeId(localities.size() + 1), new Locality(region, ""));
+        for (int i = 0; i < 24; i++)
+            shards.add(new ArrayList<>(localities.keySet().stream().limit(3).toList()));
     }
 
     private Plan plan(int round) {
-        List<NodeView> nodes = localities.keySet().stream().map(id -> new NodeView(id, id.toString(), NodeView.State.READY, 1L << 40, 1L << 40)).toList();
+        List<NodeView> nodes =
+                localities.keySet().stream()
+                        .map(id ->
+                                new NodeView(
+                                        id,
+                                        id.toString(),
+                                        NodeView.State.READY,
+                                        1L << 40,
+                                        1L << 40))
+                        .toList();
         Planner planner = new Planner(nodes, new Localities(localities), OPTIONS);
         planner.beginTable(TABLE, shards.size());
         for (int i = 0; i < shards.size(); i++)
-            planner.add(new ShardView(new ShardId(i + 2), TABLE, KeyRange.ALL, List.copyOf(shards.get(i)), NodeId.NONE,
-                    ShardView.Usage.of(0, 0), false, List.of(), List.of(), false));
+            planner.add(
+                    new ShardView(
+                            new ShardId(i + 2),
+                            TABLE,
+                            KeyRange.ALL,
+                            List.copyOf(shards.get(i)),
+                            NodeId.NONE,
+                            ShardView.Usage.of(0, 0),
+                            false,
+                            List.of(),
+                            List.of(),
+                            false));
         return planner.plan(new Plan.Limits(4, 0, 0), round);
     }
 
@@ -47,9 +70,14 @@ class RepairsTest {
             assertThat(round).isLessThan(100);
             for (Step step : plan(round).steps())
                 if (step instanceof Step.MoveReplica move)
-                    Collections.replaceAll(shards.get((int) move.shard().id().value() - 2), move.from(), move.to());
+                    Collections.replaceAll(
+                            shards.get((int) move.shard().id().value() - 2),
+                            move.from(),
+                            move.to());
         }
-        return localities.keySet().stream().map(node -> shards.stream().filter(holders -> holders.contains(node)).count()).toList();
+        return localities.keySet().stream()
+                .map(node -> shards.stream().filter(holders -> holders.contains(node)).count())
+                .toList();
     }
 
     @Test

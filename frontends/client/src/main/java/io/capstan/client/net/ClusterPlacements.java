@@ -28,7 +28,12 @@ public record ClusterPlacements(CapstanClient client) {
         Localities localities = localities(catalog);
         Placement placement = placement(catalog, table.id());
         boolean hasLines = !localities.isEmpty() || !placement.isNone();
-        return new PlacementCard(localities, table.id(), table.policy(), placement, hasLines ? catalog.shards() : List.of());
+        return new PlacementCard(
+                localities,
+                table.id(),
+                table.policy(),
+                placement,
+                hasLines ? catalog.shards() : List.of());
     }
 
     /// `options`: those of a [Placement], perhaps none.
@@ -45,10 +50,15 @@ public record ClusterPlacements(CapstanClient client) {
     /// A node of an earlier release would not answer such a request at all.
     private void run(AdminOperation.ClusterAdminOperation operation) {
         int needed = Feature.REGIONS.since();
-        if (client.systemTable().get(CatalogKeys.WANTED_VERSION).filter(row -> row.value().longAt(0) >= needed).isEmpty())
+        if (client.systemTable()
+                .get(CatalogKeys.WANTED_VERSION)
+                .filter(row -> row.value().longAt(0) >= needed)
+                .isEmpty())
             throw CapstanException.refused(
                     ErrorCode.INCOMPATIBLE_VERSION,
-                    "a placement needs cluster version " + needed + "; upgrade all nodes, then run: capstan upgrade finish");
+                    "a placement needs cluster version "
+                            + needed
+                            + "; upgrade all nodes, then run: capstan upgrade finish");
         new ClusterAdministration(client).run(operation);
     }
 }

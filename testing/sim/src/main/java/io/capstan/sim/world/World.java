@@ -121,7 +121,9 @@ public final class World {
                         options.flushAfterBytes(),
                         ROW_CACHE_BYTES,
                         LivenessOptions.DEFAULT,
-                        options.log(), Optional.empty(), Locality.NONE);
+                        options.log(),
+                        Optional.empty(),
+                        Locality.NONE);
         Randomness own = random.stream("node" + place).stream(name);
         SimNode node =
                 new SimNode(this, place, of, new NodeDevices(scheduler, own.stream("body")), own);

@@ -51,7 +51,10 @@ final class Round {
         for (TableEntry table : catalog.tables())
             if (!table.id().equals(TableId.SYSTEM)) tables.add(table);
         if (!localities.isEmpty())
-            planner.addSystemGroup(views.of(catalog.table(TableId.SYSTEM).orElseThrow(), catalog.shard(ShardId.SYSTEM).orElseThrow()));
+            planner.addSystemGroup(
+                    views.of(
+                            catalog.table(TableId.SYSTEM).orElseThrow(),
+                            catalog.shard(ShardId.SYSTEM).orElseThrow()));
     }
 
     /// Returns whether all shards have been added.
@@ -61,7 +64,8 @@ final class Round {
             TableEntry table = tables.getFirst();
             if (shardsOfFirst.isEmpty()) {
                 shardsOfFirst.addAll(catalog.shardsOf(table.id()).values());
-                planner.beginTable(table, Placement.in(catalog.rows(), table.id()), shardsOfFirst.size());
+                planner.beginTable(
+                        table, Placement.in(catalog.rows(), table.id()), shardsOfFirst.size());
             }
             for (; !shardsOfFirst.isEmpty() && added < end; added++)
                 planner.add(views.of(table, shardsOfFirst.removeFirst()));

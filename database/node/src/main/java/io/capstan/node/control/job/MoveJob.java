@@ -93,8 +93,13 @@ public final class MoveJob implements JobKind {
             return Optional.of(
                     target + " takes no replicas, because it is drained or being removed");
         Placement placement = Placement.in(catalog.rows(), shard.table());
-        if (!placement.places().isEmpty() && !placement.allows(Localities.in(catalog.rows()).of(to)))
-            return Optional.of(target + " is outside the table's placement, " + placement.placesText() + "; choose another node");
+        if (!placement.places().isEmpty()
+                && !placement.allows(Localities.in(catalog.rows()).of(to)))
+            return Optional.of(
+                    target
+                            + " is outside the table's placement, "
+                            + placement.placesText()
+                            + "; choose another node");
         if (!answers.test(to))
             return Optional.of(target + " is not alive; start it, or choose another node");
         if (NodeStates.hasVoter(shard, to) && !shard.configuration().isJoint())

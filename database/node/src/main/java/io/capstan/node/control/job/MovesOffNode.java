@@ -104,9 +104,13 @@ final class MovesOffNode {
                             Obstacle.Cause.NO_NODE,
                             "no other live node can take a replica of table '"
                                     + Jobs.tableName(catalog, shard)
- + (rule.placement().places().isEmpty() ? "'" : "' within its placement " + rule.placement().placesText())));
+                                    + (rule.placement().places().isEmpty()
+                                            ? "'"
+                                            : "' within its placement "
+                                                    + rule.placement().placesText())));
         if (obstacles.size() > before || running + moves.size() >= MAX_MOVES) return;
-        if (needsSuccessor) moveToOneOf(rule.bestSuccessors(NodeStates.voters(shard), node, free), shard);
+        if (needsSuccessor)
+            moveToOneOf(rule.bestSuccessors(NodeStates.voters(shard), node, free), shard);
         else moves.add(MoveJob.of(catalog, shard, node, NodeId.NONE, true));
     }
 
