@@ -19,6 +19,7 @@ import io.capstan.node.identity.BootstrapProposal;
 import io.capstan.node.identity.ClusterBootstrap;
 import io.capstan.node.identity.Identity;
 import io.capstan.node.identity.InitialCluster;
+import io.capstan.node.recovery.RecoveryMarker;
 import io.capstan.node.version.ProgramVersions;
 import io.capstan.server.admin.AdminHttp;
 import io.capstan.server.admin.PeerHttp;
@@ -289,6 +290,10 @@ public final class NodeRunner implements AutoCloseable {
                     throw new NodeExcluded(why);
                 });
         RequiredVersion.refusal(disk, SupportedVersions.OF_THIS_PROGRAM)
+                .ifPresent(why -> {
+                    throw new PortFailure(why);
+                });
+        RecoveryMarker.startRefusal(disk, settings.data().toString())
                 .ifPresent(why -> {
                     throw new PortFailure(why);
                 });

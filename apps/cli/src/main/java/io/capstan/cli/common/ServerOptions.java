@@ -242,7 +242,7 @@ public final class ServerOptions {
                                 .println(
                                         mixee.qualifiedName()
                                                 + ": the catalog has no majority; this is what one"
-                                                + " node knows of the cluster");
+                                                + " node knows of the cluster. If the others are lost for good, see capstan recover --help");
                     return code;
                 });
     }

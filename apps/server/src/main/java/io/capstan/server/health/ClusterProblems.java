@@ -88,6 +88,6 @@ public record ClusterProblems(List<String> problems) {
                 + shard.id()
                 + " has no leader: "
                 + shard.working()
-                + " of its replicas answer, but a majority is required";
+                + " of its replicas answer, but a majority is required; if the others are lost for good, see capstan recover --help";
     }
 }

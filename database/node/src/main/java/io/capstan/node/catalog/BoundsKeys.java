@@ -31,7 +31,7 @@ public final class BoundsKeys {
         return INTENTS.concat(Bytes.ofLong(left.value()));
     }
 
-    static Bytes merged(ShardId shard) {
+    public static Bytes merged(ShardId shard) {
         return MERGED.concat(Bytes.ofLong(shard.value()));
     }
 

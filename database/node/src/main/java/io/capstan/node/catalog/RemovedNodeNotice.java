@@ -20,7 +20,7 @@ public final class RemovedNodeNotice {
         return "node "
                 + name
                 + " was removed from the cluster and has stopped. To use this"
-                + " machine again, start a node with an empty data folder and a new name";
+                + " machine again, start a node with an empty data folder and a new name. Nodes are removed by capstan node remove or replace, and by capstan recover if they were lost";
     }
 
     public static Outcome.Refused refusal(String name) {

@@ -27,7 +27,7 @@ import java.util.Optional;
 
 /// Runs the jobs of `node remove` and `node replace`: moves the replicas off the node, shard by
 /// shard, and removes the node once no shard names it. It also moves replicas off a removed node
-/// that a shard still names because of a manual member change.
+/// that a shard still names because of a manual member change or a recovery.
 ///
 /// Invariant: one change removes the node, completes its job, and prevents its return.
 record NodeRemovals(Catalog catalog, NodeWatch nodes, MemberChanges changes, PendingWrites writes) {
@@ -80,9 +80,9 @@ record NodeRemovals(Catalog catalog, NodeWatch nodes, MemberChanges changes, Pen
             boolean leaderless = catalog.isLeaderless(shard);
             NodeId from =
                     leaderless
-                            ? ReplicaMove.nodeToMoveFirst(shard, leaving, nodes::isDead)
+                            ? ReplicaMove.nodeToMoveFirst(shard, leaving, this::isDead)
                             : leaving;
-            boolean givesUp = nodes.isDead(from) && (lost || !from.equals(leaving));
+            boolean givesUp = isDead(from) && (lost || !from.equals(leaving));
             boolean handsOver = leaderless && ReplicaMove.isWaitingForSuccessor(shard, from);
             Optional<NodeId> to =
                     handsOver
@@ -95,9 +95,14 @@ record NodeRemovals(Catalog catalog, NodeWatch nodes, MemberChanges changes, Pen
             if (to.isEmpty())
                 obstacle = "no live node can take a replica of shard " + shard.shard();
             else if (changes.canChange(shard)) move(turn, shard, from, to.get(), givesUp);
-            if (handsOver && nodes.isDead(from) && !givesUp) obstacle = waitingFor(from);
+            if (handsOver && isDead(from) && !givesUp) obstacle = waitingFor(from);
         }
         return obstacle;
+    }
+
+    /// Nobody watches a removed node any more, and it hands nothing over.
+    private boolean isDead(NodeId node) {
+        return nodes.isDead(node) || catalog.isRemoved(node);
     }
 
     private static String waitingFor(Job job) {

@@ -26,7 +26,7 @@ record Obstacle(Cause cause, String text) {
             case NO_MAJORITY ->
                     Optional.of(
                             text
-                                    + "; start the nodes that are down, or drop the table and restore it from a backup");
+                                    + "; start the nodes that are down, or drop the table and restore it from a backup, or keep what the survivors have with capstan recover");
             case NO_NODE ->
                     Optional.of(
                             question

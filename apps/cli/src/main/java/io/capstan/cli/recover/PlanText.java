@@ -1,0 +1,98 @@
+package io.capstan.cli.recover;
+
+import io.capstan.cli.common.TextTable;
+import io.capstan.core.shard.KeyRange;
+import io.capstan.node.recovery.PlanSummary;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/// The lines that `capstan recover` prints before and after it changes the folders.
+record PlanText(PlanSummary plan) {
+    List<String> losses() {
+        List<String> lines = new ArrayList<>();
+        lines.add("plan " + plan.id());
+        lines.add("survivors: " + String.join(", ", plan.survivors()));
+        lines.add(
+                "removed for ever: "
+                        + (plan.lost().isEmpty()
+                                ? "no further node"
+                                : String.join(", ", plan.lost())));
+        lines.add("");
+        TextTable table = new TextTable("TABLE", "SHARDS", "WHAT MAY BE LOST");
+        table.row(
+                "system",
+                "1",
+                plan.catalogMayLack()
+                        ? "the latest changes of tables, users and settings"
+                        : "nothing");
+        for (PlanSummary.Table each : plan.tables())
+            table.row(each.name(), Integer.toString(each.shards()), loss(each));
+        lines.addAll(table.lines());
+        lines.add("");
+        if (plan.committed() + plan.undecided() > 0)
+            lines.add(
+                    "Unfinished transactions: "
+                            + plan.committed()
+                            + " are known to be committed, and are finished; "
+                            + plan.undecided()
+                            + " are rolled back unless their deciding shard has the commit.");
+        if (plan.tables().stream()
+                .anyMatch(each ->
+                        !each.leaderless() && (each.behind() > 0 || !each.empty().isEmpty())))
+            lines.add(
+                    "Where writes are lost, a transaction over several shards may remain in part.");
+        return lines;
+    }
+
+    private static String loss(PlanSummary.Table table) {
+        List<String> parts = new ArrayList<>();
+        if (!table.empty().isEmpty())
+            parts.add(
+                    "ALL ROWS in "
+                            + table.empty().stream()
+                                    .map(KeyRange::toString)
+                                    .collect(Collectors.joining(" "))
+                            + ", which no survivor has");
+        if (table.behind() > 0)
+            parts.add(
+                    table.lastWrite()
+                                    .map(time ->
+                                            "writes after " + Instant.ofEpochMilli(time.millis()))
+                                    .orElse("writes that reached no survivor")
+                            + ", in "
+                            + table.behind()
+                            + (table.behind() == 1 ? " shard" : " shards"));
+        return parts.isEmpty() ? "nothing" : String.join("; ", parts);
+    }
+
+    List<String> nextSteps(int foldersHere) {
+        List<String> lines = new ArrayList<>(List.of("", "Recovered. Next:"));
+        if (foldersHere < plan.survivors().size())
+            lines.add(
+                    "- Recover the other survivors with the same files; each must show plan "
+                            + plan.id()
+                            + ".");
+        lines.add("- Start the survivors, and new nodes with empty folders, new names and --join.");
+        for (PlanSummary.Table table : plan.tables()) {
+            if (table.leaderless())
+                lines.add(
+                        "- "
+                                + table.name()
+                                + " gets its replicas back by itself with "
+                                + table.replicas()
+                                + " nodes; until then it may lack its quorums.");
+            else if (table.replicas() > 1)
+                lines.add(
+                        "- "
+                                + table.name()
+                                + " has one replica now. With enough nodes: capstan table alter "
+                                + table.name()
+                                + " --replicas "
+                                + table.replicas());
+        }
+        lines.add("- In each SQL database, run CHECK DATABASE.");
+        return lines;
+    }
+}

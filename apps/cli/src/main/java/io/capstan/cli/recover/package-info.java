@@ -1,0 +1,5 @@
+/// `capstan recover`.
+@NullMarked
+package io.capstan.cli.recover;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,140 @@
+package io.capstan.node.recovery;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.catalog.CatalogKeys;
+import io.capstan.core.catalog.Job;
+import io.capstan.core.catalog.JobEntry;
+import io.capstan.core.catalog.JobEntryCodec;
+import io.capstan.core.catalog.JobKeys;
+import io.capstan.core.catalog.NodeEntry;
+import io.capstan.core.catalog.NodeEntryCodec;
+import io.capstan.core.catalog.PolicyChangeCodec;
+import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.catalog.TableEntryCodec;
+import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.id.TableId;
+import io.capstan.core.policy.AlterRules;
+import io.capstan.core.policy.PolicyChange;
+import io.capstan.core.policy.PolicyCheck;
+import io.capstan.core.request.Mutation;
+import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.core.time.HybridTime;
+import io.capstan.core.wire.ShardDescriptorCodec;
+import io.capstan.node.catalog.BootstrapRows;
+import io.capstan.node.catalog.BoundsIntent;
+import io.capstan.node.catalog.BoundsKeys;
+import io.capstan.node.catalog.Catalog;
+import io.capstan.node.control.job.Jobs;
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// Turns the newest surviving catalog into that of the recovered cluster.
+final class CatalogRewrite {
+    private static final String INTERRUPTED = "ended by capstan recover";
+
+    private final Catalog old;
+    private final SortedMap<Bytes, Bytes> rows;
+
+    CatalogRewrite(Catalog old) {
+        this.old = old;
+        rows = new TreeMap<>(old.rows());
+    }
+
+    SortedMap<Bytes, Bytes> rows() {
+        return rows;
+    }
+
+    /// The fence: every node refuses all that a removed node sends, and tells it so.
+    void remove(NodeEntry node) {
+        rows.remove(CatalogKeys.node(node.id()));
+        rows.remove(CatalogKeys.confirmed(node.id()));
+        rows.putIfAbsent(CatalogKeys.removedNode(node.id()), NodeEntryCodec.INSTANCE.encode(node));
+    }
+
+    /// A drained survivor may have to hold replicas now.
+    void endJobs(HybridTime now) {
+        for (Job job : Jobs.unfinished(old))
+            for (Mutation change : Jobs.store(job.failed(INTERRUPTED), now))
+                rows.compute(
+                        change.key(),
+                        (_, _) -> change instanceof Mutation.Put put ? put.value() : null);
+        for (JobEntry job : old.jobs())
+            if (job.isRunning())
+                rows.put(
+                        CatalogKeys.job(job.id()),
+                        JobEntryCodec.INSTANCE.encode(
+                                job.withState(JobEntry.State.FAILED, INTERRUPTED)));
+        for (BoundsIntent intent : old.intents()) rows.remove(intent.key());
+        rows.subMap(JobKeys.DRAINED, JobKeys.DRAINED.prefixEnd()).clear();
+    }
+
+    long counter(Bytes key) {
+        return old.row(key).map(row -> row.longAt(0)).orElse(1L);
+    }
+
+    void setCounter(Bytes key, long next) {
+        rows.put(key, Bytes.ofLong(next));
+    }
+
+    void setSystemShard(ShardDescriptor shard) {
+        put(shard);
+        put(BootstrapRows.systemTable(1));
+    }
+
+    /// An id that no shard has any more counts as merged into the shard that has its first key, so
+    /// the records of transactions that name it still lead somewhere.
+    void setShards(TableId table, List<ShardDescriptor> shards, List<ShardDescriptor> former) {
+        for (ShardDescriptor gone : former) {
+            ShardDescriptor heir =
+                    shards.stream()
+                            .filter(shard -> shard.range().contains(gone.range().from()))
+                            .findFirst()
+                            .orElseThrow();
+            rows.remove(CatalogKeys.shard(gone.shard()));
+            if (!old.isLeaderless(gone))
+                rows.put(
+                        BoundsKeys.merged(gone.shard()),
+                        Bytes.ofLong(heir.shard().value()).concat(Bytes.ofLong(table.value())));
+        }
+        for (ShardDescriptor shard : shards) {
+            rows.remove(BoundsKeys.merged(shard.shard()));
+            put(shard);
+        }
+    }
+
+    /// The policy says what is true, so that its guarantees are, and an alteration can raise it.
+    void setOneReplica(TableEntry table, int wanted) {
+        if (!(AlterRules.apply(
+                        table.policy(), new TreeMap<>(Collections.singletonMap("replicas", "1")))
+                instanceof PolicyCheck.Accepted one))
+            throw new RecoveryException(
+                    "the policy of table '"
+                            + table.name()
+                            + "' does not allow one replica; restore a backup into a new cluster");
+        put(new TableEntry(table.id(), table.name(), one.policy()));
+        old.policyChange(table.id())
+                .ifPresent(last ->
+                        rows.put(
+                                CatalogKeys.policyChange(table.id()),
+                                PolicyChangeCodec.INSTANCE.encode(
+                                        new PolicyChange(
+                                                table.id(),
+                                                last.number() + 1,
+                                                PolicyChange.Stage.DONE,
+                                                table.policy(),
+                                                one.policy(),
+                                                last.historySince()))));
+        if (wanted >= TablePolicy.DEFAULT.replicas())
+            rows.put(JobKeys.growing(table.id()), Bytes.EMPTY);
+    }
+
+    private void put(ShardDescriptor shard) {
+        rows.put(CatalogKeys.shard(shard.shard()), ShardDescriptorCodec.INSTANCE.encode(shard));
+    }
+
+    private void put(TableEntry table) {
+        rows.put(CatalogKeys.table(table.name()), TableEntryCodec.INSTANCE.encode(table));
+    }
+}

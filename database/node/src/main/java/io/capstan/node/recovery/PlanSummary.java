@@ -1,0 +1,93 @@
+package io.capstan.node.recovery;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.catalog.NodeEntry;
+import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.id.NodeId;
+import io.capstan.core.id.ShardId;
+import io.capstan.core.shard.KeyRange;
+import io.capstan.core.time.HybridTime;
+import io.capstan.core.transaction.Attempt;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/// What people need to know of a recovery before they confirm it.
+///
+/// - `id`: equal wherever the plan is made from the same survivors.
+/// - `catalogMayLack`: changes of tables, users and settings may be lost.
+/// - `committed`: the prepared transactions that a survivor knows to be committed.
+/// - `undecided`: the other prepared ones.
+public record PlanSummary(
+        String id,
+        List<String> survivors,
+        List<String> lost,
+        boolean catalogMayLack,
+        List<Table> tables,
+        long committed,
+        long undecided) {
+    /// - `behind`: the shards that may lack their latest writes.
+    /// - `lastWrite`: the earliest of their last writes; empty if the table is leaderless.
+    /// - `empty`: the key ranges that no survivor has.
+    public record Table(
+            String name,
+            boolean leaderless,
+            int replicas,
+            int shards,
+            long behind,
+            Optional<HybridTime> lastWrite,
+            List<KeyRange> empty) {}
+
+    static PlanSummary of(RecoveryPlan plan) {
+        Bytes all =
+                plan.survivors.stream().map(Inventory::encode).reduce(Bytes.EMPTY, Bytes::concat);
+        List<Attempt> prepared =
+                plan.shards()
+                        .flatMap(shard -> shard.source().stream())
+                        .flatMap(copy -> copy.prepared().stream())
+                        .distinct()
+                        .toList();
+        long committed = prepared.stream().filter(plan.commits::containsKey).count();
+        List<NodeId> witnesses =
+                plan.copies.stream()
+                        .filter(copy -> copy.shard().equals(ShardId.SYSTEM) && copy.intact())
+                        .map(copy -> copy.member().node())
+                        .toList();
+        return new PlanSummary(
+                String.format(Locale.ROOT, "%08x", Inventory.checksum(all)),
+                plan.nodes().stream().map(plan.old::nameOf).sorted().toList(),
+                plan.lost.values().stream().map(NodeEntry::name).sorted().toList(),
+                plan.old
+                        .shard(ShardId.SYSTEM)
+                        .orElseThrow()
+                        .hasMajority(node -> !witnesses.contains(node)),
+                plan.old.tables().stream()
+                        .filter(table -> plan.tables.containsKey(table.id()))
+                        .map(table -> of(plan, table))
+                        .toList(),
+                committed,
+                prepared.size() - committed);
+    }
+
+    private static Table of(RecoveryPlan plan, TableEntry table) {
+        List<RecoveredShard> shards = plan.tables.getOrDefault(table.id(), List.of());
+        List<RecoveredShard> behind =
+                shards.stream()
+                        .filter(shard -> shard.loss() == RecoveredShard.Loss.LATEST_WRITES)
+                        .toList();
+        return new Table(
+                table.name(),
+                table.policy().quorum().isPresent(),
+                plan.wantedReplicas(table),
+                shards.size(),
+                behind.size(),
+                behind.stream()
+                        .flatMap(shard -> shard.source().stream())
+                        .map(ShardCopy::stamp)
+                        .reduce(HybridTime::min),
+                shards.stream()
+                        .filter(shard -> shard.loss() == RecoveredShard.Loss.ALL_ROWS)
+                        .map(shard -> shard.row().range())
+                        .toList());
+    }
+}

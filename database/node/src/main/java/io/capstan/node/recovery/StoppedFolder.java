@@ -1,0 +1,19 @@
+package io.capstan.node.recovery;
+
+import io.capstan.core.port.Disk;
+import io.capstan.core.port.KvStore;
+
+/// The data folder of a node that does not run. No host waits for its devices, so the two methods
+/// that make them durable return only when that is done.
+public interface StoppedFolder {
+    /// The folder as the user has named it.
+    String name();
+
+    Disk disk();
+
+    KvStore store();
+
+    void sync(String file);
+
+    void flushStore();
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.capstan.node.recovery;
+
+import org.jspecify.annotations.NullMarked;
