@@ -34,7 +34,11 @@ final class DamagedCluster {
     final TestClient client;
 
     DamagedCluster(int nodes) {
-        world = TestCluster.atNewestVersion(nodes);
+        this(TestCluster.atNewestVersion(nodes));
+    }
+
+    DamagedCluster(TestCluster world) {
+        this.world = world;
         client = world.client();
     }
 

@@ -85,6 +85,20 @@ class RecoveryTest {
     }
 
     @Test
+    void aClusterOfTheFirstVersionGetsNoNewBoundsVersion() {
+        var cluster = new DamagedCluster(new TestCluster(3));
+        cluster.world.awaitCatalog();
+        TableId table = cluster.create("t", RANGE);
+        cluster.put(table, "old", "a");
+        cluster.killAll();
+
+        cluster.recover("n1");
+
+        assertThat(cluster.get(table, "a")).containsExactly("old");
+        assertThat(cluster.shards(table).getFirst().epoch()).isLessThan(1000);
+    }
+
+    @Test
     void theOldMajorityIsRefusedAndToldWhy() {
         var cluster = new DamagedCluster(3);
         TableId table = cluster.create("t", RANGE);
