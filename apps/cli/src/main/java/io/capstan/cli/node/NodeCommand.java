@@ -5,6 +5,7 @@ import io.capstan.cli.common.ServerOptions;
 import io.capstan.cli.common.Terminal;
 import io.capstan.cli.job.RemovalFormatter;
 import io.capstan.cli.job.WaitOptions;
+import io.capstan.cli.status.LocalityColumn;
 import io.capstan.cli.status.StatusQuery;
 import io.capstan.client.ReadOptions;
 import io.capstan.client.net.CapstanClient;

@@ -4,7 +4,6 @@ import io.capstan.cli.common.ExitCode;
 import io.capstan.cli.common.ServerOptions;
 import io.capstan.cli.common.Terminal;
 import io.capstan.cli.job.RemovalFormatter;
-import io.capstan.cli.node.LocalityColumn;
 import io.capstan.client.net.Address;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.server.health.ClusterReport;

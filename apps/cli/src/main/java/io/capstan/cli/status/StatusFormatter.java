@@ -3,7 +3,6 @@ package io.capstan.cli.status;
 import io.capstan.cli.common.JsonObject;
 import io.capstan.cli.common.TextTable;
 import io.capstan.cli.job.RemovalFormatter;
-import io.capstan.cli.node.LocalityColumn;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.shard.ShardDescriptor;

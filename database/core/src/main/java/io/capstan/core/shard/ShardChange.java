@@ -9,6 +9,9 @@ import io.capstan.core.time.HybridTime;
 /// of all the changes that were asked for in one epoch, at most one happens.
 @Internal
 public sealed interface ShardChange {
+    /// New bounds raise the epoch to the next multiple of this.
+    long EPOCHS_PER_BOUNDS = 1_000;
+
     /// The descriptor that the change leads to.
     default ShardDescriptor next(ShardDescriptor shard) {
         return withBounds(shard, shard.range().until(), shard.epoch() + 1);
@@ -23,7 +26,7 @@ public sealed interface ShardChange {
     record Split(Bytes boundary, ShardId right) implements ShardChange {
         @Override
         public ShardDescriptor next(ShardDescriptor parent) {
-            return withBounds(parent, boundary, BoundsVersion.nextEpoch(parent.epoch()));
+            return withBounds(parent, boundary, nextEpoch(parent.epoch()));
         }
 
         /// The new shard has the parent's voters, under the same replica ids. It has no learners:
@@ -34,7 +37,7 @@ public sealed interface ShardChange {
                     parent.table(),
                     parent.partitioning(),
                     new KeyRange(boundary, parent.range().until()),
-                    BoundsVersion.nextEpoch(parent.epoch()),
+                    nextEpoch(parent.epoch()),
                     parent.members().stream()
                             .filter(member -> parent.configuration().isVoter(member.replica()))
                             .toList(),
@@ -51,8 +54,7 @@ public sealed interface ShardChange {
             implements ShardChange {
         @Override
         public ShardDescriptor next(ShardDescriptor left) {
-            return withBounds(
-                    left, until, BoundsVersion.nextEpoch(Math.max(left.epoch(), rightEpoch)));
+            return withBounds(left, until, nextEpoch(Math.max(left.epoch(), rightEpoch)));
         }
     }
 
@@ -68,5 +70,10 @@ public sealed interface ShardChange {
                 epoch,
                 shard.members(),
                 shard.configuration());
+    }
+
+    /// The epoch after a split or merge. For a merge, `epoch` is the later one of the two shards.
+    static long nextEpoch(long epoch) {
+        return (epoch / EPOCHS_PER_BOUNDS + 1) * EPOCHS_PER_BOUNDS;
     }
 }

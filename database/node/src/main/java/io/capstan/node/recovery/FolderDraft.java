@@ -1,6 +1,7 @@
 package io.capstan.node.recovery;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.consistency.BoundsVersion;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.log.Entry;
@@ -11,7 +12,6 @@ import io.capstan.core.request.Query;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.Row;
 import io.capstan.core.request.TransactionResult;
-import io.capstan.core.shard.BoundsVersion;
 import io.capstan.core.shard.Member;
 import io.capstan.core.shard.ShardChange;
 import io.capstan.core.shard.ShardDescriptor;

@@ -2,16 +2,17 @@ package io.capstan.node.recovery;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.consistency.BoundsVersion;
 import io.capstan.core.format.Feature;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
-import io.capstan.core.shard.BoundsVersion;
 import io.capstan.core.shard.Configuration;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.Member;
 import io.capstan.core.shard.Partitioning;
+import io.capstan.core.shard.ShardChange;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.control.job.ReplicaMove;
@@ -97,8 +98,8 @@ final class ShardChoice {
                         .orElse(1);
         if (!newBounds)
             return epoch
-                    + Math.clamp((BoundsVersion.nextEpoch(epoch) - epoch) / 2, 1, SKIPPED_VERSIONS);
-        for (int i = 0; i < SKIPPED_VERSIONS; i++) epoch = BoundsVersion.nextEpoch(epoch);
+                    + Math.clamp((ShardChange.nextEpoch(epoch) - epoch) / 2, 1, SKIPPED_VERSIONS);
+        for (int i = 0; i < SKIPPED_VERSIONS; i++) epoch = ShardChange.nextEpoch(epoch);
         return epoch;
     }
 

@@ -1,7 +1,7 @@
 package io.capstan.node.recovery;
 
+import io.capstan.core.consistency.BoundsVersion;
 import io.capstan.core.id.ShardId;
-import io.capstan.core.shard.BoundsVersion;
 import io.capstan.core.shard.Member;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.HybridTime;

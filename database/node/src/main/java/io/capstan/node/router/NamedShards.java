@@ -1,6 +1,7 @@
 package io.capstan.node.router;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.consistency.BoundsVersion;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Command;
@@ -11,7 +12,6 @@ import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.TransactionCommand;
 import io.capstan.core.request.TransactionQuery;
-import io.capstan.core.shard.BoundsVersion;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.transaction.KeyRead;
 import io.capstan.core.transaction.PageRead;

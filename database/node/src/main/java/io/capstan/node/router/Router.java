@@ -1,5 +1,6 @@
 package io.capstan.node.router;
 
+import io.capstan.core.consistency.BoundsVersion;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.id.ShardId;
@@ -10,7 +11,6 @@ import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.Result;
-import io.capstan.core.shard.BoundsVersion;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.CurrentTime;

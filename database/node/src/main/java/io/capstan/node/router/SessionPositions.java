@@ -1,12 +1,12 @@
 package io.capstan.node.router;
 
+import io.capstan.core.consistency.BoundsVersion;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.ReadPosition;
 import io.capstan.core.consistency.SessionToken;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Request;
-import io.capstan.core.shard.BoundsVersion;
 import io.capstan.core.shard.Position;
 import io.capstan.core.time.HybridTime;
 import io.capstan.node.catalog.Catalog;

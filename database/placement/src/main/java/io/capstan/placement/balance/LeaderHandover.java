@@ -1,6 +1,7 @@
 package io.capstan.placement.balance;
 
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 
 /// The rules for transferring a shard's leadership to another of its replicas.
@@ -51,8 +52,12 @@ record LeaderHandover(Nodes nodes) implements Handover {
     public Step take(PlannedShard shard, int from, int to, String reason) {
         NodeView target = nodes.get(to);
         String action =
-                "let %s lead %s instead of %s"
-                        .formatted(target.name(), shard.view.label(), nodes.get(from).name());
+                String.format(
+                        Locale.ROOT,
+                        "let %s lead %s instead of %s",
+                        target.name(),
+                        shard.view.label(),
+                        nodes.get(from).name());
         return new Step.TransferLeader(shard.view, target.id(), action, reason);
     }
 }

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -72,11 +73,12 @@ final class Resizing {
             if (obstacle.isEmpty()) steps.add(split(shard));
             else if (notes.size() < notesEnd)
                 notes.add(
-                        "%s is not split, although %s: %s"
-                                .formatted(
-                                        shard.view.label(),
-                                        splitCause(shard.view.usage()),
-                                        obstacle.get()));
+                        String.format(
+                                Locale.ROOT,
+                                "%s is not split, although %s: %s",
+                                shard.view.label(),
+                                splitCause(shard.view.usage()),
+                                obstacle.get()));
         }
         for (Neighbours pair : undersized)
             if (steps.size() < end && !pair.left.busy && !pair.right.busy && hasSurplus(pair.left))
@@ -103,10 +105,16 @@ final class Resizing {
 
     private String splitCause(Usage usage) {
         if (isLarge(usage) && !splitsByLoad(usage))
-            return "it holds %s, and split.size is %s"
-                    .formatted(Measure.bytes(usage.bytes()), Measure.bytes(options.splitBytes()));
-        return "it has had more than split.load for %s, now %s"
-                .formatted(Durations.format(options.hotTime()), Measure.load(usage.load()));
+            return String.format(
+                    Locale.ROOT,
+                    "it holds %s, and split.size is %s",
+                    Measure.bytes(usage.bytes()),
+                    Measure.bytes(options.splitBytes()));
+        return String.format(
+                Locale.ROOT,
+                "it has had more than split.load for %s, now %s",
+                Durations.format(options.hotTime()),
+                Measure.load(usage.load()));
     }
 
     private Optional<String> splitObstacle(PlannedShard shard) {
@@ -180,7 +188,10 @@ final class Resizing {
                 left.view,
                 right.view,
                 "merge " + right.view.id() + " into " + left.view.label(),
-                "together they hold %s, and they have had few requests for %s"
-                        .formatted(Measure.bytes(bytes), Durations.format(options.holdTime())));
+                String.format(
+                        Locale.ROOT,
+                        "together they hold %s, and they have had few requests for %s",
+                        Measure.bytes(bytes),
+                        Durations.format(options.holdTime())));
     }
 }

@@ -1,6 +1,7 @@
 package io.capstan.transaction.coordinator;
 
 import io.capstan.core.Invariant;
+import io.capstan.core.consistency.BoundsVersion;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
@@ -8,7 +9,6 @@ import io.capstan.core.request.Result;
 import io.capstan.core.request.TransactionCommand;
 import io.capstan.core.request.TransactionQuery;
 import io.capstan.core.request.TransactionResult;
-import io.capstan.core.shard.BoundsVersion;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.Attempt;
 import io.capstan.storage.shard.PreparedPart;

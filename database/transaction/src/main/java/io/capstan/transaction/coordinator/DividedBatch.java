@@ -1,6 +1,7 @@
 package io.capstan.transaction.coordinator;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.consistency.BoundsVersion;
 import io.capstan.core.consistency.ReadPosition;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.request.Command;
@@ -14,7 +15,6 @@ import io.capstan.core.request.Result;
 import io.capstan.core.request.Row;
 import io.capstan.core.request.TransactionCommand;
 import io.capstan.core.request.TransactionResult;
-import io.capstan.core.shard.BoundsVersion;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.KeyRead;
 import java.util.List;

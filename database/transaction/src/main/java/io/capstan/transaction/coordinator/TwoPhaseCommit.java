@@ -1,6 +1,7 @@
 package io.capstan.transaction.coordinator;
 
 import io.capstan.core.Invariant;
+import io.capstan.core.consistency.BoundsVersion;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.request.CommitRequest;
 import io.capstan.core.request.ErrorCode;
@@ -11,7 +12,6 @@ import io.capstan.core.request.Request;
 import io.capstan.core.request.RequestTag;
 import io.capstan.core.request.TransactionCommand;
 import io.capstan.core.request.TransactionResult;
-import io.capstan.core.shard.BoundsVersion;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.HybridTime;
 import io.capstan.storage.shard.UnfinishedCommit;

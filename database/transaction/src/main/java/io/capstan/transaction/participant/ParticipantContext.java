@@ -1,12 +1,12 @@
 package io.capstan.transaction.participant;
 
+import io.capstan.core.consistency.BoundsVersion;
 import io.capstan.core.consistency.ReadPosition;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.Result;
-import io.capstan.core.shard.BoundsVersion;
 import io.capstan.core.time.CurrentTime;
 import io.capstan.core.time.HybridTime;
 import io.capstan.storage.shard.PreparedPart;

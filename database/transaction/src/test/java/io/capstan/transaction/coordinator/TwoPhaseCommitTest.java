@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.actor.Outbox;
+import io.capstan.core.consistency.BoundsVersion;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.ReadPosition;
 import io.capstan.core.consistency.SessionToken;
@@ -20,7 +21,6 @@ import io.capstan.core.request.ReadWriteSet;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.TransactionResult;
-import io.capstan.core.shard.BoundsVersion;
 import io.capstan.core.shard.Configuration;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.Partitioning;

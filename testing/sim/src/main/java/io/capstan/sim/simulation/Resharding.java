@@ -15,7 +15,6 @@ import io.capstan.sim.fault.FaultKind;
 import io.capstan.sim.invariant.ViolationCollector;
 import io.capstan.sim.swarm.CampaignOverrides;
 import io.capstan.sim.swarm.TableSpec;
-import io.capstan.sim.workload.BatchClient;
 import io.capstan.sim.workload.ClientLoad;
 import io.capstan.sim.workload.ReshardMark;
 import io.capstan.sim.workload.SimClient;

@@ -18,6 +18,7 @@ import io.capstan.node.control.split.SplitJob;
 import io.capstan.placement.balance.NodeView;
 import io.capstan.placement.balance.Plan;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -74,10 +75,11 @@ final class Throttle {
                         .toList();
         if (names.isEmpty()) return Optional.empty();
         return Optional.of(
-                "nothing moves to or from %s before balance.delay (%s) has passed"
-                        .formatted(
-                                String.join(", ", names),
-                                Durations.format(settings.balanceDelay())));
+                String.format(
+                        Locale.ROOT,
+                        "nothing moves to or from %s before balance.delay (%s) has passed",
+                        String.join(", ", names),
+                        Durations.format(settings.balanceDelay())));
     }
 
     List<Job> running() {

@@ -2,10 +2,10 @@ package io.capstan.node.control.split;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.Job;
+import io.capstan.core.consistency.BoundsVersion;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.Row;
-import io.capstan.core.shard.BoundsVersion;
 import io.capstan.core.shard.ShardChange;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.node.catalog.BoundsIntent;

@@ -1,4 +1,4 @@
-package io.capstan.sim.workload;
+package io.capstan.sim.simulation;
 
 import io.capstan.client.Requests;
 import io.capstan.core.Bytes;
@@ -17,6 +17,8 @@ import io.capstan.core.request.Row;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.trace.CoverageMark;
 import io.capstan.sim.invariant.ViolationCollector;
+import io.capstan.sim.workload.ReshardMark;
+import io.capstan.sim.workload.SimClient;
 import io.capstan.sim.world.World;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,7 +38,7 @@ import java.util.stream.IntStream;
 /// - A read that must include the session's writes finds no older number than the last acknowledged
 ///   one.
 /// - A condition on the number holds, unless the batch was applied twice or an earlier one late.
-public final class BatchClient {
+final class BatchClient {
     public static final int KEYS = 3;
 
     private static final Duration DEADLINE = Duration.ofSeconds(5);

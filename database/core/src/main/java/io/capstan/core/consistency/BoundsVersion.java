@@ -1,7 +1,9 @@
-package io.capstan.core.shard;
+package io.capstan.core.consistency;
 
-import io.capstan.core.consistency.ReadPosition;
 import io.capstan.core.id.ShardId;
+import io.capstan.core.shard.Position;
+import io.capstan.core.shard.ShardChange;
+import io.capstan.core.shard.ShardDescriptor;
 
 /// Numbers the bounds that a shard has had, as a part of its epoch and of the positions in its
 /// answers. So every catalog, replica and session token has the number without a further field.
@@ -16,19 +18,13 @@ public final class BoundsVersion {
     /// The last version that fits into a position. A shard that has it must not split or merge.
     public static final long MAX = 900_000;
 
-    private static final long EPOCHS_PER_VERSION = 1_000;
     private static final long INDEXES_PER_VERSION = 10_000_000_000_000L;
 
     private BoundsVersion() {}
 
-    /// The epoch after a split or merge. For a merge, `epoch` is the later one of the two shards.
-    public static long nextEpoch(long epoch) {
-        return (epoch / EPOCHS_PER_VERSION + 1) * EPOCHS_PER_VERSION;
-    }
-
     /// 0 if the shard has the bounds with which its table was created.
     public static long of(ShardDescriptor shard) {
-        return shard.epoch() / EPOCHS_PER_VERSION;
+        return shard.epoch() / ShardChange.EPOCHS_PER_BOUNDS;
     }
 
     /// The version of the replica that answered at this position.

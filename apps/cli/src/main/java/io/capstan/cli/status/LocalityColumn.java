@@ -1,4 +1,4 @@
-package io.capstan.cli.node;
+package io.capstan.cli.status;
 
 import io.capstan.client.net.ClusterCatalog;
 import io.capstan.client.net.ClusterPlacements;
