@@ -8,7 +8,6 @@ import io.capstan.core.request.Row;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.sql.store.KvException;
-import io.capstan.sql.store.KvTransaction;
 import io.capstan.sql.table.transaction.VersionCopy;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

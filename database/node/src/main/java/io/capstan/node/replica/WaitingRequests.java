@@ -82,8 +82,7 @@ public final class WaitingRequests {
         return byId.get(id);
     }
 
-    @Nullable
-    public WaitingRequest remove(RequestId id) {
+    @Nullable public WaitingRequest remove(RequestId id) {
         return byId.remove(id);
     }
 
