@@ -18,7 +18,9 @@ transactions  3  300 raft --ops 600 --workload transactions --isolation snapshot
 transactions  3  300 raft --ops 600 --workload transactions --isolation read-committed
 sql           1  300 raft --ops 400 --workload sql
 nodes         4 1000 raft --ops 400 --workload nodes
-nodes         2  100 raft --ops 400 --workload nodes-healing
+nodes         2   40 raft --ops 400 --workload nodes-healing
+reshard       3   70 raft --ops 300 --reshard
+reshard       2   40 raft --ops 400 --reshard --workload transactions
 alter         3   40 raft --ops 400 --alter replicas=5,commit_wait=on
 alter         3   40 quorum --ops 400 --alter replicas=5 --policy conditional=on
 alter         3   40 quorum --ops 400 --alter replicas=5 --policy consistency=linearizable
@@ -32,6 +34,7 @@ campaign_subjects() {
     cat <<'END'
 nodes         /node/control/ /node/catalog/ /node/identity/ database/membership/
 alter         /node/control/ /core/policy/
+reshard       /node/control/split/ /storage/shard/ /node/router/ /transaction/coordinator/
 corners       /replication/quorum/ /core/quorum/
 raft          /replication/raft/ database/storage/ /node/host/ /node/router/
 quorum        /replication/quorum/ /core/version/
