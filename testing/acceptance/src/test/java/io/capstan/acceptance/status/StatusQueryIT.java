@@ -11,13 +11,11 @@ import io.capstan.server.BootstrapSource;
 import io.capstan.server.NodeRunner;
 import io.capstan.server.NodeSettings;
 import io.capstan.server.health.ClusterReport;
+import io.capstan.server.local.LocalPorts;
 import io.capstan.server.port.network.EventLoops;
 import io.capstan.server.port.network.Transport;
 import io.capstan.server.telemetry.LogFormat;
-import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -32,10 +30,8 @@ class StatusQueryIT {
 
     @TempDir Path folder;
 
-    private static int freePort() throws IOException {
-        try (var probe = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return probe.getLocalPort();
-        }
+    private static int freePort() {
+        return LocalPorts.free(1).getFirst();
     }
 
     private NodeRunner start(InetSocketAddress listen, InetSocketAddress admin, Transport over) {
@@ -68,7 +64,7 @@ class StatusQueryIT {
     }
 
     @Test
-    void aNodeIsQueriedAtItsAdvertisedAdminAddress() throws IOException {
+    void aNodeIsQueriedAtItsAdvertisedAdminAddress() {
         InetSocketAddress listen = Addresses.loopback(freePort());
         Transport transport = new Transport();
         try {
