@@ -4,6 +4,7 @@ import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.statistics.ClusterStatistics;
 import io.capstan.core.statistics.NodeStatistics;
+import io.capstan.node.control.job.HealJob;
 import io.capstan.node.control.job.JobContext;
 import io.capstan.node.control.job.NodeStates;
 import io.capstan.placement.balance.BalanceOptions;
@@ -46,7 +47,8 @@ final class NodeViews {
 
     private static State state(JobContext context, NodeId node, boolean settled) {
         if (!NodeStates.takesReplicas(context.catalog(), node)) return State.LEAVING;
-        if (!context.isAlive(node)) return State.AWAY;
+        if (!context.isAlive(node))
+            return HealJob.isHealed(context.catalog(), node) ? State.LEAVING : State.AWAY;
         return settled ? State.READY : State.STARTING;
     }
 

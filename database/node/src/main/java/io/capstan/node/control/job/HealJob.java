@@ -56,7 +56,7 @@ public final class HealJob implements JobKind, JobSource {
         Duration wait = ClusterSettings.of(catalog.rows()).replaceAfter();
         return context.nodes().deadFor(node).compareTo(wait) >= 0
                 && !NodeStates.isLeaving(catalog, node)
-                && !shardsToHeal(catalog, node).isEmpty()
+                && !isHealed(catalog, node)
                 && Jobs.ofKind(catalog, KIND).stream()
                         .filter(job -> node(job).equals(node))
                         .allMatch(job ->
@@ -106,8 +106,7 @@ public final class HealJob implements JobKind, JobSource {
         long silent =
                 catalog.nodes().stream()
                         .filter(node ->
-                                !context.isAlive(node.id())
-                                        && !shardsToHeal(catalog, node.id()).isEmpty())
+                                !context.isAlive(node.id()) && !isHealed(catalog, node.id()))
                         .count();
         if (3 * silent <= alive + silent) return Optional.empty();
         return Optional.of(
@@ -130,6 +129,11 @@ public final class HealJob implements JobKind, JobSource {
                                 + name
                                 + " is lost for good: capstan node remove "
                                 + name);
+    }
+
+    /// Whether the node holds nothing that would have to be recreated elsewhere.
+    public static boolean isHealed(Catalog catalog, NodeId node) {
+        return shardsToHeal(catalog, node).isEmpty();
     }
 
     /// In a cluster of five, the system group keeps a dead voter: no node could take its place, and
