@@ -1,7 +1,9 @@
-# Sourced by check: runs stages, alone or at the same time, and counts their results. Expects $logs, an empty folder,
-# and $only: the name of the one stage to run, or nothing.
+# Sourced by check after build.sh: runs stages, alone or at the same time, and counts their results. Expects $logs, an
+# empty folder, and $only: the name of the one stage to run, or nothing.
 #
 # A stage counts as the line `N passed, N failed[, N skipped]` that it ends with says, or else as one.
+
+passes=$state/passes
 
 # stage NAME COMMAND...: runs the command, keeps its output in a log, and shows the end of the log if it fails.
 stage() {
@@ -14,7 +16,13 @@ stage() {
     read -r wall user system < <(tail -n 1 "$files.time")
     [ "$verdict" != ok ] || [ "$(<"$files.counts")" != '0 0 1' ] || verdict=skipped
     printf '%-18s %-7s %4d s, %4d s of processor time\n' "$name" "$verdict" "$wall" "$((user + system))"
-    [ "$verdict" = ok ] || show_end "$files.log"
+    if [ "$verdict" = ok ]; then mkdir -p "$passes" && date +%s >"$passes/$name"; else show_end "$files.log"; fi
+}
+
+# Sorts the names of stages by when they last passed in this folder, so that a long run shows its failures early.
+doubtful_first() {
+    local name
+    while read -r name; do echo "$(cat "$passes/$name" 2>/dev/null || echo 0) $name"; done | sort -sn -k1,1 | cut -d' ' -f2
 }
 
 # Prints how many passed, failed and were skipped. A stage that failed counts at least one failure, whatever it says.
