@@ -55,13 +55,6 @@ public enum JobCodec implements Codec<Job> {
                 HybridTimeCodec.INSTANCE.read(in));
     }
 
-    /// Whether the row is that of a job that has ended; much cheaper than decoding it.
-    public static boolean hasEnded(Bytes row) {
-        return row.length() > 1
-                && row.at(0) == FORMAT
-                && row.at(1) >= STATES.indexOf(Job.State.DONE);
-    }
-
     /// Empty for a row of a later release.
     public static Optional<Job> decodeIfKnown(Bytes row) {
         try {

@@ -5,6 +5,7 @@ import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.ConfirmedSteps;
 import io.capstan.core.catalog.JobEntry;
 import io.capstan.core.catalog.JobEntryCodec;
+import io.capstan.core.catalog.JobKeys;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.NodeEntryCodec;
 import io.capstan.core.catalog.PolicyChangeCodec;
@@ -29,7 +30,6 @@ import io.capstan.core.wire.ShardDescriptorCodec;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -53,24 +53,20 @@ public final class Catalog {
     private final SortedMap<String, TableEntry> tables = new TreeMap<>();
     private final SortedMap<TableId, TableEntry> tablesById = new TreeMap<>();
     private final SortedMap<TableId, Guarantees> guarantees = new TreeMap<>();
-    private final SortedMap<ShardId, ShardDescriptor> shards = new TreeMap<>();
-    private final SortedMap<TableId, TreeMap<Bytes, ShardDescriptor>> ranges = new TreeMap<>();
+    private final ShardMap shards = new ShardMap();
+    private final ShardIds shardIds = new ShardIds(this);
     private final SortedMap<NodeId, NodeEntry> nodes = new TreeMap<>();
     private final SortedMap<NodeId, NodeEntry> removed = new TreeMap<>();
     private final SortedMap<Long, JobEntry> jobs = new TreeMap<>();
     private final SortedMap<TableId, PolicyChange> policyChanges = new TreeMap<>();
     private final AnsweredRows answered = new AnsweredRows();
-    private final ShardsByNode shardsByNode = new ShardsByNode();
+    private final JobRows jobRows = new JobRows();
 
     /// The keys that the system table has changed, by the index of its log.
     private final KeyJournal tableChanges = new KeyJournal();
 
     /// The keys that have changed in this object, by [#changes].
     private final KeyJournal ownChanges = new KeyJournal();
-
-    /// Ids that have lost their row or their reservation while their table exists. The row that
-    /// says what became of them may arrive later, so they do not count as dropped.
-    private final SortedMap<ShardId, TableId> formerShards = new TreeMap<>();
 
     private long version;
     private long changes;
@@ -210,45 +206,17 @@ public final class Catalog {
     }
 
     public Optional<ShardDescriptor> shard(ShardId shard) {
-        return Optional.ofNullable(shards.get(shard));
+        return shards.get(shard);
     }
 
     public ShardState shardState(ShardId shard) {
-        ShardDescriptor live = shards.get(shard);
-        if (live != null) return new ShardState.Live(live);
-        Bytes merged = rows.get(BoundsKeys.merged(shard));
-        if (merged != null) return new ShardState.Merged(new ShardId(merged.longAt(0)));
-        for (BoundsIntent intent : intents())
-            if (intent instanceof BoundsIntent.Split && intent.right().equals(shard))
-                return new ShardState.Reserved(intent.left());
-        return isAssigned(shard)
-                        && !rows.containsKey(CatalogKeys.shard(shard))
-                        && !formerShards.containsKey(shard)
-                ? new ShardState.Dropped()
-                : new ShardState.Unknown();
-    }
-
-    /// Ids are assigned together with a row or an intent, which an answer does not show.
-    private boolean isAssigned(ShardId shard) {
-        return !shard.equals(ShardId.SYSTEM)
-                && rowAtVersion(CatalogKeys.NEXT_SHARD)
-                        .filter(next -> next.length() == Long.BYTES)
-                        .filter(next -> next.longAt(0) > shard.value())
-                        .isPresent();
+        return shardIds.state(shard);
     }
 
     /// The keys whose answers must not be saved. After a restart nothing would mark them as newer
     /// than the other rows; a shard could then seem dropped, and its commits be given up.
     List<Bytes> answersThatHideShards() {
-        return answered.keys().stream().filter(this::hidesShard).toList();
-    }
-
-    private boolean hidesShard(Bytes key) {
-        if (key.equals(CatalogKeys.NEXT_SHARD)) return true;
-        if (rows.containsKey(key)) return false;
-        return CatalogKeys.isShard(key)
-                ? formerShards.containsKey(new ShardId(key.longAt(CatalogKeys.SHARDS.length())))
-                : key.startsWith(BoundsKeys.INTENTS);
+        return answered.keys().stream().filter(shardIds::hidesShard).toList();
     }
 
     public boolean isDropped(ShardId shard) {
@@ -292,39 +260,28 @@ public final class Catalog {
 
     public Collection<ShardDescriptor> shards() {
         scans++;
-        return Collections.unmodifiableCollection(shards.values());
+        return shards.all();
     }
 
     /// The shards that have a member on this node.
     public SortedMap<ShardId, ShardDescriptor> shardsOn(NodeId node) {
-        return shardsByNode.on(node);
+        return shards.on(node);
     }
 
     /// The table's shards by the first routing key of each; empty if the table is not known.
     public SortedMap<Bytes, ShardDescriptor> shardsOf(TableId table) {
-        TreeMap<Bytes, ShardDescriptor> its = ranges.get(table);
-        return its == null ? Collections.emptySortedMap() : Collections.unmodifiableSortedMap(its);
+        return shards.of(table);
     }
 
     /// Whether the table's known shards cover all keys, each once. They may not for a moment, while
     /// the rows of a new table, a split or a merge arrive.
     public boolean hasAllShards(TableId table) {
-        SortedMap<Bytes, ShardDescriptor> its = shardsOf(table);
-        Bytes next = Bytes.EMPTY;
-        for (ShardDescriptor shard : its.values()) {
-            if (!shard.range().from().equals(next)) return false;
-            next = shard.range().until();
-        }
-        return !its.isEmpty() && next.isEmpty();
+        return shards.coversAllKeys(table);
     }
 
     /// The shard of the table that holds the routing key.
     public Optional<ShardDescriptor> shardAt(TableId table, Bytes routingKey) {
-        TreeMap<Bytes, ShardDescriptor> its = ranges.get(table);
-        if (its == null) return Optional.empty();
-        Map.Entry<Bytes, ShardDescriptor> at = its.floorEntry(routingKey);
-        if (at == null || !at.getValue().range().contains(routingKey)) return Optional.empty();
-        return Optional.of(at.getValue());
+        return shards.at(table, routingKey);
     }
 
     public Optional<NodeEntry> node(NodeId id) {
@@ -357,7 +314,12 @@ public final class Catalog {
                 .orElseGet(id::toString);
     }
 
-    /// All known jobs, running or finished, by id.
+    /// The jobs that do not remove a node.
+    public JobRows jobRows() {
+        return jobRows;
+    }
+
+    /// All known removals of nodes, running or finished, by id.
     public Collection<JobEntry> jobs() {
         return Collections.unmodifiableCollection(jobs.values());
     }
@@ -433,8 +395,8 @@ public final class Catalog {
     /// version.
     private boolean putRow(Bytes key, Bytes value) {
         try {
-            if (CatalogKeys.isShard(key) && !putShard(ShardDescriptorCodec.INSTANCE.decode(value)))
-                return false;
+            if (CatalogKeys.isShard(key)
+                    && !shards.put(ShardDescriptorCodec.INSTANCE.decode(value))) return false;
             if (CatalogKeys.isPolicyChange(key)
                     && !putPolicyChange(PolicyChangeCodec.INSTANCE.decode(value))) return false;
             if (CatalogKeys.isTable(key)) putTable(TableEntryCodec.INSTANCE.decode(value));
@@ -444,19 +406,10 @@ public final class Catalog {
         } catch (MalformedDataException e) {
             removeRow(key);
         }
-        rows.put(key, Bytes.wrap(value.toArray()));
+        Bytes copy = Bytes.wrap(value.toArray());
+        rows.put(key, copy);
+        if (key.startsWith(JobKeys.JOBS)) jobRows.put(key, copy);
         updateCommitWait(key);
-        return true;
-    }
-
-    private boolean putShard(ShardDescriptor descriptor) {
-        ShardDescriptor known = shards.get(descriptor.shard());
-        if (known != null && known.epoch() > descriptor.epoch()) return false;
-        if (known != null) removeRange(known);
-        shards.put(descriptor.shard(), descriptor);
-        shardsByNode.add(descriptor);
-        ranges.computeIfAbsent(descriptor.table(), t -> new TreeMap<>())
-                .put(descriptor.range().from(), descriptor);
         return true;
     }
 
@@ -508,48 +461,33 @@ public final class Catalog {
             if (tablesById.containsKey(table)) return false;
             policyChanges.remove(table);
         }
-        if (CatalogKeys.isShard(key)) {
-            ShardDescriptor gone =
-                    shards.remove(new ShardId(key.longAt(CatalogKeys.SHARDS.length())));
-            if (gone != null) {
-                removeRange(gone);
-                rememberFormer(gone.shard(), gone.table());
-            }
-        }
+        if (CatalogKeys.isShard(key))
+            shards.remove(new ShardId(key.longAt(CatalogKeys.SHARDS.length())))
+                    .ifPresent(gone -> shardIds.rowRemoved(gone.shard(), gone.table()));
         if (key.startsWith(BoundsKeys.INTENTS))
             row(key).flatMap(BoundsIntent::decode)
-                    .ifPresent(intent -> rememberFormer(intent.right(), intent.table()));
-        if (CatalogKeys.isTable(key)) {
-            TableEntry gone =
-                    tables.remove(key.slice(CatalogKeys.TABLES.length(), key.length()).utf8());
-            if (gone != null) {
-                tablesById.remove(gone.id());
-                guarantees.remove(gone.id());
-                formerShards.values().removeIf(gone.id()::equals);
-                // A renamed table lives on under its other row.
-                tables.values().stream()
-                        .filter(table -> table.id().equals(gone.id()))
-                        .findFirst()
-                        .ifPresent(this::putTable);
-            }
-        }
+                    .ifPresent(intent -> shardIds.rowRemoved(intent.right(), intent.table()));
+        if (CatalogKeys.isTable(key))
+            removeTable(key.slice(CatalogKeys.TABLES.length(), key.length()).utf8());
         if (CatalogKeys.isNode(key))
             nodes.remove(new NodeId(key.longAt(CatalogKeys.NODES.length())));
         if (CatalogKeys.isJob(key)) jobs.remove(key.longAt(CatalogKeys.JOBS.length()));
+        if (key.startsWith(JobKeys.JOBS)) jobRows.remove(key);
         boolean existed = rows.remove(key) != null;
         updateCommitWait(key);
         return existed;
     }
 
-    private void rememberFormer(ShardId shard, TableId table) {
-        if (tablesById.containsKey(table)) formerShards.put(shard, table);
-    }
-
-    private void removeRange(ShardDescriptor shard) {
-        shardsByNode.remove(shard);
-        TreeMap<Bytes, ShardDescriptor> its = ranges.get(shard.table());
-        if (its == null) return;
-        its.remove(shard.range().from(), shard);
-        if (its.isEmpty()) ranges.remove(shard.table());
+    private void removeTable(String name) {
+        TableEntry gone = tables.remove(name);
+        if (gone == null) return;
+        tablesById.remove(gone.id());
+        guarantees.remove(gone.id());
+        shardIds.tableRemoved(gone.id());
+        // A renamed table lives on under its other row.
+        tables.values().stream()
+                .filter(table -> table.id().equals(gone.id()))
+                .findFirst()
+                .ifPresent(this::putTable);
     }
 }

@@ -36,7 +36,6 @@ import io.capstan.storage.shard.UnfinishedCommit;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -227,21 +226,8 @@ final class FolderDraft {
         write(state);
         ShardDescriptor before = state.descriptor();
         ShardDescriptor next = change.next(before);
-        long index = entry.index();
-        switch (change) {
-            case ShardChange.Split split ->
-                    state.applySplit(
-                            index,
-                            entry.term(),
-                            entry.stamp(),
-                            next,
-                            Optional.of(split.rightOf(before)));
-            case ShardChange.Merge merge ->
-                    state.applyMerge(index, entry.term(), entry.stamp(), next, merge.state());
-            case ShardChange.Freeze _ ->
-                    state.applyFreeze(index, entry.term(), entry.stamp(), next);
-            case ShardChange.Cancel _ -> state.applyThaw(index, entry.term(), entry.stamp(), next);
-        }
+        state.splitsAndMerges()
+                .apply(entry.index(), entry.term(), entry.stamp(), change, _ -> true);
         List<ShardId> known = shards();
         write(state);
         if (!next.range().equals(before.range()))

@@ -91,12 +91,13 @@ final class FolderRewrite {
                         .toList();
         if (!parts.isEmpty()) {
             ShardStore state = draft.open(shard);
-            if (state.frozenEpoch() != 0)
-                state.applyThaw(
-                        state.appliedIndex() + 1,
-                        state.appliedTerm(),
-                        state.appliedStamp().next(),
-                        state.descriptor());
+            if (state.splitsAndMerges().frozenEpoch() != 0)
+                state.splitsAndMerges()
+                        .thaw(
+                                state.appliedIndex() + 1,
+                                state.appliedTerm(),
+                                state.appliedStamp().next(),
+                                state.descriptor());
             finishTransactions(state, !parts.getFirst().range().equals(state.descriptor().range()));
             draft.write(state);
             for (ShardDescriptor part : parts.reversed()) cutOff(state, part);
@@ -133,13 +134,13 @@ final class FolderRewrite {
     }
 
     private void split(ShardStore state, ShardChange.Split split, boolean keepsRight) {
-        ShardDescriptor whole = state.descriptor();
-        state.applySplit(
-                state.appliedIndex() + 1,
-                state.appliedTerm(),
-                state.appliedStamp().next(),
-                split.next(whole),
-                keepsRight ? Optional.of(split.rightOf(whole)) : Optional.empty());
+        state.splitsAndMerges()
+                .apply(
+                        state.appliedIndex() + 1,
+                        state.appliedTerm(),
+                        state.appliedStamp().next(),
+                        split,
+                        _ -> keepsRight);
         draft.write(state);
     }
 

@@ -37,7 +37,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -258,7 +257,9 @@ public final class ReplicaSlot<M extends Message> {
     /// A step of a split or merge waits until all before it is written.
     private @Nullable Step nextStep() {
         boolean changesShard = steps.peek() instanceof Step.ChangeShard;
-        boolean waits = store.mustWriteBefore(changesShard) || (changesShard && replacingState);
+        boolean waits =
+                store.splitsAndMerges().mustWriteBefore(changesShard)
+                        || (changesShard && replacingState);
         return waits ? null : steps.poll();
     }
 
@@ -292,25 +293,19 @@ public final class ReplicaSlot<M extends Message> {
     }
 
     private void applyShardChange(Step.ChangeShard step, ApplyListener listener) {
-        long index = step.index();
         ShardDescriptor next = step.change().next(store.descriptor());
         // Replicas before and after new bounds would have different digests of an earlier time.
         if (!next.range().equals(store.descriptor().range())) digestsSince = step.stamp();
-        switch (step.change()) {
-            case ShardChange.Split split -> {
-                Optional<ShardDescriptor> right =
-                        Optional.of(split.rightOf(store.descriptor()))
-                                .filter(half -> listener.takeRightHalf(this, half));
-                store.applySplit(index, step.term(), step.stamp(), next, right);
-            }
-            case ShardChange.Merge merge -> {
-                store.applyMerge(index, step.term(), step.stamp(), next, merge.state());
-                versionsRemovedUntil(
-                        FrozenState.decode(merge.state()).gcHorizon().orElse(merge.frozenAt()));
-            }
-            case ShardChange.Freeze _ -> store.applyFreeze(index, step.term(), step.stamp(), next);
-            case ShardChange.Cancel _ -> store.applyThaw(index, step.term(), step.stamp(), next);
-        }
+        store.splitsAndMerges()
+                .apply(
+                        step.index(),
+                        step.term(),
+                        step.stamp(),
+                        step.change(),
+                        half -> listener.takeRightHalf(this, half));
+        if (step.change() instanceof ShardChange.Merge merge)
+            versionsRemovedUntil(
+                    FrozenState.decode(merge.state()).gcHorizon().orElse(merge.frozenAt()));
     }
 
     /// The state was replaced by a snapshot: entries that it covers are dropped.

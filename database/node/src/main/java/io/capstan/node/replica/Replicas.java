@@ -163,7 +163,8 @@ public final class Replicas implements ReplicaReplacer.LocalReplicas {
     }
 
     private static boolean hasChangedBounds(ShardStore store) {
-        return BoundsVersion.of(store.descriptor()) > 0 || store.frozenEpoch() != 0;
+        return BoundsVersion.of(store.descriptor()) > 0
+                || store.splitsAndMerges().frozenEpoch() != 0;
     }
 
     /// `parent` is applying a split. Returns whether the replica of `right` is made from its state.

@@ -12,6 +12,7 @@ import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.ShardChange;
 import io.capstan.core.time.HybridTime;
 import io.capstan.storage.shard.ShardStore;
+import io.capstan.storage.shard.SplitsAndMerges;
 import io.capstan.transaction.participant.ParticipantContext;
 import java.util.List;
 import java.util.Optional;
@@ -50,7 +51,7 @@ final class ShardChangeGate {
     private void answerMiddleKey(Request request) {
         if (!slot.leads()) {
             context.submit(request);
-        } else if (slot.store.awaitsWrite()) {
+        } else if (slot.store.splitsAndMerges().awaitsWrite()) {
             context.answer(request, busy("is changing its bounds"));
         } else {
             context.answer(
@@ -64,7 +65,8 @@ final class ShardChangeGate {
 
     private void requested(Request request, ChangeShard step) {
         long epoch = slot.store.descriptor().epoch();
-        boolean frozenByStep = slot.store.frozenEpoch() == step.expectedEpoch() + 1;
+        boolean frozenByStep =
+                slot.store.splitsAndMerges().frozenEpoch() == step.expectedEpoch() + 1;
         if (!slot.leads()) context.submit(request);
         else if (frozenByStep && step.change() instanceof ShardChange.Cancel)
             submit(request, new ChangeShard(epoch, step.change()));
@@ -103,17 +105,21 @@ final class ShardChangeGate {
 
     private Optional<Outcome> refusal(ChangeShard step) {
         ShardStore store = slot.store;
-        if (store.descriptor().epoch() < step.expectedEpoch() || store.awaitsWrite())
+        if (store.descriptor().epoch() < step.expectedEpoch()
+                || store.splitsAndMerges().awaitsWrite())
             return Optional.of(busy("has not applied epoch " + step.expectedEpoch() + " yet"));
-        if (store.frozenEpoch() != 0) return Optional.of(busy("is frozen for another merge"));
+        if (store.splitsAndMerges().frozenEpoch() != 0)
+            return Optional.of(busy("is frozen for another merge"));
         return switch (step.change()) {
             case ShardChange.Split split -> refusal(split);
             case ShardChange.Freeze _ ->
-                    store.fitsMerge() ? Optional.empty() : Optional.of(rightTooLarge());
-            case ShardChange.Merge _ ->
-                    store.estimatedBytes() <= ShardStore.MAX_MERGE_LEFT_BYTES
+                    store.splitsAndMerges().fitsMerge()
                             ? Optional.empty()
-                            : Optional.of(tooLarge("left", ShardStore.MAX_MERGE_LEFT_BYTES));
+                            : Optional.of(rightTooLarge());
+            case ShardChange.Merge _ ->
+                    store.estimatedBytes() <= SplitsAndMerges.MAX_MERGE_LEFT_BYTES
+                            ? Optional.empty()
+                            : Optional.of(tooLarge("left", SplitsAndMerges.MAX_MERGE_LEFT_BYTES));
             case ShardChange.Cancel _ -> Optional.empty();
         };
     }
@@ -135,7 +141,8 @@ final class ShardChangeGate {
     private Outcome frozenState() {
         if (slot.store.hasPending()) return busy("has not written its frozen state yet");
         return slot.store
-                .export(ShardStore.MAX_MERGE_BYTES)
+                .splitsAndMerges()
+                .export(SplitsAndMerges.MAX_MERGE_BYTES)
                 .map(this::answerWith)
                 .orElseGet(this::rightTooLarge);
     }
@@ -146,7 +153,7 @@ final class ShardChangeGate {
     }
 
     private Outcome rightTooLarge() {
-        return tooLarge("right", ShardStore.MAX_MERGE_BYTES);
+        return tooLarge("right", SplitsAndMerges.MAX_MERGE_BYTES);
     }
 
     private Outcome tooLarge(String side, long limit) {

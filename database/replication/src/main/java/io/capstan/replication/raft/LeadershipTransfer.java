@@ -3,6 +3,8 @@ package io.capstan.replication.raft;
 import io.capstan.core.consistency.ReadPosition;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.RequestId;
+import io.capstan.core.id.ShardId;
+import io.capstan.core.protocol.LeadershipRefusals;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
@@ -52,9 +54,10 @@ final class LeadershipTransfer {
             return;
         }
         Progress target = leader.peer(transfer.to());
-        String shard = "shard " + state.configurations.descriptor().shard();
+        ShardId id = state.configurations.descriptor().shard();
+        String shard = "shard " + id;
         if (transfer.to().equals(state.self)) {
-            refuse(request.id(), transfer.to() + " leads " + shard + " already");
+            state.out.reply(request.id(), LeadershipRefusals.alreadyLeader(state.self, id));
         } else if (pendingTransfer != null) {
             refuse(
                     request.id(),

@@ -51,7 +51,7 @@ public final class FrozenState {
         return rows.encode();
     }
 
-    /// Reads what [ShardStore#export] has returned.
+    /// Reads what [SplitsAndMerges#export] has returned.
     public static FrozenState decode(Bytes exported) {
         return new FrozenState(ChunkData.decode(exported));
     }

@@ -29,7 +29,6 @@ import io.capstan.core.wire.ShardDescriptorCodec;
 import io.capstan.core.wire.WireWriter;
 import java.util.List;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /// The applied state of one replica. Commands are applied in memory and are visible at once. Once
 /// per turn the host collects the changes of all shards in one batch ([#drainTo]), writes it, and
@@ -42,27 +41,18 @@ import org.jspecify.annotations.Nullable;
 ///    replica.
 /// 3. Nothing is applied between [#drainTo] and [#written], so the store always holds a state that
 ///    really existed.
-/// 4. A split or merge is the only entry of its batch ([#mustWriteBefore]).
 public final class ShardStore {
-    /// The most bytes of state that the right side of a merge may have: they form one log entry.
-    public static final int MAX_MERGE_BYTES = 4 << 20;
-
-    /// The most bytes of rows that the left side of a merge should have: one batch copies them.
-    public static final long MAX_MERGE_LEFT_BYTES = 32L << 20;
-
     private final KvStore store;
     private final ShardId shard;
     private final GenerationPointer pointer;
     private final RowCache cache;
     private final DedupRecords dedup = new DedupRecords();
+    private final SplitsAndMerges splitsAndMerges;
     private StateMachine machine;
     private ShardRows rows;
     private TransactionStateMachine transactions;
     private ShardDescriptor descriptor;
     private boolean descriptorChanged;
-    private long frozenEpoch;
-    private boolean frozenChanged;
-    private @Nullable BoundsChange boundsChange;
     private AppliedState applied;
     private AppliedState inStore;
     private boolean draining;
@@ -82,6 +72,7 @@ public final class ShardStore {
         this.applied = applied;
         this.inStore = applied;
         openRows();
+        splitsAndMerges = new SplitsAndMerges(this, store, dedup);
     }
 
     /// Nothing that was cached or learned within other bounds is kept.
@@ -136,8 +127,7 @@ public final class ShardStore {
         ShardDescriptor descriptor = StoredDescriptor.decode(stored);
         ShardStore loaded = new ShardStore(store, shard, pointer, descriptor, applied, cache);
         loaded.transactions.load(applied.stamp());
-        view.get(StoreKeys.section(shard, generation, StoreKeys.FROZEN))
-                .ifPresent(epoch -> loaded.frozenEpoch = epoch.longAt(0));
+        loaded.splitsAndMerges.load();
         Bytes section = StoreKeys.section(shard, generation, StoreKeys.DEDUP);
         try (KvStore.Cursor cursor = view.scan(section, section.prefixEnd())) {
             while (cursor.next())
@@ -188,9 +178,8 @@ public final class ShardStore {
         return descriptor.configuration().isSpare(replica());
     }
 
-    /// The epoch in which the shard was frozen for a merge; 0 if it is not frozen.
-    public long frozenEpoch() {
-        return frozenEpoch;
+    AppliedState applied() {
+        return applied;
     }
 
     /// The index of the last entry applied, 0 for none.
@@ -289,7 +278,7 @@ public final class ShardStore {
         adopt(index, term, stamp, next);
     }
 
-    private void adopt(long index, long term, HybridTime stamp, ShardDescriptor next) {
+    void adopt(long index, long term, HybridTime stamp, ShardDescriptor next) {
         Invariant.check(next.shard().equals(shard), "%s adopts %s", shard, next);
         RunningDigest history = next(index);
         descriptor = next;
@@ -298,7 +287,10 @@ public final class ShardStore {
     }
 
     private RunningDigest next(long index) {
-        Invariant.check(!awaitsWrite(), "%s applies an entry right after new bounds", shard);
+        Invariant.check(
+                !splitsAndMerges.awaitsWrite(),
+                "%s applies an entry right after new bounds",
+                shard);
         Invariant.check(!draining, "%s applies an entry while its batch is being written", shard);
         Invariant.check(
                 index == applied.index() + 1, "entry %s applied after %s", index, applied.index());
@@ -349,86 +341,16 @@ public final class ShardStore {
 
     // ---- splits and merges ------------------------------------------------------------------
 
-    /// Whether the next entry has to wait until the batch is written. `changesBounds`: it is a
-    /// split or a merge.
-    public boolean mustWriteBefore(boolean changesBounds) {
-        return awaitsWrite() || (changesBounds && hasPending());
+    public SplitsAndMerges splitsAndMerges() {
+        return splitsAndMerges;
     }
 
-    /// Whether a split or merge is applied and not written yet. Until then reads are refused, and
-    /// afterwards [#rows] and [#transactions] are new objects.
-    public boolean awaitsWrite() {
-        return boundsChange != null;
+    /// Whether the store has another state of the shard by now.
+    boolean isReplaced() {
+        return !StateGenerations.pointer(store.latest(), shard).equals(Optional.of(pointer));
     }
 
-    /// Narrows the shard to `left`. No part may be prepared. The same batch writes the state of
-    /// `right` under this replica's id, unless the store already has one of that shard; [#open] it
-    /// once the batch is durable. Without `right`, the rows beyond `left` are deleted.
-    public void applySplit(
-            long index,
-            long term,
-            HybridTime stamp,
-            ShardDescriptor left,
-            Optional<ShardDescriptor> right) {
-        KeyRange givenUp = BoundsChange.givenUp(descriptor, left, right);
-        Invariant.check(transactions.prepared().isEmpty(), "%s splits with prepared parts", shard);
-        changeBounds(index, term, stamp, left);
-        long lastStart = transactions.outcomes().lastStoredStartMillis(stamp);
-        boundsChange = new ShardSplit(givenUp, right, replica(), applied, dedup, lastStart);
-    }
-
-    /// Widens the shard by its right neighbour, whose state is [exported][#export].
-    public void applyMerge(
-            long index, long term, HybridTime stamp, ShardDescriptor wider, Bytes exported) {
-        FrozenState right = FrozenState.decode(exported);
-        BoundsChange.checkMerge(descriptor, right.descriptor(), wider);
-        Invariant.check(stamp.isAfter(right.stamp()), "%s merges rows of a later time", shard);
-        changeBounds(index, term, stamp, wider);
-        right.section(StoreKeys.DEDUP)
-                .forEach((client, record) -> dedup.unite(new ClientId(client.longAt(0)), record));
-        boundsChange = new ShardMerge(right);
-    }
-
-    private void changeBounds(long index, long term, HybridTime stamp, ShardDescriptor next) {
-        Invariant.check(!hasPending(), "%s changes its bounds within a batch", shard);
-        Invariant.check(frozenEpoch == 0, "%s changes its bounds while it is frozen", shard);
-        Invariant.check(!mergesConcurrentWrites(), "%s has no log to change its bounds", shard);
-        Invariant.check(
-                StateGenerations.pointer(store.latest(), shard).equals(Optional.of(pointer)),
-                "%s changes the bounds of a state that was replaced",
-                shard);
-        adopt(index, term, stamp, next);
-    }
-
-    /// From now on the shard refuses all reads and commands as moved. No part may be prepared.
-    public void applyFreeze(long index, long term, HybridTime stamp, ShardDescriptor next) {
-        Invariant.check(transactions.prepared().isEmpty(), "%s freezes with prepared parts", shard);
-        applyConfiguration(index, term, stamp, next);
-        frozenEpoch = next.epoch();
-        frozenChanged = true;
-    }
-
-    /// Ends a freeze whose merge will never happen.
-    public void applyThaw(long index, long term, HybridTime stamp, ShardDescriptor next) {
-        applyConfiguration(index, term, stamp, next);
-        frozenEpoch = 0;
-        frozenChanged = true;
-    }
-
-    /// The state of a frozen shard, for [#applyMerge]; empty if it is larger than `maxBytes`.
-    /// Nothing may be [pending][#hasPending].
-    public Optional<Bytes> export(int maxBytes) {
-        Invariant.check(frozenEpoch != 0 && !hasPending(), "%s is exported too early", shard);
-        return storedState(maxBytes).map(FrozenState::encode);
-    }
-
-    /// Whether the stored state is small enough for the right side of a merge. Reads up to
-    /// [#MAX_MERGE_BYTES].
-    public boolean fitsMerge() {
-        return storedState(MAX_MERGE_BYTES).isPresent();
-    }
-
-    private Optional<FrozenState> storedState(int maxBytes) {
+    Optional<FrozenState> storedState(int maxBytes) {
         StateLayout layout = StateLayout.of(store.latest(), shard, pointer.generation());
         KeyRange range = rows.versionSpan().range();
         return FrozenState.read(store.latest(), layout, range, inStore.stamp(), maxBytes);
@@ -447,7 +369,9 @@ public final class ShardStore {
     /// The routing key of a row that about halves [#estimatedBytes()], never the first row's. Empty
     /// if there are fewer than two rows, and in leaderless tables. Costs some dozens of estimates.
     public Optional<Bytes> middleKey() {
-        return awaitsWrite() ? Optional.empty() : MiddleKeySearch.find(store, rows.versionSpan());
+        return splitsAndMerges.awaitsWrite()
+                ? Optional.empty()
+                : MiddleKeySearch.find(store, rows.versionSpan());
     }
 
     // ---- reading ----------------------------------------------------------------------------
@@ -463,8 +387,8 @@ public final class ShardStore {
 
     /// Why the shard answers nothing at present; empty if it does answer.
     public Optional<Outcome> refusalOfAll() {
-        if (frozenEpoch != 0) return KeyRangeCheck.frozen(descriptor);
-        if (!awaitsWrite()) return Optional.empty();
+        if (splitsAndMerges.frozenEpoch() != 0) return KeyRangeCheck.frozen(descriptor);
+        if (!splitsAndMerges.awaitsWrite()) return Optional.empty();
         return Optional.of(
                 new Outcome.Refused(
                         ErrorCode.DISK_STALLED, "the store of " + shard + " is behind; try again"));
@@ -557,15 +481,8 @@ public final class ShardStore {
             batch.put(StoreKeys.section(shard, generation, StoreKeys.DESCRIPTOR), encoded.bytes());
         }
         batch.put(StoreKeys.section(shard, generation, StoreKeys.APPLIED), applied.encode());
-        if (frozenChanged) addFrozenEpoch(batch);
-        if (boundsChange != null) boundsChange.addTo(batch, store.latest(), rows);
-        else rows.releaseExpiredOutcomes(applied.stamp(), batch);
-    }
-
-    private void addFrozenEpoch(KvBatch batch) {
-        Bytes key = rows.layout().section(StoreKeys.FROZEN);
-        if (frozenEpoch == 0) batch.delete(key);
-        else batch.put(key, Bytes.ofLong(frozenEpoch));
+        splitsAndMerges.addTo(batch);
+        if (!splitsAndMerges.awaitsWrite()) rows.releaseExpiredOutcomes(applied.stamp(), batch);
     }
 
     private void putOrDelete(KvBatch batch, ClientId client, Optional<Bytes> row) {
@@ -581,10 +498,8 @@ public final class ShardStore {
         rows.writtenUntil(applied.stamp());
         transactions.written();
         descriptorChanged = false;
-        frozenChanged = false;
         inStore = applied;
-        if (boundsChange == null) return;
-        boundsChange = null;
+        if (!splitsAndMerges.written()) return;
         openRows();
         transactions.load(applied.stamp());
     }

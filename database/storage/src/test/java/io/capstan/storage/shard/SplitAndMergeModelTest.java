@@ -126,7 +126,8 @@ class SplitAndMergeModelTest {
                 HybridTime horizon = byPolicy().plusMillis(-random.below(30));
                 if (oneIn(4))
                     node.collectGarbage(replica, horizon, byPolicy(), 1 + random.below(12));
-                if (oneIn(replica.frozenEpoch() == 0 ? 90 : 12)) node.drop(replica.shard());
+                if (oneIn(replica.splitsAndMerges().frozenEpoch() == 0 ? 90 : 12))
+                    node.drop(replica.shard());
             }
             node.installChunks();
             if (oneIn(3)) node.deleteObsolete();
@@ -139,7 +140,7 @@ class SplitAndMergeModelTest {
         }
 
         private void check(ShardStore replica) {
-            if (replica.isUninitialized() || replica.frozenEpoch() != 0) return;
+            if (replica.isUninitialized() || replica.splitsAndMerges().frozenEpoch() != 0) return;
             Query all = new Query.Scan(Bytes.EMPTY, Bytes.EMPTY, 100, Bytes.EMPTY);
             HybridTime now = replica.appliedStamp();
             List<Row> expected = rowsOf(replica, now);

@@ -182,7 +182,7 @@ class SplitAndMergeTest {
         assertMoved(cluster.apply(frozen, new TransactionCommand.Abort(TAG, ATTEMPT, REASON)));
         assertMoved(frozen.read(new Query.Scan(Bytes.EMPTY, Bytes.EMPTY, 1, Bytes.EMPTY)));
         ShardDescriptor next = reshaped(frozen, frozen.shard(), KeyRange.ALL);
-        frozen.applyThaw(frozen.appliedIndex() + 1, 1, cluster.now(), next);
+        frozen.splitsAndMerges().thaw(frozen.appliedIndex() + 1, 1, cluster.now(), next);
         cluster.restart();
         assertThat(value(shard("a"), "a")).isEqualTo("before");
     }
@@ -191,8 +191,13 @@ class SplitAndMergeTest {
     void anExportStaysWithinItsLimit() {
         cluster.result("a", put(TAG, "a", "x".repeat(20_000)));
         cluster.freeze(shard("a"));
-        int bytes = shard("a").export(ShardStore.MAX_MERGE_BYTES).orElseThrow().length();
-        assertThat(shard("a").export(bytes - 1)).isEmpty();
+        int bytes =
+                shard("a")
+                        .splitsAndMerges()
+                        .export(SplitsAndMerges.MAX_MERGE_BYTES)
+                        .orElseThrow()
+                        .length();
+        assertThat(shard("a").splitsAndMerges().export(bytes - 1)).isEmpty();
     }
 
     @Test

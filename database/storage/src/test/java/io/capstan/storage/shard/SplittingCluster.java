@@ -86,12 +86,14 @@ final class SplittingCluster {
                 new Entry(
                         true,
                         (replica, mayCreate) ->
-                                replica.applySplit(
-                                        index,
-                                        1,
-                                        stamp,
-                                        left,
-                                        Optional.of(right).filter(_ -> mayCreate.test(id)))));
+                                replica.splitsAndMerges()
+                                        .split(
+                                                index,
+                                                1,
+                                                stamp,
+                                                left,
+                                                Optional.of(right)
+                                                        .filter(_ -> mayCreate.test(id)))));
         leaders.put(at, ShardStore.open(store, id, REPLICA, ShardFixtures.rows()).orElseThrow());
     }
 
@@ -102,7 +104,7 @@ final class SplittingCluster {
         KeyRange gained = right.descriptor().range();
         if (gained.from().isEmpty()) return;
         freeze(right);
-        Bytes state = right.export(ShardStore.MAX_MERGE_BYTES).orElseThrow();
+        Bytes state = right.splitsAndMerges().export(SplitsAndMerges.MAX_MERGE_BYTES).orElseThrow();
         leaders.remove(gained.from());
         ShardStore left = leaderOf(key);
         KeyRange whole = new KeyRange(left.descriptor().range().from(), gained.until());
@@ -111,7 +113,10 @@ final class SplittingCluster {
         HybridTime stamp = HybridTime.ofMillis(++millis);
         append(
                 left,
-                new Entry(true, (replica, _) -> replica.applyMerge(index, 1, stamp, wider, state)));
+                new Entry(
+                        true,
+                        (replica, _) ->
+                                replica.splitsAndMerges().merge(index, 1, stamp, wider, state)));
     }
 
     void freeze(ShardStore leader) {
@@ -120,7 +125,9 @@ final class SplittingCluster {
         HybridTime stamp = HybridTime.ofMillis(++millis);
         append(
                 leader,
-                new Entry(false, (replica, _) -> replica.applyFreeze(index, 1, stamp, next)));
+                new Entry(
+                        false,
+                        (replica, _) -> replica.splitsAndMerges().freeze(index, 1, stamp, next)));
     }
 
     /// Writes what the leaders have applied.

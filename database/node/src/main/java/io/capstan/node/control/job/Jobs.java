@@ -29,16 +29,11 @@ public final class Jobs {
 
     /// The unfinished jobs and the latest finished ones, by id.
     public static List<Job> all(Catalog catalog) {
-        return catalog.rows().subMap(JobKeys.JOBS, JobKeys.JOBS.prefixEnd()).values().stream()
-                .flatMap(row -> JobCodec.decodeIfKnown(row).stream())
-                .toList();
+        return catalog.jobRows().all();
     }
 
     public static List<Job> unfinished(Catalog catalog) {
-        return catalog.rows().subMap(JobKeys.JOBS, JobKeys.JOBS.prefixEnd()).values().stream()
-                .filter(row -> !JobCodec.hasEnded(row))
-                .flatMap(row -> JobCodec.decodeIfKnown(row).stream())
-                .toList();
+        return catalog.jobRows().unfinished();
     }
 
     public static List<Job> ofKind(Catalog catalog, String kind) {
@@ -46,7 +41,7 @@ public final class Jobs {
     }
 
     public static Optional<Job> byId(Catalog catalog, long id) {
-        return catalog.row(JobKeys.job(id)).flatMap(JobCodec::decodeIfKnown);
+        return catalog.jobRows().byId(id);
     }
 
     public static boolean isClaimed(Catalog catalog, ShardId shard) {

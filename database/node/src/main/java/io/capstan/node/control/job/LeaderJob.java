@@ -3,8 +3,8 @@ package io.capstan.node.control.job;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.Job;
 import io.capstan.core.id.NodeId;
+import io.capstan.core.protocol.LeadershipRefusals;
 import io.capstan.core.request.AdminOperation;
-import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.node.catalog.Catalog;
@@ -58,7 +58,7 @@ public final class LeaderJob implements JobKind {
     public JobStep next(Job job, JobContext context) {
         ShardDescriptor shard = context.catalog().shard(job.shards().getFirst()).orElse(null);
         if (shard == null) return JobStep.save(job.failed("the table was dropped"));
-        if (context.lastOutcome().filter(LeaderJob::showsSuccess).isPresent())
+        if (context.lastOutcome().filter(last -> showsSuccess(last, shard, to(job))).isPresent())
             return JobStep.save(job.finished());
         Optional<String> obstacle =
                 obstacle(context.catalog(), shard, to(job), node -> !context.isDead(node));
@@ -74,11 +74,11 @@ public final class LeaderJob implements JobKind {
                 new AdminOperation.TransferLeadership(shard.replicaOn(to(job)).orElseThrow()));
     }
 
-    /// A repeated step is refused, with the code of every other refused transfer.
-    private static boolean showsSuccess(Outcome outcome) {
+    private static boolean showsSuccess(Outcome outcome, ShardDescriptor shard, NodeId to) {
         return outcome instanceof Outcome.Done
-                || (outcome instanceof Outcome.Refused refused
-                        && refused.code() == ErrorCode.TRANSFER_REFUSED
-                        && refused.message().matches("\\S+ leads shard \\S+ already"));
+                || shard.replicaOn(to)
+                        .map(target -> LeadershipRefusals.alreadyLeader(target, shard.shard()))
+                        .filter(outcome::equals)
+                        .isPresent();
     }
 }
