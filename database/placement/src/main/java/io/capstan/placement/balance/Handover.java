@@ -13,11 +13,18 @@ interface Handover {
     /// Offers the handovers that take from `node` if it `gives`, or else that give to it.
     void offer(Tally tally, int node, boolean gives, Candidates candidates);
 
+    /// Handovers that relieve `node` only together, where no single one helps. Empty for none.
+    default List<Leg> relay(Tally tally, int node) {
+        return List.of();
+    }
+
     /// Empty if the handover is allowed.
     Optional<Obstacle> obstacle(PlannedShard shard, int from, int to);
 
     /// The handover becomes part of the plan.
     Step take(PlannedShard shard, int from, int to, String reason);
+
+    record Leg(PlannedShard shard, int from, int to) {}
 
     interface Candidates {
         void consider(PlannedShard shard, int from, int to);

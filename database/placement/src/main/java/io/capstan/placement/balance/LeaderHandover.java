@@ -29,6 +29,12 @@ record LeaderHandover(Nodes nodes) implements Handover {
     }
 
     @Override
+    public List<Leg> relay(Tally tally, int node) {
+        boolean leadsTooMany = tally.measure == Measure.LEADERS && tally.deviation(node) > 0;
+        return leadsTooMany ? new LeaderRelay(nodes, this, tally).from(node) : List.of();
+    }
+
+    @Override
     public Optional<Obstacle> obstacle(PlannedShard shard, int from, int to) {
         if (shard.rule.prefersAsLeader(nodes.get(from).id())
                 && !shard.rule.prefersAsLeader(nodes.get(to).id()))

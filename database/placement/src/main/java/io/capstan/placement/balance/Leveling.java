@@ -1,5 +1,6 @@
 package io.capstan.placement.balance;
 
+import io.capstan.placement.balance.Handover.Leg;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -18,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 ///    other side of the share, so nothing is parked on a node that must pass it on. Only where no
 ///    such partner helps may it be any node of the same region.
 /// 2. A step lowers the summed cost of all tallies, even if every measurement, as a part of the
-///    mean, is off by its noise ([Tally#certainGain]).
+///    mean, is off by its noise ([Tally#certainGain]). The two transfers of a [LeaderRelay] count
+///    as one step.
 ///
 /// The second is why the balancer does not oscillate. While the true sizes and loads stay as they
 /// are, each placement has one true cost, and each step lowers it. So no placement comes twice, and
@@ -38,7 +40,7 @@ final class Leveling {
     private static final long STRIDE = 1_000_003;
 
     /// Smaller gains are rounding errors.
-    private static final double LEAST_GAIN = 1e-12;
+    static final double LEAST_GAIN = 1e-12;
 
     private final Nodes nodes;
     private final Handover handover;
@@ -67,8 +69,12 @@ final class Leveling {
             String cause = nodes.get(worst.node).name() + " " + worst.tally.describe(worst.node);
             Search search = new Search(worst.tally);
             handover.offer(worst.tally, worst.node, worst.tally.deviation(worst.node) > 0, search);
-            if (search.best != null) {
-                steps.add(take(search.best, search.from, search.to, cause));
+            List<Leg> legs = search.best != null ? List.of(search.best) : List.of();
+            // An obstacle may pass, and one step is better than two.
+            if (legs.isEmpty() && search.obstacles.isEmpty())
+                legs = handover.relay(worst.tally, worst.node);
+            if (!legs.isEmpty() && steps.size() + legs.size() <= end) {
+                for (Leg leg : legs) steps.add(take(leg, cause));
             } else {
                 open.remove(worst);
                 if (worst.tally.isOfTable() && search.obstacles.isEmpty()) continue;
@@ -89,10 +95,12 @@ final class Leveling {
         return new ArrayList<>(all.subList(0, MAX_IMBALANCES));
     }
 
-    private Step take(PlannedShard shard, int from, int to, String reason) {
+    private Step take(Leg leg, String reason) {
+        PlannedShard shard = leg.shard();
         shard.busy = true;
-        for (Tally tally : handover.tallies(shard)) tally.transfer(from, to, shard.view);
-        return handover.take(shard, from, to, reason);
+        for (Tally tally : handover.tallies(shard))
+            tally.transfer(leg.from(), leg.to(), shard.view);
+        return handover.take(shard, leg.from(), leg.to(), reason);
     }
 
     /// Finds the handover that narrows the gap in `cause` and gains most for its size. The largest
@@ -102,10 +110,8 @@ final class Leveling {
         private final Tally cause;
         private final Set<Obstacle> obstacles = EnumSet.noneOf(Obstacle.class);
         private boolean offered;
-        private @Nullable PlannedShard best;
+        private @Nullable Leg best;
         private double bestScore;
-        private int from;
-        private int to;
 
         Search(Tally cause) {
             this.cause = cause;
@@ -124,10 +130,8 @@ final class Leveling {
                 obstacles.add(obstacle);
                 return;
             }
-            best = shard;
+            best = new Leg(shard, giver, taker);
             bestScore = score;
-            from = giver;
-            to = taker;
         }
 
         @Override

@@ -121,6 +121,19 @@ class BalancingTest {
     }
 
     @Test
+    void leadersGoByWayOfAThirdNodeWhereTwoShareNoShard() {
+        ModelCluster cluster = new ModelCluster(3, 1);
+        cluster.limits = new Plan.Limits(0, 8, 0);
+        List<Shard> shards = cluster.createTable(12, () -> MIB, () -> 0);
+        for (int i = 0; i < 12; i++) {
+            shards.get(i).holders.remove(node(i < 6 ? 3 : 1));
+            shards.get(i).leader = node(i < 6 ? 1 : i < 10 ? 2 : 3);
+        }
+        cluster.settle();
+        assertThat(cluster.unevenness(NodeShare::leaders)).isZero();
+    }
+
+    @Test
     void hotShardsGetDifferentLeaders() {
         ModelCluster cluster = new ModelCluster(3, 1);
         List<Shard> shards = cluster.createTable(12, () -> MIB, () -> 0);
