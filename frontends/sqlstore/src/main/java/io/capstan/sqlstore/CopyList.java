@@ -48,14 +48,14 @@ record CopyList(Table table, Bytes original) {
     }
 
     /// Writes the copy unless it exists, provided that the original has this value. Returns whether
-    /// the copy is surely there.
+    /// the copy is surely there. It replaces one with another value, which a restore by an earlier
+    /// release leaves behind.
     boolean add(CapstanClient client, Bytes key, Bytes value, ShardStarts shards) {
         try (Transaction transaction = client.begin(ADDING)) {
             Map<Bytes, Row> found = transaction.getAll(table, List.of(original, key));
             Row current = found.get(original);
             if (current == null || !current.value().equals(value)) return false;
-            if (found.containsKey(key))
-                return Objects.equals(valueOf(found.get(key)), VersionCopy.value(value));
+            if (Objects.equals(valueOf(found.get(key)), VersionCopy.value(value))) return true;
             transaction.requireVersion(table, original, current.version());
             if (!addToList(transaction, key, shards)) return false;
             transaction.put(table, key, VersionCopy.value(value));

@@ -9,6 +9,8 @@ import io.capstan.backup.job.BackupJob;
 import io.capstan.backup.job.Progress;
 import io.capstan.backup.job.RestoreJob;
 import io.capstan.backup.job.RestoreOptions;
+import io.capstan.client.net.CapstanClient;
+import io.capstan.client.net.Table;
 import io.capstan.core.Bytes;
 import io.capstan.core.request.CommitRequest;
 import io.capstan.core.request.Mutation;
@@ -20,6 +22,7 @@ import io.capstan.core.wire.Envelope;
 import io.capstan.core.wire.FrameCodec;
 import io.capstan.core.wire.RequestCodec;
 import io.capstan.sql.error.SqlException;
+import io.capstan.sql.table.transaction.StorageKeys;
 import io.capstan.sql.table.transaction.StoredCatalog;
 import io.capstan.sql.table.transaction.VersionCopy;
 import io.capstan.sqlsim.process.SqlConnection;
@@ -143,6 +146,33 @@ class SplitDatabaseTest extends SimulatedSqlCases {
                 () -> RestoreJob.prepare(client, files, backup.tables(), options, progress).run());
         assertCommitFails();
         assertThat(run(app, "select n from t")).containsExactly(0L, 0L, 0L);
+    }
+
+    @Test
+    void aCopyThatAnEarlierReleaseHasLeftBehindIsReplaced() {
+        CapstanClient client = admin.process().client();
+        Bytes original = StorageKeys.CATALOG_VERSION;
+        // Its restore raises the version, and knows nothing of copies.
+        on(
+                admin.process(),
+                () ->
+                        client.transact(tx -> {
+                            Table main = client.table("sql.capstan");
+                            tx.put(
+                                    main,
+                                    original,
+                                    Bytes.ofLong(
+                                            tx.get(main, original).orElseThrow().value().longAt(0)
+                                                    + 1));
+                            return true;
+                        }));
+        for (int round = 0; round < 2; round++) {
+            run(app, "select n from t where id = 50", SELECT);
+            pass(1);
+        }
+        usedKeys.clear();
+        run(app, SELECT);
+        assertThat(usedKeys).isNotEmpty().doesNotContain(original);
     }
 
     private void assertCommitFails() {
