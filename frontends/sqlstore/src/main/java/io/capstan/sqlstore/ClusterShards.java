@@ -1,12 +1,15 @@
 package io.capstan.sqlstore;
 
+import io.capstan.client.ReadOptions;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
+import io.capstan.client.net.ClusterPlacements;
 import io.capstan.client.net.ShardBounds;
 import io.capstan.client.net.StatisticsReader;
 import io.capstan.core.Bytes;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.TableId;
+import io.capstan.core.locality.Placement;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.ShardDescriptor;
@@ -18,9 +21,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// The shards of the cluster's tables, as SQL lists, splits and measures them.
+/// The shards of the cluster's tables, as SQL lists, splits, places and measures them.
 record ClusterShards(CapstanClient client, Keyspaces keyspaces, VersionCopies copies)
         implements KvShards {
     /// One request for a size names at most so many ranges; further ones follow in the next.
@@ -102,5 +106,25 @@ record ClusterShards(CapstanClient client, Keyspaces keyspaces, VersionCopies co
             keyspaces.forget();
             return OptionalLong.empty();
         }
+    }
+
+    @Override
+    public Placement placement(String keyspace) {
+        return keyspaces.call(() ->
+                ClusterPlacements.placement(
+                        client.catalog(ReadOptions.DEFAULT), client.table(keyspace).id()));
+    }
+
+    @Override
+    public void place(String keyspace, SortedMap<String, String> options) {
+        keyspaces.run(() -> new ClusterPlacements(client).place(keyspace, options));
+    }
+
+    @Override
+    public String placementLines(String keyspace) {
+        return keyspaces.call(() ->
+                ClusterPlacements.card(
+                                client.catalog(ReadOptions.DEFAULT), client.table(keyspace).entry())
+                        .lines());
     }
 }

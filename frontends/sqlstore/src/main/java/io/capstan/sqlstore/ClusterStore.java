@@ -12,6 +12,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.locality.Placement;
 import io.capstan.core.policy.GuaranteeCard;
 import io.capstan.core.policy.Guarantees;
 import io.capstan.core.request.Command;
@@ -111,8 +112,11 @@ public final class ClusterStore implements KvDatabase {
     }
 
     @Override
-    public String createKeyspace(String name, Map<String, String> options) {
-        return keyspaces.call(() -> keyspaces.create(name, options) + systemGroupLine(name));
+    public String createKeyspace(String name, Map<String, String> options, Placement placement) {
+        String card =
+                keyspaces.call(
+                        () -> keyspaces.create(name, options, placement) + systemGroupLine(name));
+        return placement.isNone() ? card : card + shards().placementLines(name);
     }
 
     private String systemGroupLine(String keyspace) {

@@ -4,6 +4,7 @@ import io.capstan.client.ReadOptions;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
 import io.capstan.client.net.ClusterJobs;
+import io.capstan.client.net.ClusterPlacements;
 import io.capstan.client.net.Table;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
@@ -11,6 +12,7 @@ import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.id.TableId;
+import io.capstan.core.locality.Placement;
 import io.capstan.core.policy.GuaranteeCard;
 import io.capstan.core.policy.Guarantees;
 import io.capstan.core.policy.PolicyCheck;
@@ -133,7 +135,7 @@ public final class Keyspaces {
     }
 
     /// Creates the table unless it exists, and returns its guarantee card once all shards answer.
-    String create(String name, Map<String, String> options) {
+    String create(String name, Map<String, String> options, Placement placement) {
         try {
             TablePolicy policy = policy(options);
             var table =
@@ -143,7 +145,9 @@ public final class Keyspaces {
                     !options.containsKey("replicas")
                             && policy.quorum().isEmpty()
                             && policy.replicas() < TablePolicy.DEFAULT.replicas();
-            if (grows) new ClusterJobs(client).createGrowing(table);
+            if (!placement.isNone())
+                new ClusterPlacements(client).create(table, placement.options());
+            else if (grows) new ClusterJobs(client).createGrowing(table);
             else client.createTable(table);
         } catch (CapstanException failure) {
             // After an unknown outcome, the lookup below decides.

@@ -3,6 +3,7 @@ package io.capstan.sql.activity;
 import io.capstan.core.Bytes;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.locality.Placement;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.store.KvDatabase;
@@ -28,8 +29,8 @@ public record TrackedStore(KvDatabase store, SessionActivity session) implements
     }
 
     @Override
-    public String createKeyspace(String name, Map<String, String> options) {
-        return store.createKeyspace(name, options);
+    public String createKeyspace(String name, Map<String, String> options, Placement placement) {
+        return store.createKeyspace(name, options, placement);
     }
 
     @Override

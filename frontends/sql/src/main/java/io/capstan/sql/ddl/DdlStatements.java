@@ -36,8 +36,7 @@ public final class DdlStatements {
         return !(statement instanceof Ddl.CreateDatabase
                 || (statement instanceof Ddl.Rename rename
                         && rename.kind() == Ddl.ObjectKind.DATABASE)
-                || (statement instanceof Ddl.AlterTable alter
-                        && PolicyAlteration.optionsOf(alter).isPresent())
+                || (statement instanceof Ddl.AlterTable alter && PolicyAlteration.handles(alter))
                 || (statement instanceof Ddl.Drop drop && drop.kind() == Ddl.ObjectKind.DATABASE));
     }
 

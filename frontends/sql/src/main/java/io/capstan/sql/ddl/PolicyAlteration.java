@@ -2,12 +2,14 @@ package io.capstan.sql.ddl;
 
 import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.locality.Placement;
 import io.capstan.core.policy.AlterRules;
 import io.capstan.core.policy.GuaranteeCard;
 import io.capstan.core.policy.Guarantees;
 import io.capstan.core.policy.PolicyCheck;
 import io.capstan.core.policy.PolicyOptions;
 import io.capstan.sql.error.Notice;
+import io.capstan.sql.error.SqlException;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.TableStorage;
 import io.capstan.sql.store.Keyspace;
@@ -20,64 +22,117 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.stream.Stream;
 
-/// ALTER TABLE SET (...). A table with a keyspace of its own changes that keyspace's policy online.
-/// A range table shares its keyspace with others, so its rows move to one with the new policy.
+/// ALTER TABLE SET (...) of a policy or placement, and RESET of a placement. A table with a
+/// keyspace of its own changes that keyspace online. Any other shares its keyspace, so its rows
+/// move.
 record PolicyAlteration(SchemaEdit edit) {
-    /// The options, if the statement does nothing but set them, and one belongs to the policy.
-    static Optional<List<Option>> optionsOf(Ddl.AlterTable alter) {
-        return alter.actions().size() == 1
-                        && alter.actions().getFirst() instanceof AlterAction.SetOptions set
-                        && alter.kind() == Ddl.ObjectKind.TABLE
-                        && concernsPolicy(set.options())
-                ? Optional.of(set.options())
-                : Optional.empty();
+    private static final String UNSET = "none";
+
+    /// Whether the statement does nothing but set or reset options, and one of them is for this
+    /// class.
+    static boolean handles(Ddl.AlterTable alter) {
+        if (alter.actions().size() != 1 || alter.kind() != Ddl.ObjectKind.TABLE) return false;
+        AlterAction action = alter.actions().getFirst();
+        if (action instanceof AlterAction.SetOptions set)
+            return concernsPolicy(set.options()) || concernsPlacement(set.options());
+        return action instanceof AlterAction.ResetOptions reset
+                && concernsPlacement(reset.options())
+                && !concernsPolicy(reset.options());
     }
 
     static boolean concernsPolicy(List<Option> options) {
         return options.stream().anyMatch(option -> PolicyOptions.names().contains(option.name()));
     }
 
-    void run(Ddl.AlterTable alter, List<Option> written) {
+    static boolean concernsPlacement(List<Option> options) {
+        return options.stream().map(Option::name).anyMatch(TableStorage::isPlacementOption);
+    }
+
+    void run(Ddl.AlterTable alter) {
         if (edit.context().names().find(alter.name()).orElse(null)
                 instanceof TableDefinition table) {
-            boolean stored = !table.storage().isKeyValueTable();
-            if (stored) new StorageOptions(edit).setOnTable(table.oid(), written);
-            alter(
-                    stored ? edit.table(table.oid()) : table,
-                    TablePlacement.asText(StorageOptions.others(written)));
+            List<String> written = applyStorageOptions(table, alter.actions().getFirst());
+            alter(table.storage().isKeyValueTable() ? table : edit.table(table.oid()), written);
         } else if (edit.relation(alter.name(), alter.ifExists()).isPresent()) {
             throw SchemaEdit.wrongKind(alter.name(), Ddl.ObjectKind.TABLE);
         }
     }
 
+    /// Returns the other options.
+    private List<String> applyStorageOptions(TableDefinition table, AlterAction action) {
+        boolean stored = !table.storage().isKeyValueTable();
+        if (action instanceof AlterAction.SetOptions set) {
+            if (stored) new StorageOptions(edit).setOnTable(table.oid(), set.options());
+            return TableOptions.asText(set.options());
+        }
+        List<Option> reset = ((AlterAction.ResetOptions) action).options();
+        if (stored) new StorageOptions(edit).reset(table.oid(), reset);
+        return reset.stream()
+                .map(Option::name)
+                .filter(TableStorage::isPlacementOption)
+                .distinct()
+                .map(name -> name + "=" + UNSET)
+                .toList();
+    }
+
     private void alter(TableDefinition table, List<String> written) {
         TableStorage storage = table.storage();
-        Keyspace keyspace = storage.keyspace();
-        Map<String, String> changes = TablePlacement.namedOptions(written);
-        TablePolicy from = store().policy(keyspace.name());
-        PolicyCheck.Accepted accepted = TablePlacement.require(AlterRules.apply(from, changes));
+        String name = storage.keyspace().name();
+        TableOptions changes = TableOptions.of(written);
+        TablePolicy from = store().policy(name);
+        PolicyCheck.Accepted accepted =
+                TableOptions.require(AlterRules.apply(from, changes.ofPolicy()));
         TablePolicy to = accepted.policy();
-        if (storage.isKeyValueTable() || !TablePlacement.isShared(from)) {
-            store().alterKeyspace(keyspace.name(), changes, edit.database().waitLimit());
+        boolean shares = !storage.isKeyValueTable() && KeyspaceNames.isShared(name);
+        // The placement of a shared keyspace is not the table's to remove.
+        SortedMap<String, String> named = changes.change(Placement.NONE).options();
+        Placement placement =
+                (shares ? new TableOptions(changes.ofPolicy(), named) : changes)
+                        .change(store().shards().placement(name));
+        Keyspace keyspace = storage.keyspace();
+        if (!shares) {
+            alterOnline(name, changes);
             accepted.notices().forEach(text -> edit.notice(Notice.of(text)));
-        } else if (!to.equals(from)) {
+        } else if (!to.equals(from) || !named.isEmpty()) {
             edit.requireNoDeferredChecks(table, "ALTER TABLE");
-            keyspace = sharedKeyspace(to).orElseGet(() -> createKeyspace(to));
+            keyspace =
+                    placement.isNone()
+                            ? sharedKeyspace(to).orElseGet(() -> createKeyspace(to, placement))
+                            : createKeyspace(to, placement);
         }
         if (!storage.isKeyValueTable()) {
+            var altered =
+                    new TableStorage(
+                            keyspace, storage.id(), options(storage.options(), written, to));
             edit.put(
                     table.withStorage(
-                            new TableStorage(
-                                    keyspace,
-                                    storage.id(),
-                                    options(storage.options(), written, to))));
+                            altered.withPlacement(
+                                    KeyspaceNames.isShared(keyspace.name())
+                                            ? Placement.NONE
+                                            : placement)));
             new StorageUpdate(edit).run();
         }
-        if (to.equals(from)) return;
-        showCard("old " + table.name(), from);
-        showCard("new " + table.name(), to);
+        if (!to.equals(from)) {
+            showCard("old " + table.name(), from, "");
+            showCard("new " + table.name(), to, placement.isNone() ? "" : placementLines(keyspace));
+        } else if (!changes.ofPlacement().isEmpty()) {
+            showCard(table.name(), to, placementLines(keyspace));
+        }
+    }
+
+    /// Two requests could leave one of the changes made and the other refused.
+    private void alterOnline(String keyspace, TableOptions changes) {
+        if (changes.ofPlacement().isEmpty())
+            store().alterKeyspace(keyspace, changes.ofPolicy(), edit.database().waitLimit());
+        else if (changes.ofPolicy().isEmpty())
+            store().shards().place(keyspace, changes.ofPlacement());
+        else
+            throw SqlException.unsupported(
+                            "changing the policy and the placement of this table together")
+                    .withHint("Change them in two statements.");
     }
 
     private Optional<Keyspace> sharedKeyspace(TablePolicy policy) {
@@ -86,16 +141,24 @@ record PolicyAlteration(SchemaEdit edit) {
                         edit.catalog().tables().stream()
                                 .map(table -> table.storage().keyspace().name()))
                 .distinct()
+                .filter(KeyspaceNames::isShared)
                 .filter(name -> store().policy(name).equals(policy))
+                .filter(name -> store().shards().placement(name).isNone())
                 .findFirst()
                 .map(name -> Keyspace.of(name, policy));
     }
 
-    private Keyspace createKeyspace(TablePolicy policy) {
+    private Keyspace createKeyspace(TablePolicy policy, Placement placement) {
+        String database = edit.database().name();
+        int id = edit.newId();
         Keyspace keyspace =
-                Keyspace.of(KeyspaceNames.ofPolicy(edit.database().name(), edit.newId()), policy);
+                Keyspace.of(
+                        placement.isNone()
+                                ? KeyspaceNames.ofPolicy(database, id)
+                                : KeyspaceNames.ofTable(database, id),
+                        policy);
         edit.change().recordAsGarbage(List.of(edit.change().newStorageId(keyspace)));
-        store().createKeyspace(keyspace.name(), PolicyOptions.toOptions(policy));
+        store().createKeyspace(keyspace.name(), PolicyOptions.toOptions(policy), placement);
         return keyspace;
     }
 
@@ -117,9 +180,16 @@ record PolicyAlteration(SchemaEdit edit) {
         return options.entrySet().stream().map(Map.Entry::toString).toList();
     }
 
-    private void showCard(String title, TablePolicy policy) {
+    private String placementLines(Keyspace keyspace) {
+        return store().shards().placementLines(keyspace.name());
+    }
+
+    private void showCard(String title, TablePolicy policy, String moreLines) {
         if (Guarantees.of(policy) instanceof ParseResult.Value<Guarantees>(Guarantees guarantees))
-            edit.notice(Notice.of(GuaranteeCard.format(title, guarantees, store().systemVoters())));
+            edit.notice(
+                    Notice.of(
+                            GuaranteeCard.format(title, guarantees, store().systemVoters())
+                                    + moreLines));
     }
 
     private KvDatabase store() {

@@ -26,9 +26,8 @@ import java.util.stream.Stream;
 /// @param table the definition before one action
 record TableAlteration(SchemaEdit edit, TableDefinition table) {
     static void run(Ddl.AlterTable alter, SchemaEdit edit) {
-        Optional<List<Option>> policy = PolicyAlteration.optionsOf(alter);
-        if (policy.isPresent()) {
-            new PolicyAlteration(edit).run(alter, policy.get());
+        if (PolicyAlteration.handles(alter)) {
+            new PolicyAlteration(edit).run(alter);
             return;
         }
         if (alterIndex(alter, edit)) return;
@@ -124,11 +123,11 @@ record TableAlteration(SchemaEdit edit, TableDefinition table) {
     }
 
     private void setOptions(List<Option> options) {
-        if (PolicyAlteration.concernsPolicy(options))
+        if (PolicyAlteration.concernsPolicy(options) || PolicyAlteration.concernsPlacement(options))
             throw SqlException.unsupported("SET (...) together with other actions")
-                    .withHint("Change the policy in a statement of its own.");
+                    .withHint("Change the policy or placement in a statement of its own.");
         // This refuses unknown names, and suggests the nearest option of a policy.
-        var _ = TablePlacement.policyOf(TablePlacement.asText(StorageOptions.others(options)));
+        var _ = TablePlacement.policyOf(TableOptions.asText(options));
         new StorageOptions(edit).setOnTable(table.oid(), options);
     }
 
@@ -136,6 +135,9 @@ record TableAlteration(SchemaEdit edit, TableDefinition table) {
         if (PolicyAlteration.concernsPolicy(options))
             throw SqlException.unsupported("RESET of an option of the table's policy")
                     .withHint("Name the value that you want with ALTER TABLE ... SET (...).");
+        if (PolicyAlteration.concernsPlacement(options))
+            throw SqlException.unsupported("RESET of a placement together with other actions")
+                    .withHint("Reset it in a statement of its own.");
         new StorageOptions(edit).reset(table.oid(), options);
     }
 

@@ -1,6 +1,8 @@
 package io.capstan.sql.schema;
 
+import io.capstan.core.locality.Placement;
 import io.capstan.sql.store.Keyspace;
+import java.util.ArrayList;
 import java.util.List;
 
 /// Where the rows of a table are.
@@ -19,5 +21,17 @@ public record TableStorage(Keyspace keyspace, int id, List<String> options) {
 
     public TableStorage withId(int newId) {
         return new TableStorage(keyspace, newId, options);
+    }
+
+    public static boolean isPlacementOption(String name) {
+        return name.equals(Placement.PLACES) || name.equals(Placement.LEADER_PREFERENCE);
+    }
+
+    /// With the options of this placement instead of those that it has.
+    public TableStorage withPlacement(Placement placement) {
+        List<String> changed = new ArrayList<>(options);
+        changed.removeIf(option -> isPlacementOption(option.split("=", 2)[0]));
+        placement.options().forEach((name, value) -> changed.add(name + "=" + value));
+        return new TableStorage(keyspace, id, changed);
     }
 }

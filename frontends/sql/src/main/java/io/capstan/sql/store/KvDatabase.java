@@ -3,6 +3,7 @@ package io.capstan.sql.store;
 import io.capstan.core.Bytes;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.locality.Placement;
 import io.capstan.core.transaction.Isolation;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +23,11 @@ public interface KvDatabase {
 
     /// Creates the keyspace unless it exists, waits until it is usable, and returns the text of its
     /// guarantee card. The options are those of a table policy. Not transactional.
-    String createKeyspace(String name, Map<String, String> options);
+    String createKeyspace(String name, Map<String, String> options, Placement placement);
+
+    default String createKeyspace(String name, Map<String, String> options) {
+        return createKeyspace(name, options, Placement.NONE);
+    }
 
     /// The keyspace's present policy.
     TablePolicy policy(String keyspace);

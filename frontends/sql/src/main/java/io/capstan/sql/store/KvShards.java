@@ -1,9 +1,11 @@
 package io.capstan.sql.store;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.locality.Placement;
 import io.capstan.core.shard.KeyRange;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.SortedMap;
 
 /// The shards into which the store divides its keyspaces. Nothing here is transactional. Ranges are
 /// those of keys in an ordered keyspace, and of hashes in any other.
@@ -20,4 +22,12 @@ public interface KvShards {
 
     /// An estimate of what one replica of these ranges takes on disk; empty if it is unknown.
     OptionalLong bytes(String keyspace, List<KeyRange> ranges);
+
+    Placement placement(String keyspace);
+
+    /// Changes options of the keyspace's placement. Its replicas move later.
+    void place(String keyspace, SortedMap<String, String> options);
+
+    /// The lines of its guarantee card about regions and zones, each after a newline.
+    String placementLines(String keyspace);
 }

@@ -5,6 +5,7 @@ import io.capstan.core.Invariant;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.locality.Placement;
 import io.capstan.core.policy.AlterRules;
 import io.capstan.core.policy.GuaranteeCard;
 import io.capstan.core.policy.Guarantees;
@@ -77,13 +78,18 @@ public final class MemoryKvDatabase implements KvDatabase {
     }
 
     @Override
-    public synchronized String createKeyspace(String name, Map<String, String> options) {
+    public synchronized String createKeyspace(
+            String name, Map<String, String> options, Placement placement) {
         Invariant.check(RequestLimits.nameRefusal(name).isEmpty(), "invalid name %s", name);
         TablePolicy policy = ((PolicyCheck.Accepted) PolicyOptions.parse(options)).policy();
-        if (!keyspaces.containsKey(name)) policies.put(name, policy);
+        if (!keyspaces.containsKey(name)) {
+            policies.put(name, policy);
+            shards.placements.put(name, placement);
+        }
         keyspaces.putIfAbsent(name, new Content(Keyspace.of(name, policy), new TreeMap<>()));
         return GuaranteeCard.format(
-                name, ((ParseResult.Value<Guarantees>) Guarantees.of(policy)).value());
+                        name, ((ParseResult.Value<Guarantees>) Guarantees.of(policy)).value())
+                + (placement.isNone() ? "" : shards.placementLines(name));
     }
 
     @Override

@@ -1,6 +1,8 @@
 package io.capstan.sql.store;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.consistency.ParseResult;
+import io.capstan.core.locality.Placement;
 import io.capstan.core.shard.KeyRange;
 import java.util.ArrayList;
 import java.util.List;
@@ -8,11 +10,13 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
 /// The shards of a [MemoryKvDatabase]: only their bounds. A row has the size of its key and value.
 public final class MemoryShards implements KvShards {
+    final Map<String, Placement> placements = new TreeMap<>();
     private final MemoryKvDatabase database;
     private final Map<String, NavigableSet<Bytes>> starts = new TreeMap<>();
 
@@ -57,5 +61,22 @@ public final class MemoryShards implements KvShards {
                         .flatMap(scan -> database.scan(scan, null).entries().stream())
                         .mapToLong(row -> row.key().length() + row.value().length())
                         .sum());
+    }
+
+    @Override
+    public Placement placement(String keyspace) {
+        return placements.getOrDefault(keyspace, Placement.NONE);
+    }
+
+    @Override
+    public void place(String keyspace, SortedMap<String, String> options) {
+        placements.put(
+                keyspace,
+                ((ParseResult.Value<Placement>) placement(keyspace).with(options)).value());
+    }
+
+    @Override
+    public String placementLines(String keyspace) {
+        return "\n" + placement(keyspace);
     }
 }

@@ -12,6 +12,7 @@ public final class KeyspaceNames {
     public static final List<String> BUILT_IN_DATABASES = List.of("capstan", "postgres");
 
     private static final String PREFIX = "sql.";
+    private static final String POLICY = ".range_";
     private static final String TABLE = ".table_";
     private static final Pattern DATABASE_NAME = Pattern.compile("[A-Za-z0-9_-]{1,40}");
 
@@ -27,12 +28,18 @@ public final class KeyspaceNames {
 
     /// For all range tables with the policy of the table that first had it.
     public static String ofPolicy(String database, int firstTableOid) {
-        return PREFIX + database + ".range_" + firstTableOid;
+        return PREFIX + database + POLICY + firstTableOid;
     }
 
-    /// For one hash or quorum table.
+    /// For one hash or quorum table, or one with a placement.
     public static String ofTable(String database, int tableOid) {
         return PREFIX + database + TABLE + tableOid;
+    }
+
+    /// Whether several tables may use this keyspace of SQL.
+    public static boolean isShared(String keyspace) {
+        String suffix = suffix(keyspace);
+        return suffix.isEmpty() || suffix.startsWith(POLICY);
     }
 
     /// What follows the database's name in one of its keyspaces; empty for the main one.

@@ -1,0 +1,79 @@
+package io.capstan.sql.ddl;
+
+import io.capstan.core.consistency.ParseResult;
+import io.capstan.core.locality.Placement;
+import io.capstan.core.policy.PolicyCheck;
+import io.capstan.core.policy.PolicyOptions;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.schema.TableStorage;
+import io.capstan.sql.syntax.Option;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// The options of `WITH (...)` that say where the rows of a table are: those of its policy, and
+/// those of its [Placement]. The catalog has them as `name=value`.
+record TableOptions(Map<String, String> ofPolicy, SortedMap<String, String> ofPlacement) {
+    /// Earlier releases stored this [StorageOption] with the policy.
+    private static final String FILLFACTOR = "fillfactor";
+
+    /// Leaves out PostgreSQL's own options.
+    static List<String> asText(List<Option> written) {
+        return StorageOptions.others(written).stream()
+                .map(option ->
+                        option.name() + "=" + Objects.requireNonNullElse(option.value(), "on"))
+                .toList();
+    }
+
+    static TableOptions of(List<String> options) {
+        Map<String, String> ofPolicy = new TreeMap<>();
+        SortedMap<String, String> ofPlacement = new TreeMap<>();
+        for (String option : options) {
+            String[] parts = option.split("=", 2);
+            if ((TableStorage.isPlacementOption(parts[0]) ? ofPlacement : ofPolicy)
+                            .put(parts[0], parts[1])
+                    != null) throw StorageOptions.repeated(parts[0]);
+        }
+        ofPolicy.remove(FILLFACTOR);
+        return new TableOptions(ofPolicy, ofPlacement);
+    }
+
+    /// Those of the policy, with SQL's default for the partitioning.
+    Map<String, String> ofNewPolicy() {
+        Map<String, String> byName = new TreeMap<>(ofPolicy);
+        boolean hashed =
+                byName.containsKey("shards")
+                        || "quorum".equalsIgnoreCase(byName.get("replication"));
+        byName.putIfAbsent("partitioning", hashed ? "hash" : "range");
+        return byName;
+    }
+
+    PolicyCheck.Accepted newPolicy() {
+        if ("siblings".equalsIgnoreCase(ofPolicy.get("conflict"))) {
+            throw SqlException.unsupported("conflict='siblings' in a SQL table")
+                    .withHint("A row has one value in SQL. Use conflict='lww'.");
+        }
+        return require(PolicyOptions.parse(ofNewPolicy()));
+    }
+
+    static PolicyCheck.Accepted require(PolicyCheck check) {
+        return switch (check) {
+            case PolicyCheck.Accepted accepted -> accepted;
+            case PolicyCheck.Refused refused ->
+                    throw new SqlException(SqlState.INVALID_PARAMETER_VALUE, refused.reason())
+                            .withHint("Nearest possible: " + refused.nearest());
+        };
+    }
+
+    /// What these options make of a placement.
+    Placement change(Placement before) {
+        return switch (before.with(ofPlacement)) {
+            case ParseResult.Value<Placement>(Placement placement) -> placement;
+            case ParseResult.Invalid<Placement>(String why) ->
+                    throw new SqlException(SqlState.INVALID_PARAMETER_VALUE, why);
+        };
+    }
+}
