@@ -20,6 +20,7 @@ import io.capstan.core.request.Request;
 import io.capstan.core.request.RequestTag;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.CurrentTime;
+import io.capstan.core.time.HybridTime;
 import io.capstan.core.trace.TraceContext;
 import java.util.List;
 import java.util.TreeSet;
@@ -51,7 +52,20 @@ public final class SystemTableRequests {
     }
 
     public Request change(CurrentTime now, List<Condition> conditions, List<Mutation> mutations) {
-        RequestTag tag = tag(now);
+        return change(tag(now), conditions, mutations);
+    }
+
+    /// A change for a client, which has no effect after the expiry of the client's request.
+    public Request changeBefore(
+            HybridTime expiry,
+            CurrentTime now,
+            List<Condition> conditions,
+            List<Mutation> mutations) {
+        long left = Math.min(TIMEOUT_MILLIS, expiry.millis() - now.hybrid().millis());
+        return change(tag(now, left), conditions, mutations);
+    }
+
+    private Request change(RequestTag tag, List<Condition> conditions, List<Mutation> mutations) {
         return request(
                 tag,
                 Consistency.LINEARIZABLE,

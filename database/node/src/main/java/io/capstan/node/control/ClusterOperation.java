@@ -33,6 +33,15 @@ sealed interface ClusterOperation
     /// it only has to be worked out again.
     Optional<Outcome.Refused> refusalAfterChange(Bytes changed, Optional<Bytes> actual);
 
+    /// Whether applying it again could undo what others have done since ([AppliedRequest]). What
+    /// only adds a table or a job cannot.
+    default boolean overwrites() {
+        return switch (this) {
+            case TableCreation _, JobCreation _, JobStart _, VersionRaise _ -> false;
+            default -> !mutations().isEmpty();
+        };
+    }
+
     /// The answer instead of the row, once the conditions have held.
     default Optional<Outcome.Refused> refusalIfUnchanged() {
         return Optional.empty();

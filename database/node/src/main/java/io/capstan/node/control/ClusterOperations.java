@@ -23,9 +23,11 @@ import io.capstan.core.locality.Placement;
 import io.capstan.core.policy.LevelResolver;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Condition;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Request;
+import io.capstan.core.request.RequestTag;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.Row;
 import io.capstan.core.time.CurrentTime;
@@ -37,6 +39,7 @@ import io.capstan.node.catalog.NoMessage;
 import io.capstan.node.catalog.SystemTableRequests;
 import io.capstan.node.control.job.NodeStates;
 import io.capstan.placement.PlacementRule;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -53,7 +56,8 @@ import java.util.function.Predicate;
 ///
 /// A repeated request to the same node gets the outcome of the first one. At another node it finds
 /// that the table exists already, or is gone, and is refused like any second request. A job that is
-/// requested again while it runs is the same job.
+/// requested again while it runs is the same job. An operation that overwrites something takes
+/// effect once, however many nodes get the request ([AppliedRequest]).
 public final class ClusterOperations implements CatalogActor {
     /// The most operations in progress; a further one is refused with `CAP-1103`.
     static final int MAX_PENDING = 64;
@@ -65,9 +69,10 @@ public final class ClusterOperations implements CatalogActor {
     private static final int MAX_COMPLETED = 256;
 
     private record PendingOperation(
-            RequestId requestId,
+            RequestTag tag,
             AdminOperation.ClusterAdminOperation requested,
             ClusterOperation operation,
+            List<Mutation> written,
             int attempts) {}
 
     private final Catalog catalog;
@@ -105,18 +110,18 @@ public final class ClusterOperations implements CatalogActor {
             return;
         Outcome known = completed.get(request.id());
         if (known != null) out.reply(request.id(), known);
-        else start(now, request.id(), requested, 1, out);
+        else start(now, request.tag(), requested, 1, out);
     }
 
     private void start(
             CurrentTime now,
-            RequestId id,
+            RequestTag tag,
             AdminOperation.ClusterAdminOperation requested,
             int tries,
             Outbox<NoMessage> out) {
         Optional<Outcome> answer = immediateAnswer(requested, tries);
         if (answer.isPresent()) {
-            finish(id, answer.get(), out);
+            finish(tag.id(), answer.get(), out);
             return;
         }
         ClusterOperation operation =
@@ -150,8 +155,14 @@ public final class ClusterOperations implements CatalogActor {
                     case AdminOperation.ChangeRoles roles ->
                             RoleUpdate.of(catalog, roles.changes());
                 };
-        Request call = calls.change(now, operation.conditions(), operation.mutations());
-        pending.put(call.id(), new PendingOperation(id, requested, operation, tries));
+        List<Condition> conditions = new ArrayList<>(operation.conditions());
+        List<Mutation> mutations = new ArrayList<>(operation.mutations());
+        if (operation.overwrites()) new AppliedRequest(catalog, tag.id()).guard(conditions, mutations);
+        Request call =
+                operation.overwrites()
+                        ? calls.changeBefore(tag.expiry(), now, conditions, mutations)
+                        : calls.change(now, conditions, mutations);
+        pending.put(call.id(), new PendingOperation(tag, requested, operation, mutations, tries));
         out.call(call);
     }
 
@@ -280,13 +291,13 @@ public final class ClusterOperations implements CatalogActor {
         calls.answered(call);
         if (entry == null) return;
         if (!(outcome instanceof Outcome.Done done)) {
-            finish(entry.requestId, outcome, out);
+            finish(entry.tag.id(), outcome, out);
         } else if (done.result() instanceof Result.ConditionFailed failed) {
             retryOrRefuse(now, entry, failed, logIndex(done), out);
         } else {
-            for (Mutation mutation : entry.operation.mutations())
+            for (Mutation mutation : entry.written)
                 catalog.updateFromAnswer(mutation.key(), value(mutation), logIndex(done));
-            finish(entry.requestId, success(entry.operation, done), out);
+            finish(entry.tag.id(), success(entry.operation, done), out);
         }
     }
 
@@ -317,8 +328,8 @@ public final class ClusterOperations implements CatalogActor {
                 failed.key().equals(CatalogKeys.CLUSTER_VERSION)
                         ? Optional.of(catalogNotLoaded())
                         : entry.operation.refusalAfterChange(failed.key(), actual);
-        if (refused.isPresent()) finish(entry.requestId, refused.get(), out);
-        else start(now, entry.requestId, entry.requested, entry.attempts + 1, out);
+        if (refused.isPresent()) finish(entry.tag.id(), refused.get(), out);
+        else start(now, entry.tag, entry.requested, entry.attempts + 1, out);
     }
 
     private static Outcome success(ClusterOperation operation, Outcome.Done done) {

@@ -88,14 +88,9 @@ record TableRemoval(TableEntry table, List<Condition> conditions, List<Mutation>
         return TableEntryCodec.INSTANCE.encode(table);
     }
 
-    /// Another row under the name may be a table that was created after the client had this request
-    /// answered by another node. So only the client may repeat the request, if it still waits.
     @Override
     public Optional<Outcome.Refused> refusalAfterChange(Bytes changed, Optional<Bytes> actual) {
-        if (!changed.equals(key())) return Optional.empty();
-        if (actual.isPresent())
-            return refused(
-                    ErrorCode.NO_LEADER, "table '" + table.name() + "' has changed; try again");
+        if (!changed.equals(key()) || actual.isPresent()) return Optional.empty();
         return refused(ErrorCode.UNKNOWN_TABLE, "table '" + table.name() + "' no longer exists");
     }
 
