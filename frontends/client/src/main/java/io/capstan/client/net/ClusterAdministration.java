@@ -2,7 +2,6 @@ package io.capstan.client.net;
 
 import io.capstan.client.ReadOptions;
 import io.capstan.core.Bytes;
-import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.JobEntry;
 import io.capstan.core.catalog.JobEntryCodec;
 import io.capstan.core.catalog.NodeEntry;
@@ -57,7 +56,7 @@ record ClusterAdministration(CapstanClient client) {
             throw CapstanException.refused(ErrorCode.IMPOSSIBLE_POLICY, check.toString());
         if (accepted.policy().equals(from) && catalog().policyChange(table.id()).isEmpty())
             return table;
-        requireVersion();
+        new FeatureCheck(client, Feature.POLICY_CHANGES).require("altering a table");
         PolicyChange change =
                 PolicyChangeCodec.INSTANCE.decode(
                         rowOf(run(new AdminOperation.AlterTable(name, from, accepted.policy()))));
@@ -70,20 +69,6 @@ record ClusterAdministration(CapstanClient client) {
             // A refusal would say that nothing has changed.
             throw notAwaited(String.valueOf(failure.getMessage()));
         }
-    }
-
-    /// A node of an earlier release would not answer the request at all.
-    private void requireVersion() {
-        int needed = Feature.POLICY_CHANGES.since();
-        if (client.systemTable()
-                .get(CatalogKeys.WANTED_VERSION)
-                .filter(row -> row.value().longAt(0) >= needed)
-                .isEmpty())
-            throw CapstanException.refused(
-                    ErrorCode.INCOMPATIBLE_VERSION,
-                    "altering a table needs cluster version "
-                            + needed
-                            + "; upgrade all nodes, then run: capstan upgrade finish");
     }
 
     private void awaitEnd(PolicyChange begun, Consumer<String> progress) {

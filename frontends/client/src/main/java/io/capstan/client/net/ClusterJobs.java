@@ -10,7 +10,6 @@ import io.capstan.core.catalog.JobKeys;
 import io.capstan.core.format.Feature;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.request.AdminOperation;
-import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Row;
 import java.util.List;
@@ -69,24 +68,13 @@ public record ClusterJobs(CapstanClient client) {
     /// Creates a table that gets three replicas when the system group does. In a cluster of an
     /// earlier version it keeps those that it has.
     public void createGrowing(AdminOperation.CreateTable table) {
+        boolean canGrow = new FeatureCheck(client, Feature.JOBS).isUnderstood();
         new ClusterAdministration(client)
-                .run(isSupported() ? new AdminOperation.CreateGrowingTable(table) : table);
+                .run(canGrow ? new AdminOperation.CreateGrowingTable(table) : table);
     }
 
     private Outcome.Done run(AdminOperation.ClusterAdminOperation operation) {
-        if (isSupported()) return new ClusterAdministration(client).run(operation);
-        throw CapstanException.refused(
-                ErrorCode.INCOMPATIBLE_VERSION,
-                "this needs cluster version "
-                        + Feature.JOBS.since()
-                        + "; upgrade all nodes, then run: capstan upgrade finish");
-    }
-
-    /// A node of an earlier release would not answer such a request at all.
-    private boolean isSupported() {
-        return client.systemTable()
-                .get(CatalogKeys.WANTED_VERSION)
-                .filter(row -> row.value().longAt(0) >= Feature.JOBS.since())
-                .isPresent();
+        new FeatureCheck(client, Feature.JOBS).require("this");
+        return new ClusterAdministration(client).run(operation);
     }
 }

@@ -1,7 +1,6 @@
 package io.capstan.client.net;
 
 import io.capstan.core.Internal;
-import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.format.Feature;
 import io.capstan.core.id.TableId;
@@ -9,7 +8,6 @@ import io.capstan.core.locality.Localities;
 import io.capstan.core.locality.Placement;
 import io.capstan.core.policy.PlacementCard;
 import io.capstan.core.request.AdminOperation;
-import io.capstan.core.request.ErrorCode;
 import java.util.List;
 import java.util.SortedMap;
 
@@ -47,18 +45,8 @@ public record ClusterPlacements(CapstanClient client) {
         run(new AdminOperation.PlaceTable(table, options));
     }
 
-    /// A node of an earlier release would not answer such a request at all.
     private void run(AdminOperation.ClusterAdminOperation operation) {
-        int needed = Feature.REGIONS.since();
-        if (client.systemTable()
-                .get(CatalogKeys.WANTED_VERSION)
-                .filter(row -> row.value().longAt(0) >= needed)
-                .isEmpty())
-            throw CapstanException.refused(
-                    ErrorCode.INCOMPATIBLE_VERSION,
-                    "a placement needs cluster version "
-                            + needed
-                            + "; upgrade all nodes, then run: capstan upgrade finish");
+        new FeatureCheck(client, Feature.REGIONS).require("a placement");
         new ClusterAdministration(client).run(operation);
     }
 }

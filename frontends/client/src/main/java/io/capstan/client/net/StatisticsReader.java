@@ -2,7 +2,6 @@ package io.capstan.client.net;
 
 import io.capstan.client.ReadOptions;
 import io.capstan.core.Bytes;
-import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.format.Feature;
 import io.capstan.core.id.NodeId;
@@ -39,10 +38,7 @@ public final class StatisticsReader {
     public boolean isSupported() {
         if (supported) return true;
         supported =
-                client.systemTable()
-                        .get(CatalogKeys.CLUSTER_VERSION, ReadOptions.at(Consistency.EVENTUAL))
-                        .filter(row -> row.value().longAt(0) >= Feature.SHARD_STATISTICS.since())
-                        .isPresent();
+new FeatureCheck(client, Feature.SHARD_STATISTICS).isActive(ReadOptions.at(Consistency.EVENTUAL));
         return supported;
     }
 

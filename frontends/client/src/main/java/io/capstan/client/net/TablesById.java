@@ -1,6 +1,6 @@
 package io.capstan.client.net;
 
-import io.capstan.core.catalog.CatalogKeys;
+import io.capstan.client.ReadOptions;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.format.Feature;
 import io.capstan.core.request.AdminOperation;
@@ -13,10 +13,7 @@ import java.util.Optional;
 public record TablesById(CapstanClient client) {
     /// Whether the cluster's version has these operations.
     public boolean isSupported() {
-        return client.systemTable()
-                .get(CatalogKeys.CLUSTER_VERSION)
-                .filter(row -> row.value().longAt(0) >= Feature.TABLES_BY_ID.since())
-                .isPresent();
+        return new FeatureCheck(client, Feature.TABLES_BY_ID).isActive(ReadOptions.DEFAULT);
     }
 
     /// Does nothing if the table is gone. In an older cluster it drops by name, right after a look
