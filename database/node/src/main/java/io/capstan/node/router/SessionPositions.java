@@ -32,14 +32,11 @@ final class SessionPositions {
         SessionToken token = request.token();
         ReadPosition own = isSessionRead(request) ? token.positions().get(shard) : null;
         if (own == null || !(own.position() instanceof Position.LogIndex)) return request;
-        boolean isOutdated = mayHaveMoved(token, shard, own.time(), catalog);
-        if (!isOutdated && BoundsVersion.of(own) == 0) return request;
+        if (!mayHaveMoved(token, shard, own.time(), catalog)) return request;
 
         TreeMap<ShardId, ReadPosition> positions = new TreeMap<>(token.positions());
-        if (isOutdated) positions.remove(shard);
-        else positions.put(shard, BoundsVersion.unmark(own));
-        HybridTime seen = isOutdated ? token.latestTime() : token.seen();
-        return request.withToken(new SessionToken(seen, token.dropped(), positions));
+        positions.remove(shard);
+        return request.withToken(new SessionToken(token.latestTime(), token.dropped(), positions));
     }
 
     private static boolean isSessionRead(Request request) {

@@ -423,11 +423,11 @@ class RouterTest {
     }
 
     @Test
-    void aReplicaGetsThePositionInItsLogIfTheCatalogHasAllBounds() {
+    void aReplicaGetsTheWholeTokenIfTheCatalogHasAllBounds() {
         addShard(LEFT, BELOW_M, 1_000);
         addShard(RIGHT, FROM_M, 1_000);
-        assertThat(positionsSentFor("x", wasIn(RIGHT, 1, 1).merge(wasIn(LEFT, 1, 2))))
-                .containsEntry(RIGHT, ReadPosition.atIndex(57, HybridTime.ofMillis(1)));
+        SessionToken token = wasIn(RIGHT, 1, 1).merge(wasIn(LEFT, 1, 2));
+        assertThat(positionsSentFor("x", token)).isEqualTo(token.positions());
     }
 
     @Test

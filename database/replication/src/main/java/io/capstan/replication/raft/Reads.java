@@ -1,5 +1,6 @@
 package io.capstan.replication.raft;
 
+import io.capstan.core.consistency.BoundsVersion;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.ReadPosition;
 import io.capstan.core.consistency.SessionToken;
@@ -127,7 +128,7 @@ final class Reads {
     private boolean hasPosition(Request request) {
         ReadPosition reached = request.token().positions().get(shard());
         return reached != null
-                && reached.position() instanceof Position.LogIndex(long index)
+                && BoundsVersion.unmark(reached).position() instanceof Position.LogIndex(long index)
                 && index <= state.applied;
     }
 
@@ -142,7 +143,7 @@ final class Reads {
 
     private long positionOf(SessionToken token) {
         ReadPosition reached = token.positions().get(shard());
-        return reached != null && reached.position() instanceof Position.LogIndex(long index)
+        return reached != null && BoundsVersion.unmark(reached).position() instanceof Position.LogIndex(long index)
                 ? index
                 : 0;
     }

@@ -3,6 +3,7 @@ package io.capstan.replication.raft;
 import static io.capstan.replication.raft.TestGroup.r;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.capstan.core.consistency.BoundsVersion;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.ReadPosition;
 import io.capstan.core.consistency.SessionToken;
@@ -302,6 +303,15 @@ final class ReadsTest {
         assertThat(group.served(read)).hasSize(1);
         var tooNew = group.read(3, Consistency.READ_YOUR_WRITES, later);
         assertThat(group.outcomes(tooNew).getFirst()).isInstanceOf(Outcome.Redirected.class);
+    }
+
+    @Test
+    void aPositionCountsWithoutItsBoundsVersion() {
+        TestGroup group = groupWithLeader();
+        ReadPosition marked = BoundsVersion.mark(ReadPosition.atIndex(2, HybridTime.ZERO), 3);
+        SessionToken token = SessionToken.NONE.advance(TestGroup.SHARD, marked, HybridTime.MAX);
+        assertThat(group.served(group.read(3, Consistency.READ_YOUR_WRITES, token))).hasSize(1);
+        assertThat(group.served(group.read(1, Consistency.READ_YOUR_WRITES, token))).hasSize(1);
     }
 
     @Test
