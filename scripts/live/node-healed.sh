@@ -25,7 +25,6 @@ await '^carts' on 1 table create carts --replication quorum --conflict lww --wri
 await '^sql.capstan .*replicas=3' on 1 table list
 on 1 cluster set balancing=off node.replace_after=5s
 add_node 4
-await '^n4 ' on 2 node list # it joins through n1, which is about to die
 
 kill_node 1
 await 'needs a decision.*carts.*capstan node remove n1' on 2 status

@@ -184,7 +184,7 @@ public final class NodeCommand implements Runnable {
                 });
     }
 
-    /// A node reports that it is ready slightly before it appears in the catalog.
+    /// A node of an earlier release reports that it is ready before it appears in the catalog.
     private static NodeId awaitNode(CapstanClient client, String name) {
         long until = System.nanoTime() + JOIN_TIMEOUT.toNanos();
         while (true) {

@@ -16,7 +16,9 @@ import io.capstan.membership.swim.SwimMessage;
 import io.capstan.membership.swim.SwimOptions;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.StringJoiner;
@@ -116,6 +118,14 @@ public final class LivenessActor implements Actor<LivenessMessage> {
         SortedMap<NodeId, Liveness> opinions = new TreeMap<>();
         peers.all().forEach((node, peer) -> opinions.put(node, peer.liveness()));
         return opinions;
+    }
+
+    /// The linked peers from which no heartbeat has come since this node started.
+    public List<NodeId> neverHeard() {
+        return peers.all().entrySet().stream()
+                .filter(peer -> peer.getValue().isLinked() && peer.getValue().incarnation() == 0)
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     /// Why the node is suspected; empty if both this node and the SWIM members consider it alive.

@@ -42,6 +42,7 @@ public final class Host {
     private final HostPart servingParts;
     private final HostPart rejection;
     private final RequestDispatcher requests;
+    private final JoinProgress join;
     private final Draining draining;
     private final StatusBuilder status;
     private final MetricsBuilder metrics;
@@ -86,6 +87,7 @@ public final class Host {
         servingParts = wiring.servingParts();
         rejection = wiring.rejection();
         requests = wiring.requests();
+        join = wiring.joinProgress();
         draining = wiring.draining();
         status = wiring.status();
         metrics = wiring.metrics();
@@ -158,9 +160,15 @@ public final class Host {
         return lifecycle.exclusion();
     }
 
-    /// What the node waits for before it is ready; empty once it is.
+    /// What the node waits for before it serves; empty once it does.
     public Optional<String> waitsFor() {
         return lifecycle.waitsFor();
+    }
+
+    /// The same, and then for a limited time what is missing until the other nodes know a node that
+    /// joins. Only the differences of `nowNanos` matter.
+    public Optional<String> waitsUntilReadyFor(long nowNanos) {
+        return waitsFor().or(() -> join.waitsFor(nowNanos));
     }
 
     /// Prepares a shutdown: the node refuses new client requests with an error that sends the

@@ -422,6 +422,10 @@ final class HostWiring {
         return new RequestRejection(lifecycle, messages, catalogSync, frameSender);
     }
 
+    JoinProgress joinProgress() {
+        return new JoinProgress(id(), catalog, actors.liveness);
+    }
+
     Draining draining() {
         return new Draining(requests, resources, replicas);
     }

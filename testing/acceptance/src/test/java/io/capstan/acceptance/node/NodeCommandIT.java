@@ -15,7 +15,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -121,6 +120,7 @@ class NodeCommandIT {
         // The test decides where the replicas are.
         output("cluster", "set", "balancing=off");
         assertThat(start(4, "data4").firstLine()).startsWith("ready name=n4");
+        assertThat(output("node", "list")).containsPattern("(?m)^n4 .* alive$");
         assertThat(run("node", "replace", "n3", "--with", "n2")).isEqualTo(ExitCode.FAILED);
         assertThat(err.toString()).contains("CAP-1308", "capstan node remove n3");
         jobsDrainANodeAndMoveAReplica();
@@ -145,18 +145,7 @@ class NodeCommandIT {
         removedNodeRefusesToStart();
     }
 
-    /// A node is ready to listen a moment before it has joined.
-    private void awaitFourthNode() {
-        for (int i = 0; i < 300 && !isFourthNodeAlive(); i++) LockSupport.parkNanos(100_000_000);
-        assertThat(isFourthNodeAlive()).as(out.toString()).isTrue();
-    }
-
-    private boolean isFourthNodeAlive() {
-        return output("node", "list").lines().anyMatch(line -> line.matches("n4 .* alive"));
-    }
-
     private void jobsDrainANodeAndMoveAReplica() {
-        awaitFourthNode();
         assertThat(output("node", "drain", "n4")).endsWith("job 1: drain node n4: done\n");
         assertThat(output("status")).contains("capstan node undrain n4");
         assertThat(run("shard", "move", "s2", "--from", "n3", "--to", "n4"))
