@@ -17,9 +17,9 @@ import io.capstan.node.catalog.SystemTableRequests;
 import io.capstan.node.control.job.JobSource;
 import io.capstan.node.control.job.MoveJob;
 import io.capstan.node.control.job.NodeWatch;
+import io.capstan.node.control.job.TargetDisk;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 
 /// Runs the cluster's jobs while this node leads the system group.
 ///
@@ -51,7 +51,7 @@ public final class JobRunner implements CatalogActor {
     private final SystemTableRequests calls;
     private final NodeId self;
     private final NodeWatch nodes;
-    private final BooleanSupplier isDiskFull;
+    private final TargetDisk disk;
     private final PendingWrites writes;
     private final MemberChanges changes;
     private final NodeRemovals removals;
@@ -67,13 +67,13 @@ public final class JobRunner implements CatalogActor {
             NodeId self,
             NodeWatch nodes,
             MemberVersions members,
-            BooleanSupplier isDiskFull,
+            TargetDisk disk,
             List<JobSource> sources) {
         this.catalog = catalog;
         this.calls = calls;
         this.self = self;
         this.nodes = nodes;
-        this.isDiskFull = isDiskFull;
+        this.disk = disk;
         writes = new PendingWrites(calls);
         changes = new MemberChanges(catalog, calls);
         removals = new NodeRemovals(catalog, nodes, changes, writes);
@@ -115,7 +115,7 @@ public final class JobRunner implements CatalogActor {
         if (!hasWork()) return;
         Turn turn = new Turn(now, out);
         for (Job move : MoveJob.towards(catalog, self))
-            MoveJob.atTarget(catalog, move, isDiskFull.getAsBoolean())
+            MoveJob.atTarget(catalog, move, disk)
                     .ifPresent(next -> steps.save(turn, next));
         if (hasWorkAsLeader()) lead(turn);
         out.schedule(ADVANCE, isBusy() ? PAUSE : LONG_PAUSE);

@@ -93,6 +93,7 @@ final class HostWiring {
     private final VersionGc versionGc;
     private final Replicas replicas;
     private final StatisticsCollector statistics;
+    private final IncomingMoves incomingMoves;
     private final Balancer balancer;
     private final NodeActors actors;
     private final RequestDispatcher requests;
@@ -190,6 +191,7 @@ final class HostWiring {
                         versions,
                         this::liveness,
                         sender);
+        incomingMoves = new IncomingMoves(catalog, ports.disk(), statistics, this::isDiskFull, this::runJobs);
         var watch = new NodeWatch(this::liveness, this::aliveFor);
         balancer = new Balancer(catalog, self, watch, statistics, clock.now().monotonicNanos());
         actors = nodeActors(ownEntry, program, members, random);
@@ -328,6 +330,7 @@ final class HostWiring {
                 runner::runCoordinator,
                 runner,
                 catalogSync::catchUp,
+                incomingMoves,
                 statistics,
                 // 4. Carry out their effects, the log first; OutboxExecutor says why.
                 runner::carryOut,
@@ -388,7 +391,7 @@ final class HostWiring {
                         self,
                         new NodeWatch(liveness::liveness, liveness::aliveFor),
                         members,
-                        this::isDiskFull,
+                        incomingMoves,
                         List.of(balancer)),
                 new ReplicaReplacer(catalog, replacementCalls, self, replicas),
                 new TransactionCoordinator<>(
@@ -497,6 +500,11 @@ final class HostWiring {
     /// For the actors, which are created before [#resources].
     private boolean isDiskFull() {
         return resources.isFull();
+    }
+
+    /// For the actors, which are created before [#events].
+    private void runJobs() {
+        events.runJobs(true);
     }
 
     /// For the objects that are created before [#versions].

@@ -25,6 +25,11 @@ public final class MemoryDisk implements Disk {
         space = new Space(bytes, Long.MAX_VALUE);
     }
 
+    /// The disk reports that it is empty and has this size.
+    public void setTotalBytes(long bytes) {
+        space = new Space(bytes, bytes);
+    }
+
     @Override
     public Space space() {
         return space;

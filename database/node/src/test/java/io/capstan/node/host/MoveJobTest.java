@@ -110,6 +110,23 @@ class MoveJobTest {
     }
 
     @Test
+    void aShardThatCannotFitIsNotCopied() {
+        var cluster = new JobCluster(4, RAFT);
+        cluster.set("splitting=on");
+        cluster.write(200);
+        cluster.node("n4").disk.setTotalBytes(4_000);
+        long epoch = cluster.shard().epoch();
+
+        Job job = cluster.awaitEnd(move(cluster));
+
+        assertThat(job.state()).isEqualTo(State.FAILED);
+        assertThat(job.detail()).startsWith("the disk of node n4 has 0.0 MiB free, and the shard");
+        assertThat(cluster.shard().epoch()).isEqualTo(epoch);
+        cluster.node("n4").disk.setTotalBytes(400_000);
+        assertThat(cluster.awaitEnd(move(cluster)).state()).isEqualTo(State.DONE);
+    }
+
+    @Test
     void aPausedJobKeepsItsShardAndTakesNoStep() {
         var cluster = new JobCluster(4, RAFT);
         Job job = stuckMove(cluster);

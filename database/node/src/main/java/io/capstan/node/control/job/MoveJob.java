@@ -14,7 +14,9 @@ import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.node.catalog.Catalog;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Predicate;
 
 /// Moves one replica to another node ([ReplicaMove]). A learner or spare that needs no successor
@@ -22,7 +24,7 @@ import java.util.function.Predicate;
 ///
 /// | step | who | what |
 /// | --- | --- | --- |
-/// | 0 | the target | accepts the move ([#atTarget]); only it knows whether its disk is full |
+/// | 0 | the target | accepts the move ([#atTarget]); only it knows whether its disk has room |
 /// | 1 | the runner | asks the shard for the change until the catalog shows it |
 ///
 /// Invariant: the old replica leaves only when the new one has caught up. So the job can fail or be
@@ -70,15 +72,30 @@ public final class MoveJob implements JobKind {
     }
 
     /// What the target stores about a move to it; empty for nothing.
-    public static Optional<Job> atTarget(Catalog catalog, Job job, boolean isDiskFull) {
+    public static Optional<Job> atTarget(Catalog catalog, Job job, TargetDisk disk) {
         if (job.state() != Job.State.RUNNING) return Optional.empty();
-        if (isDiskFull)
-            return Optional.of(
-                    job.failing(
-                            "the disk of node "
-                                    + catalog.nameOf(to(job))
-                                    + " is full; free space there, or choose another node"));
-        return job.step() == OFFERED ? Optional.of(job.atStep(ACCEPTED)) : Optional.empty();
+        if (disk.isFull()) return Optional.of(withoutRoom(catalog, job, "is full"));
+        if (job.step() != OFFERED) return Optional.empty();
+        OptionalLong needed = disk.neededBytes(job);
+        if (needed.isEmpty()) return Optional.empty();
+        long free = disk.freeBytes();
+        if (needed.getAsLong() <= free) return Optional.of(job.atStep(ACCEPTED));
+        String lack =
+                "has " + mebibytes(free) + " free, and the shard has about " + mebibytes(needed.getAsLong());
+        return Optional.of(withoutRoom(catalog, job, lack));
+    }
+
+    private static Job withoutRoom(Catalog catalog, Job job, String lack) {
+        return job.failing(
+                "the disk of node "
+                        + catalog.nameOf(to(job))
+                        + " "
+                        + lack
+                        + "; free space there, or choose another node");
+    }
+
+    private static String mebibytes(long bytes) {
+        return String.format(Locale.ROOT, "%.1f MiB", bytes / (double) (1 << 20));
     }
 
     /// Why the replica cannot go to this node; empty if it can.
