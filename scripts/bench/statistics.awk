@@ -8,6 +8,14 @@ function median(values,   sorted, n, i, j, held) {
     return n % 2 ? sorted[(n + 1) / 2] : (sorted[n / 2] + sorted[n / 2 + 1]) / 2
 }
 
+# The median of the ratios of equal rounds.
+function ratio(values, bases,   value, base, rounds, round, ratios) {
+    rounds = split(values, value, " ")
+    split(bases, base, " ")
+    for (round = 1; round <= rounds; round++) ratios = ratios " " value[round] / base[round]
+    return median(ratios)
+}
+
 function spread(values,   all, n, i, least, most) {
     n = split(values, all, " ")
     least = most = all[1] + 0

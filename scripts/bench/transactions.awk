@@ -9,14 +9,6 @@ BEGIN { FS = "\t" }
     if ($9 != "0") errors[cell] = errors[cell] " " $9
 }
 
-# The median of the ratios of equal rounds.
-function ratio(values, bases,   value, base, rounds, round, ratios) {
-    rounds = split(values, value, " ")
-    split(bases, base, " ")
-    for (round = 1; round <= rounds; round++) ratios = ratios " " value[round] / base[round]
-    return median(ratios)
-}
-
 END {
     print "| operation | system | ops/s | least to most | p50 ms | p99 ms | servers' CPU s/1,000 | client's | × puts, one shard | × puts, three shards |"
     print "| --- | --- | --- | --- | --- | --- | --- | --- | --- | --- |"
