@@ -51,6 +51,7 @@ public final class Recovery {
         }
         if (!begun && inventories.size() > folders.size())
             folders.forEach(Recovery::requireCollected);
+        if (!begun && others.isEmpty()) folders.forEach(Recovery::refuseCollected);
         plan = new RecoveryPlan(inventories.values());
         for (int i = 0; i < drafts.size(); i++)
             rewrites.add(new FolderRewrite(plan, unfinished.get(i), drafts.get(i)));
@@ -99,6 +100,16 @@ public final class Recovery {
                     "the other survivors need the file of this one; first run: capstan recover --data "
                             + folder.name()
                             + " --collect FILE");
+    }
+
+    /// Other machines may plan with its file. A plan without theirs would make a second cluster.
+    private static void refuseCollected(StoppedFolder folder) {
+        if (RecoveryMarker.read(folder.disk()).stage() == RecoveryMarker.Stage.COLLECTED)
+            throw new RecoveryException(
+                    folder.name()
+                            + " was collected for other survivors; add their files with --survivor. To recover without them, first run: capstan recover --data "
+                            + folder.name()
+                            + " --cancel");
     }
 
     private void add(Inventory inventory, String source) {

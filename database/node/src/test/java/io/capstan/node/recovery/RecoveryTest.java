@@ -349,6 +349,7 @@ class RecoveryTest {
                 .get()
                 .asString()
                 .contains("--cancel");
+        assertThatThrownBy(() -> cluster.plan("n1")).hasMessageContaining("add their files");
         Recovery.cancel(cluster.folder("n1"));
 
         assertThatThrownBy(() -> cluster.plan("n1", "n2"))
