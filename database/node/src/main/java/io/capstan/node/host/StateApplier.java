@@ -8,9 +8,8 @@ import io.capstan.node.replica.LogWriter;
 import io.capstan.node.replica.ReplicaSlot;
 import io.capstan.node.replica.Replicas;
 import io.capstan.node.replica.StoreWriter;
+import io.capstan.node.replica.TouchedReplicas;
 import io.capstan.node.replica.VersionGc;
-import java.util.ArrayList;
-import java.util.List;
 
 /// Applies committed entries, writes the turn's batch to the store, and answers the queries whose
 /// position is applied.
@@ -24,9 +23,7 @@ final class StateApplier implements HostPart {
     private final RequestExpiry expiry;
     private final HostInputs inputs;
     private final FrameSender sender;
-
-    /// The replicas that were stepped in this turn, or have applied entries.
-    private final List<ReplicaSlot<?>> touched = new ArrayList<>();
+    private final TouchedReplicas touched = new TouchedReplicas();
 
     StateApplier(
             StoreWriter store,

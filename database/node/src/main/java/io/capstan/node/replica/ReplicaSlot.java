@@ -97,6 +97,10 @@ public final class ReplicaSlot<M extends Message> {
     private final List<PendingRowRead> rowReads = new ArrayList<>();
     private boolean replacingState;
     private boolean changed;
+
+    /// Belongs to [TouchedReplicas].
+    boolean isTouched;
+
     private VectorClock stableMutations = VectorClock.EMPTY;
     private VectorClock forgottenKeys = VectorClock.EMPTY;
     private @Nullable Throwable failure;

@@ -127,7 +127,7 @@ public final class StoreWriter {
             long nowNanos,
             ReplicaSlot.OutcomeReceiver outcomes,
             ReplicaSlot.ApplyListener listener,
-            List<ReplicaSlot<?>> touched) {
+            TouchedReplicas touched) {
         if (pendingBatch != null && !retry(nowNanos)) return;
         if (!backlog.isEmpty() && !postponed) applyBacklog(outcomes, listener, touched);
         drain(nowNanos);
@@ -139,7 +139,7 @@ public final class StoreWriter {
     private void applyBacklog(
             ReplicaSlot.OutcomeReceiver outcomes,
             ReplicaSlot.ApplyListener listener,
-            List<ReplicaSlot<?>> touched) {
+            TouchedReplicas touched) {
         int room = MAX_APPLIED_PER_TURN;
         for (ReplicaSlot<?> slot : backlog.toArray(ReplicaSlot<?>[]::new)) {
             if (room <= 0) break;
@@ -150,7 +150,7 @@ public final class StoreWriter {
                 continue;
             }
             if (slot.store.hasPending()) writing.add(slot.store);
-            if (!touched.contains(slot)) touched.add(slot);
+            touched.add(slot);
             if (!slot.hasSteps()) backlog.remove(slot);
         }
     }
@@ -189,16 +189,20 @@ public final class StoreWriter {
     /// Starts a flush if one is due. `all`: the replicas whose state it will make durable.
     public void flushIfDue(Iterable<ReplicaSlot<?>> all) {
         if (pendingBatch != null) return;
-        long unflushed = store.unflushedBytes();
-        boolean asked = requestedFlush > lastFlush;
-        boolean due = unflushed > flushAfterBytes || log.wantsStoreFlush(unflushed);
-        if (!asked && !(due && flushes.isEmpty())) return;
+        if (requestedFlush <= lastFlush && !isFlushDue()) return;
         List<FlushedReplica> covered = new ArrayList<>();
         for (ReplicaSlot<?> slot : all)
             covered.add(
                     new FlushedReplica(slot.shard(), slot.replica(), slot.store.writtenIndex()));
         flushes.add(new PendingFlush(++lastFlush, covered));
         store.flush(lastFlush);
+    }
+
+    /// The log may look at every replica for its answer, so it is asked last.
+    private boolean isFlushDue() {
+        if (!flushes.isEmpty()) return false;
+        long unflushed = store.unflushedBytes();
+        return unflushed > flushAfterBytes || log.wantsStoreFlush(unflushed);
     }
 
     /// The flush with this ticket is complete, and so are all earlier ones.
