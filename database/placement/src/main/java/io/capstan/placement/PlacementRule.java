@@ -14,7 +14,7 @@ import java.util.SortedMap;
 /// healing, removals, changes of the number of replicas and the balancer all ask it.
 ///
 /// It ranks sets of nodes by a cost. Each line counts only where those above are equal:
-/// 1. replicas outside the table's placement
+/// 1. replicas outside the placement of the table, or of the shard's entry in a directory
 /// 2. pairs of replicas in one region
 /// 3. pairs of replicas in one zone
 /// 4. no replica where the table wants its leaders
@@ -38,11 +38,11 @@ public record PlacementRule(Localities localities, Placement placement) {
 
     /// Whether all nodes are equally good.
     public boolean isIndifferent() {
-        return localities.isEmpty();
+        return localities.isEmpty() && placement.nodes().isEmpty();
     }
 
     public boolean allows(NodeId node) {
-        return placement.allows(localities.of(node));
+        return placement.allows(node, localities);
     }
 
     public boolean prefersAsLeader(NodeId node) {
@@ -57,7 +57,7 @@ public record PlacementRule(Localities localities, Placement placement) {
         boolean canLead = false;
         for (int i = 0; i < all.size(); i++) {
             Locality one = all.get(i);
-            if (!placement.allows(one)) outside++;
+            if (!allows(holders.get(i))) outside++;
             canLead |= placement.prefersAsLeader(one);
             for (Locality other : all.subList(0, i)) {
                 if (one.mayShareRegion(other)) inRegion++;
@@ -96,7 +96,8 @@ public record PlacementRule(Localities localities, Placement placement) {
         long cost = cost(chosen);
         List<Locality> tried = new ArrayList<>();
         for (NodeId node : candidates) {
-            if (chosen.contains(node) || tried.contains(localities.of(node))) continue;
+            if (chosen.contains(node) || !allows(node) || tried.contains(localities.of(node)))
+                continue;
             tried.add(localities.of(node));
             for (int i = chosen.size() - 1; i >= kept; i--) {
                 if (costAfterMove(chosen, chosen.get(i), node) >= cost) continue;

@@ -8,8 +8,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/// A table's [Placement] as command-line options.
-final class PlacementFlags {
+/// The [Placement] of a table or a partition as command-line options.
+public final class PlacementFlags {
     @Option(
             names = "--placement",
             paramLabel = "PLACES",
@@ -25,7 +25,7 @@ final class PlacementFlags {
     private @Nullable String leaderPreference;
 
     /// The options that were given, by their keys. Refuses malformed ones as wrong usage.
-    SortedMap<String, String> given(ServerOptions server) {
+    public SortedMap<String, String> given(ServerOptions server) {
         SortedMap<String, String> given = new TreeMap<>();
         if (places != null) given.put(Placement.PLACES, places);
         if (leaderPreference != null) given.put(Placement.LEADER_PREFERENCE, leaderPreference);

@@ -26,8 +26,8 @@ public final class PolicyFlags {
                     new Flag(
                             "shards",
                             "N",
-                            "Initial number of shards (default: 12 for hash, 1 for range)."),
-                    new Flag("partitioning", "HOW", "hash or range (default: hash)."),
+                            "Initial number of shards (default: 12 for hash, else 1)."),
+                    new Flag("partitioning", "HOW", "hash, range or directory (default: hash)."),
                     new Flag(
                             "version_age",
                             "TIME",

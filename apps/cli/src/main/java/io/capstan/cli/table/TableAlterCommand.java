@@ -10,11 +10,14 @@ import io.capstan.client.net.CapstanException;
 import io.capstan.client.net.ClusterCatalog;
 import io.capstan.client.net.ClusterJobs;
 import io.capstan.client.net.ClusterPlacements;
+import io.capstan.client.net.Directories;
 import io.capstan.core.catalog.SystemGroupSize;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.directory.Directory;
 import io.capstan.core.id.TableId;
 import io.capstan.core.policy.AlterRules;
+import io.capstan.core.policy.DirectoryOptions;
 import io.capstan.core.policy.PolicyCheck;
 import io.capstan.core.policy.PolicyOptions;
 import io.capstan.core.request.ErrorCode;
@@ -113,6 +116,8 @@ final class TableAlterCommand implements Callable<Integer> {
         if (!(check instanceof PolicyCheck.Accepted(TablePolicy policy, List<String> notices)))
             throw server.usage(check.toString());
         int oldVoters = client.catalog(ReadOptions.DEFAULT).systemVoters();
+        Optional<Directory> directory =
+                Directories.find(client.catalog(ReadOptions.DEFAULT), old.id());
         TableEntry altered =
                 dryRun
                         ? preview(client, old, policy)
@@ -122,7 +127,14 @@ final class TableAlterCommand implements Callable<Integer> {
                         ? Math.max(oldVoters, SystemGroupSize.forNodes(policy.replicas()))
                         : client.catalog(ReadOptions.DEFAULT).systemVoters();
         terminal.out()
-                .println(json ? asJson(old, altered) : asText(old, oldVoters, altered, voters));
+                .println(
+                        json
+                                ? asJson(old, altered, directory.isPresent())
+                                : asText(
+                                        old,
+                                        card(old, oldVoters, directory),
+                                        altered,
+                                        card(altered, voters, directory)));
         notices.forEach(notice -> terminal.err().println("note: " + notice));
         return ExitCode.OK;
     }
@@ -146,23 +158,29 @@ final class TableAlterCommand implements Callable<Integer> {
         terminal.err().println(progress);
     }
 
-    private String asText(TableEntry old, int oldVoters, TableEntry altered, int voters) {
-        if (old.equals(altered))
-            return TableCommand.card(old, oldVoters) + "\n" + name + " has this policy already";
+    private static String card(TableEntry table, int voters, Optional<Directory> directory) {
+        String card = TableCommand.card(table, voters);
+        return directory
+                .map(its -> DirectoryOptions.cardOf(card, its.entries().size()))
+                .orElse(card);
+    }
+
+    private String asText(TableEntry old, String oldCard, TableEntry altered, String newCard) {
+        if (old.equals(altered)) return oldCard + "\n" + name + " has this policy already";
         return String.join(
                 "\n",
-                "old " + TableCommand.card(old, oldVoters),
-                "new " + TableCommand.card(altered, voters),
+                "old " + oldCard,
+                "new " + newCard,
                 (dryRun ? "would alter " : "altered ")
                         + name
                         + ": "
                         + difference(old.policy(), altered.policy()));
     }
 
-    private String asJson(TableEntry old, TableEntry altered) {
+    private String asJson(TableEntry old, TableEntry altered, boolean hasDirectory) {
         return new JsonObject()
-                .put("old", TableCommand.json(old))
-                .put("new", TableCommand.json(altered))
+                .put("old", TableCommand.json(old, hasDirectory))
+                .put("new", TableCommand.json(altered, hasDirectory))
                 .put("dry_run", dryRun)
                 .toString();
     }

@@ -10,14 +10,17 @@ import io.capstan.client.ReadOptions;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
 import io.capstan.client.net.ClusterPlacements;
+import io.capstan.client.net.Directories;
 import io.capstan.client.net.SystemGroupGrowth;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.consistency.QuorumPolicy;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.id.TableId;
 import io.capstan.core.locality.Localities;
 import io.capstan.core.locality.Placement;
+import io.capstan.core.policy.DirectoryOptions;
 import io.capstan.core.policy.GuaranteeCard;
 import io.capstan.core.policy.Guarantees;
 import io.capstan.core.policy.PlacementCard;
@@ -26,12 +29,12 @@ import io.capstan.core.policy.PolicyCheck;
 import io.capstan.core.policy.PolicyOptions;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.shard.PartitionLayout;
 import io.capstan.sqlstore.SqlTableNames;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import picocli.CommandLine;
@@ -84,7 +87,7 @@ public final class TableCommand implements Runnable {
             @Option(names = "--json", description = "Print JSON.") boolean json) {
         SortedMap<String, String> placement = placementFlags.given(server);
         TablePolicy policy =
-                switch (PolicyOptions.parse(flags.given())) {
+                switch (DirectoryOptions.parse(flags.given())) {
                     case PolicyCheck.Refused refused -> throw server.usage(refused.toString());
                     case PolicyCheck.Accepted accepted -> {
                         accepted.notices().forEach(n -> terminal.err().println("note: " + n));
@@ -96,11 +99,13 @@ public final class TableCommand implements Runnable {
                 name,
                 client -> {
                     refuseExisting(client, name, server.requestTimeout().dividedBy(2));
-                    new ClusterPlacements(client)
-                            .create(
-                                    new AdminOperation.CreateTable(
-                                            name, policy, flags.given().containsKey("consistency")),
-                                    placement);
+                    var creation =
+                            new AdminOperation.CreateTable(
+                                    name, policy, flags.given().containsKey("consistency"));
+                    if (DirectoryOptions.namesDirectory(flags.given()))
+                        new Directories(client)
+                                .create(creation, placement, PartitionLayout.KEY_VALUE);
+                    else new ClusterPlacements(client).create(creation, placement);
                     TableEntry table = client.table(name).entry();
                     if (lacksSpares(client, table))
                         terminal.err()
@@ -138,8 +143,10 @@ public final class TableCommand implements Runnable {
     static String describe(
             TableEntry table, int systemVoters, PlacementCard placement, boolean json) {
         return json
-                ? json(table).putAll(placement.fields()).toString()
-                : card(table, systemVoters) + placement.lines();
+                ? json(table, options(table, placement.directory().isPresent()))
+                        .putAll(placement.fields())
+                        .toString()
+                : placement.addTo(card(table, systemVoters));
     }
 
     private static boolean lacksSpares(CapstanClient client, TableEntry table) {
@@ -158,8 +165,10 @@ public final class TableCommand implements Runnable {
                 terminal,
                 (client, map) -> {
                     Map<String, String> sqlTables = SqlTableNames.read(client, map.tables());
+                    List<TableId> directories = Directories.tables(map);
                     for (TableEntry table : map.tables()) {
-                        Map<String, String> fields = new TreeMap<>(options(table.policy()));
+                        Map<String, String> fields =
+                                options(table, directories.contains(table.id()));
                         if (sqlTables.containsKey(table.name()))
                             fields.put("sql_tables", sqlTables.get(table.name()));
                         terminal.out().println(json ? json(table, fields) : line(table, fields));
@@ -253,12 +262,13 @@ public final class TableCommand implements Runnable {
                         .collect(Collectors.joining(" "));
     }
 
-    private static Map<String, String> options(TablePolicy policy) {
-        return PolicyOptions.toOptions(policy);
+    private static Map<String, String> options(TableEntry table, boolean hasDirectory) {
+        SortedMap<String, String> options = PolicyOptions.toOptions(table.policy());
+        return hasDirectory ? DirectoryOptions.ofDirectoryTable(options) : options;
     }
 
-    static JsonObject json(TableEntry table) {
-        return json(table, options(table.policy()));
+    static JsonObject json(TableEntry table, boolean hasDirectory) {
+        return json(table, options(table, hasDirectory));
     }
 
     private static JsonObject json(TableEntry table, Map<String, String> fields) {

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Describes administrative operations for the audit log, with the names that users know.
 ///
@@ -31,6 +32,9 @@ record ChangeDescriptions(Catalog catalog, ShardId shard) {
             case AdminOperation.CreateGrowingTable create -> of(create.table());
             case AdminOperation.CreatePlacedTable create ->
                     List.of(of(create.table()).getFirst() + ", " + text(create.options()));
+            case AdminOperation.CreateDirectoryTable create ->
+                    List.of(of(create.placed()).getFirst() + " and a directory");
+            case AdminOperation.DirectoryChange change -> List.of(describe(change));
             case AdminOperation.PlaceTable place ->
                     List.of("alter table " + place.name() + " to " + text(place.options()));
             case AdminOperation.JobOperation job -> List.of(describe(job));
@@ -94,6 +98,25 @@ record ChangeDescriptions(Catalog catalog, ShardId shard) {
                     change.values().entrySet().stream()
                             .map(Map.Entry::toString)
                             .collect(Collectors.joining(", ", "set ", ""));
+        };
+    }
+
+    private String describe(AdminOperation.DirectoryChange change) {
+        String table = catalog.table(change.table()).map(TableEntry::name).orElse("?");
+        return switch (change) {
+            case AdminOperation.MovePartition move ->
+                    "move partition "
+                            + move.partition()
+                            + " of "
+                            + table
+                            + " to "
+                            + Stream.concat(
+                                            move.nodes().stream().map(catalog::nameOf),
+                                            move.options().entrySet().stream()
+                                                    .map(Map.Entry::toString))
+                                    .collect(Collectors.joining(", "));
+            case AdminOperation.ResetPartition reset ->
+                    "reset partition " + reset.partition() + " of " + table;
         };
     }
 

@@ -200,6 +200,9 @@ final class RequestRules {
             case AdminOperation.CreateTable create -> require(Grant.on(CREATE, create.name()));
             case AdminOperation.CreateGrowingTable create -> administer(create.table());
             case AdminOperation.CreatePlacedTable create -> administer(create.table());
+            case AdminOperation.CreateDirectoryTable create -> administer(create.placed());
+            case AdminOperation.DirectoryChange change ->
+                    require(Grant.on(ADMINISTER, table(change.table()).name()));
             case AdminOperation.PlaceTable place -> require(Grant.on(ADMINISTER, place.name()));
             case AdminOperation.AlterTable alter -> require(Grant.on(ADMINISTER, alter.name()));
             case AdminOperation.DropTable drop -> require(Grant.on(ADMINISTER, drop.name()));

@@ -56,7 +56,10 @@ public enum Feature {
 
     /// The localities of nodes and the placements of tables. An older node would put replicas
     /// anywhere.
-    REGIONS(8);
+    REGIONS(8),
+
+    /// Tables with `partitioning=directory`. An older node would divide their partitions.
+    DIRECTORIES(8);
 
     private final int since;
 

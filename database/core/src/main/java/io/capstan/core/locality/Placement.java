@@ -3,8 +3,10 @@ package io.capstan.core.locality;
 import io.capstan.core.Bytes;
 import io.capstan.core.Internal;
 import io.capstan.core.consistency.ParseResult;
+import io.capstan.core.id.NodeId;
 import io.capstan.core.id.TableId;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -17,8 +19,11 @@ import java.util.stream.Collectors;
 /// - `places`: every replica is in one of them; empty for anywhere.
 /// - `leaderPreference`: the leaders are there while a replica there is up; [Locality#NONE] for
 ///   anywhere.
+/// - `nodes`: instead of places, the only nodes that may hold replicas, with their names. Only an
+///   entry of a directory has them.
 @Internal
-public record Placement(List<Locality> places, Locality leaderPreference) {
+public record Placement(
+        List<Locality> places, Locality leaderPreference, SortedMap<NodeId, String> nodes) {
     public static final Placement NONE = new Placement(List.of(), Locality.NONE);
     public static final Bytes PREFIX = Bytes.utf8("placement/");
 
@@ -32,6 +37,11 @@ public record Placement(List<Locality> places, Locality leaderPreference) {
 
     public Placement {
         places = List.copyOf(places);
+        nodes = Collections.unmodifiableSortedMap(new TreeMap<>(nodes));
+    }
+
+    public Placement(List<Locality> places, Locality leaderPreference) {
+        this(places, leaderPreference, new TreeMap<>());
     }
 
     public static Bytes key(TableId table) {
@@ -41,9 +51,13 @@ public record Placement(List<Locality> places, Locality leaderPreference) {
     /// From rows of the system table. A row that this version cannot read counts as missing.
     public static Placement in(SortedMap<Bytes, Bytes> rows, TableId table) {
         Bytes row = rows.get(key(table));
-        if (row == null) return NONE;
+        return row == null ? NONE : parse(row.utf8());
+    }
+
+    /// Reads [#optionsText].
+    public static Placement parse(String text) {
         SortedMap<String, String> options = new TreeMap<>();
-        for (String option : row.utf8().split(" ", -1)) {
+        for (String option : text.split(" ", -1)) {
             String[] pair = option.split("=", 2);
             if (pair.length == 2) options.put(pair[0], pair[1]);
         }
@@ -69,7 +83,7 @@ public record Placement(List<Locality> places, Locality leaderPreference) {
         if (option.equals(PLACES))
             return new Placement(unset ? List.of() : places(text), leaderPreference);
         if (option.equals(LEADER_PREFERENCE))
-            return new Placement(places, unset ? Locality.NONE : locality(option, text));
+            return withLeaderPreference(unset ? Locality.NONE : locality(option, text));
         throw new IllegalArgumentException("unknown option '" + option + "'");
     }
 
@@ -104,11 +118,28 @@ public record Placement(List<Locality> places, Locality leaderPreference) {
         };
     }
 
+    public Placement withLeaderPreference(Locality next) {
+        return new Placement(places, next, nodes);
+    }
+
+    public Placement onNodes(SortedMap<NodeId, String> only) {
+        return new Placement(List.of(), leaderPreference, only);
+    }
+
+    /// Whether it keeps replicas from any node.
+    public boolean limitsReplicas() {
+        return !places.isEmpty() || !nodes.isEmpty();
+    }
+
+    public boolean allows(NodeId node, Localities localities) {
+        return nodes.isEmpty() ? allows(localities.of(node)) : nodes.containsKey(node);
+    }
+
     public boolean isNone() {
         return equals(NONE);
     }
 
-    public boolean allows(Locality node) {
+    boolean allows(Locality node) {
         for (Locality place : places) if (place.contains(node)) return true;
         return places.isEmpty();
     }
@@ -126,15 +157,22 @@ public record Placement(List<Locality> places, Locality leaderPreference) {
         return options;
     }
 
+    /// The places, or the nodes.
     public String placesText() {
+        if (!nodes.isEmpty())
+            return nodes.values().stream().sorted().collect(Collectors.joining(",", "nodes=", ""));
         return places.stream().map(Locality::toString).collect(Collectors.joining(","));
     }
 
-    /// Also the value of its row: `leader_preference=region=eu placement=region=eu,region=us`.
-    @Override
-    public String toString() {
+    /// The value of a table's row: `leader_preference=region=eu placement=region=eu,region=us`.
+    public String optionsText() {
         return options().entrySet().stream()
                 .map(Map.Entry::toString)
                 .collect(Collectors.joining(" "));
+    }
+
+    @Override
+    public String toString() {
+        return nodes.isEmpty() ? optionsText() : (optionsText() + " " + placesText()).strip();
     }
 }

@@ -2,6 +2,7 @@ package io.capstan.core.policy;
 
 import io.capstan.core.Internal;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.directory.Directory;
 import io.capstan.core.id.TableId;
 import io.capstan.core.locality.Localities;
 import io.capstan.core.locality.Locality;
@@ -9,19 +10,38 @@ import io.capstan.core.locality.Placement;
 import io.capstan.core.shard.ShardDescriptor;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /// The lines of a table's guarantee card about regions and zones. `allShards`: those of the
-/// cluster.
+/// cluster. `placement` is the table's own; the entries of its `directory` have others.
 @Internal
 public record PlacementCard(
         Localities localities,
         TableId table,
         TablePolicy policy,
         Placement placement,
-        List<ShardDescriptor> allShards) {
+        List<ShardDescriptor> allShards,
+        Optional<Directory> directory) {
+    public PlacementCard(
+            Localities localities,
+            TableId table,
+            TablePolicy policy,
+            Placement placement,
+            List<ShardDescriptor> allShards) {
+        this(localities, table, policy, placement, allShards, Optional.empty());
+    }
+
+    /// The table's [GuaranteeCard] with the [#lines], and with its directory if it has one.
+    public String addTo(String card) {
+        return directory
+                        .map(its -> DirectoryOptions.cardOf(card, its.entries().size()))
+                        .orElse(card)
+                + lines();
+    }
+
     /// Each after a newline; empty in a cluster without localities.
     public String lines() {
         if (localities.isEmpty() && placement.isNone()) return "";
@@ -45,6 +65,7 @@ public record PlacementCard(
     /// The same for programs.
     public SortedMap<String, Object> fields() {
         SortedMap<String, Object> fields = new TreeMap<>(placement.options());
+        directory.ifPresent(its -> fields.put("directory_entries", its.entries().size()));
         if (!placement.places().isEmpty()) fields.put("shards_outside_placement", shardsOutside());
         if (localities.isEmpty()) return fields;
         fields.put("survives_zone", survival(table, policy).fatalZones().isEmpty());
@@ -62,10 +83,10 @@ public record PlacementCard(
 
     private long shardsOutside() {
         return shardsOf(table).stream()
+                .filter(shard -> directory.flatMap(its -> its.entryOf(shard.range())).isEmpty())
                 .filter(shard ->
                         shard.members().stream()
-                                .anyMatch(
-                                        member -> !placement.allows(localities.of(member.node()))))
+                                .anyMatch(member -> !placement.allows(member.node(), localities)))
                 .count();
     }
 

@@ -236,8 +236,7 @@ public final class PolicyOptions {
             case "range" -> Partitioning.RANGE;
             case "directory" ->
                     throw new InvalidOptionException(
-                            "this release does not support partitioning=directory; use hash or"
-                                    + " range",
+                            "partitioning=directory cannot be used here; create such a table with capstan table create",
                             "partitioning=range");
             default ->
                     throw new InvalidOptionException(

@@ -10,6 +10,7 @@ import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.Member;
+import io.capstan.core.shard.PartitionLayout;
 import io.capstan.core.shard.ShardChange;
 import java.util.Collections;
 import java.util.List;
@@ -176,6 +177,39 @@ public sealed interface AdminOperation extends Operation {
             options = Collections.unmodifiableSortedMap(new TreeMap<>(options));
         }
     }
+
+    /// Creates a table with `partitioning=directory`, or changes its directory.
+    @Internal
+    sealed interface DirectoryOperation extends ClusterAdminOperation {}
+
+    /// Like [CreatePlacedTable]; the policy is that of a range table.
+    @Internal
+    record CreateDirectoryTable(CreatePlacedTable placed, PartitionLayout layout)
+            implements DirectoryOperation {}
+
+    /// Changes one entry. The answer is [Result.Rows] with the row `task/<id>` of the job that
+    /// moves the partition.
+    @Internal
+    sealed interface DirectoryChange extends DirectoryOperation {
+        TableId table();
+
+        String partition();
+    }
+
+    /// Changes options of a partition's placement, or keeps it on `nodes` if there are any.
+    @Internal
+    record MovePartition(
+            TableId table, String partition, SortedMap<String, String> options, List<NodeId> nodes)
+            implements DirectoryChange {
+        public MovePartition {
+            options = Collections.unmodifiableSortedMap(new TreeMap<>(options));
+            nodes = List.copyOf(nodes);
+        }
+    }
+
+    /// Deletes a partition's entry, and moves it to the table's placement.
+    @Internal
+    record ResetPartition(TableId table, String partition) implements DirectoryChange {}
 
     /// Starts a split or merge. The answer is [Result.Rows] with the row `task/<id>` of its job.
     @Internal

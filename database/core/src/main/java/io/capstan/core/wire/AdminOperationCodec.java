@@ -35,6 +35,7 @@ public enum AdminOperationCodec implements Codec<AdminOperation> {
     private static final int CREATE_GROWING_TABLE = 21;
     private static final int CREATE_PLACED_TABLE = 40;
     private static final int PLACE_TABLE = 41;
+    private static final int DIRECTORY_OPERATION = 50;
 
     @Override
     public void write(AdminOperation value, WireWriter out) {
@@ -77,6 +78,8 @@ public enum AdminOperationCodec implements Codec<AdminOperation> {
             case AdminOperation.PlaceTable place ->
                     JobOperationCodec.writeSettings(
                             place.options(), out.u8(PLACE_TABLE).text(place.name()));
+            case AdminOperation.DirectoryOperation operation ->
+                    DirectoryOperationCodec.INSTANCE.write(operation, out.u8(DIRECTORY_OPERATION));
             case AdminOperation.JobOperation job ->
                     JobOperationCodec.INSTANCE.write(job, out.u8(JOB_OPERATION));
             case AdminOperation.DropTable(String name) -> out.u8(DROP_TABLE).text(name);
@@ -123,6 +126,7 @@ public enum AdminOperationCodec implements Codec<AdminOperation> {
                             readCreateTable(in), JobOperationCodec.settings(in));
             case PLACE_TABLE ->
                     new AdminOperation.PlaceTable(in.text(), JobOperationCodec.settings(in));
+            case DIRECTORY_OPERATION -> DirectoryOperationCodec.INSTANCE.read(in);
             case JOB_OPERATION -> JobOperationCodec.INSTANCE.read(in);
             case ALTER_TABLE ->
                     new AdminOperation.AlterTable(
@@ -146,12 +150,12 @@ public enum AdminOperationCodec implements Codec<AdminOperation> {
         };
     }
 
-    private static void writeCreateTable(AdminOperation.CreateTable table, WireWriter out) {
+    static void writeCreateTable(AdminOperation.CreateTable table, WireWriter out) {
         TablePolicyCodec.INSTANCE.write(table.policy(), out.text(table.name()));
         out.bool(table.levelExplicit());
     }
 
-    private static AdminOperation.CreateTable readCreateTable(WireReader in) {
+    static AdminOperation.CreateTable readCreateTable(WireReader in) {
         return new AdminOperation.CreateTable(
                 in.text(), TablePolicyCodec.INSTANCE.read(in), in.bool());
     }

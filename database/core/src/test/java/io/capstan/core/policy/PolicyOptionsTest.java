@@ -60,7 +60,7 @@ class PolicyOptionsTest {
                 "replication=magic | replication cannot be 'magic' | replication=raft",
                 "durability=memory | does not support durability=memory | durability=log",
                 "commit_wait=yes | must be on or off | commit_wait=off",
-                "partitioning=directory | use hash or range | partitioning=range",
+                "partitioning=directory | capstan table create | partitioning=range",
                 "partitioning=modulo | partitioning cannot be 'modulo' | partitioning=hash",
                 "replicas=0 | replicas=0 is not within 1 to 9 | replicas=1",
                 "replicas=11 | not within 1 to 9 | replicas=9",

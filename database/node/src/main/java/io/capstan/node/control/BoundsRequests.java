@@ -27,6 +27,7 @@ import io.capstan.node.control.split.SplitJob;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Works out the start of the job that a request to split or merge asks for. A request that arrives
 /// again while its job runs gets that job.
@@ -83,6 +84,8 @@ record BoundsRequests(Catalog catalog, CurrentTime now) {
         ShardDescriptor first = catalog.shardsOf(table).firstEntry().getValue();
         Bytes boundary = SplitJob.boundary(first, first.partitioning().routingKey(key));
         ShardDescriptor shard = catalog.shardAt(table, boundary).orElseThrow();
+        Optional<String> obstacle = SplitJob.obstacle(catalog, table, boundary);
+        if (obstacle.isPresent()) return refuse(shard.shard(), obstacle.get());
         if (!shard.range().from().equals(boundary))
             return start(SplitJob.of(catalog, shard, boundary, false));
         return refuse(
@@ -98,7 +101,18 @@ record BoundsRequests(Catalog catalog, CurrentTime now) {
                     Jobs.nameOf(catalog, left.shard())
                             + " is the last one of its table; name the left one of two neighbours");
         ShardDescriptor right = catalog.shardAt(left.table(), left.range().until()).orElseThrow();
-        return start(MergeJob.of(catalog, left, right, false));
+        Optional<String> obstacle = MergeJob.obstacle(catalog, left, right);
+        if (obstacle.isEmpty()) return start(MergeJob.of(catalog, left, right, false));
+        List<Condition> entries =
+                Stream.of(left, right)
+                        .flatMap(shard -> DirectoryRequests.entryUnchanged(catalog, shard).stream())
+                        .toList();
+        return new JobChange(
+                Bytes.EMPTY,
+                Bytes.EMPTY,
+                entries,
+                List.of(),
+                refused(ErrorCode.ALTER_REFUSED, obstacle.get()));
     }
 
     private ClusterOperation start(NewJob job) {

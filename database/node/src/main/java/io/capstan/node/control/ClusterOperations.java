@@ -129,6 +129,10 @@ public final class ClusterOperations implements CatalogActor {
                     case AdminOperation.CreateTable create -> creation(create, Placement.NONE);
                     case AdminOperation.CreatePlacedTable create -> creation(create);
                     case AdminOperation.PlaceTable place -> new Placements(catalog).change(place);
+                    case AdminOperation.CreateDirectoryTable create ->
+                            creation(create.placed()).withDirectory(create.layout());
+                    case AdminOperation.DirectoryChange change ->
+                            new DirectoryRequests(catalog, now).of(change);
                     case AdminOperation.CreateGrowingTable create ->
                             creation(create.table(), Placement.NONE).growing();
                     case AdminOperation.JobOperation job ->
@@ -174,6 +178,11 @@ public final class ClusterOperations implements CatalogActor {
                 switch (requested) {
                     case AdminOperation.CreateTable create -> creationRefusal(create);
                     case AdminOperation.CreatePlacedTable create -> creationRefusal(create);
+                    case AdminOperation.CreateDirectoryTable create ->
+                            DirectoryRequests.refusal(catalog, create)
+                                    .or(() -> creationRefusal(create.placed()));
+                    case AdminOperation.DirectoryChange change ->
+                            DirectoryRequests.refusal(catalog, change);
                     case AdminOperation.PlaceTable _ ->
                             catalog.versionRefusal(Feature.REGIONS, "a placement");
                     case AdminOperation.CreateGrowingTable create ->

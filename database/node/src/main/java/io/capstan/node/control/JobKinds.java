@@ -1,5 +1,7 @@
 package io.capstan.node.control;
 
+import io.capstan.node.control.directory.DirectoryJob;
+import io.capstan.node.control.directory.DirectoryRepair;
 import io.capstan.node.control.job.DrainJob;
 import io.capstan.node.control.job.HealJob;
 import io.capstan.node.control.job.JobKind;
@@ -21,10 +23,11 @@ final class JobKinds {
                 new DrainJob(),
                 new HealJob(),
                 new SplitJob(),
-                new MergeJob());
+                new MergeJob(),
+                new DirectoryJob());
     }
 
     static List<JobSource> sources() {
-        return List.of(new DrainJob(), new HealJob());
+        return List.of(new DrainJob(), new HealJob(), new DirectoryRepair());
     }
 }

@@ -7,6 +7,7 @@ import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.consistency.QuorumPolicy;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.directory.Directory;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.locality.Localities;
@@ -53,12 +54,12 @@ record Placements(Catalog catalog) {
 
     private Optional<Outcome.Refused> nodeRefusal(int replicas, Placement placement) {
         Localities localities = Localities.in(catalog.rows());
-        List<Locality> all =
+        List<NodeId> takers =
                 catalog.nodes().stream()
                         .map(NodeEntry::id)
                         .filter(node -> NodeStates.takesReplicas(catalog, node))
-                        .map(localities::of)
                         .toList();
+        List<Locality> all = takers.stream().map(localities::of).toList();
         Optional<Locality> empty =
                 Stream.concat(placement.places().stream(), Stream.of(placement.leaderPreference()))
                         .filter(place -> all.stream().noneMatch(place::contains))
@@ -70,7 +71,11 @@ record Placements(Catalog catalog) {
                             + "; start one with --locality "
                             + empty.get()
                             + ", or see capstan node list");
-        List<Locality> allowed = all.stream().filter(placement::allows).toList();
+        List<Locality> allowed =
+                takers.stream()
+                        .filter(node -> placement.allows(node, localities))
+                        .map(localities::of)
+                        .toList();
         if (allowed.size() < replicas)
             return lacksNodes(
                     replicas
@@ -78,8 +83,10 @@ record Placements(Catalog catalog) {
                             + placement.placesText()
                             + ", which has "
                             + allowed.size()
-                            + "; add nodes there, widen the placement, or use replicas="
-                            + allowed.size());
+                            + (placement.nodes().isEmpty()
+                                    ? "; add nodes there, widen the placement, or use replicas="
+                                            + allowed.size()
+                                    : "; name more nodes"));
         if (allowed.stream().noneMatch(placement::prefersAsLeader))
             return impossible(
                     "leader_preference "
@@ -90,14 +97,35 @@ record Placements(Catalog catalog) {
         return Optional.empty();
     }
 
-    /// Why a replica on this node has nowhere to go within its table's placement; empty if all
-    /// have.
+    /// Why the table cannot get this policy with the placements that it and its partitions have.
+    Optional<Outcome.Refused> refusalToAlter(TableId table, TablePolicy policy) {
+        Optional<Outcome.Refused> refusal = refusal(policy, Placement.in(catalog.rows(), table));
+        if (refusal.isPresent()
+                || catalog.table(table).orElseThrow().policy().replicas() >= policy.replicas())
+            return refusal;
+        return Directory.in(catalog.rows(), table).stream()
+                .flatMap(directory -> directory.entries().stream())
+                .flatMap(entry ->
+                        refusal(policy, entry.placement())
+                                .map(its ->
+                                        new Outcome.Refused(
+                                                its.code(),
+                                                "partition '"
+                                                        + entry.name()
+                                                        + "': "
+                                                        + its.message()
+                                                        + " (see capstan directory move)"))
+                                .stream())
+                .findFirst();
+    }
+
+    /// Why a replica on this node has nowhere to go within its placement; empty if all have.
     Optional<Outcome.Refused> refusalToEmpty(NodeId node, Predicate<NodeId> alive) {
         Localities localities = Localities.in(catalog.rows());
         List<NodeId> others = ReplicaPlacement.candidates(catalog, alive, node);
         for (ShardDescriptor shard : catalog.shardsOn(node).values()) {
-            var rule = new PlacementRule(localities, Placement.in(catalog.rows(), shard.table()));
-            if (rule.placement().places().isEmpty() || !NodeStates.hasVoter(shard, node)) continue;
+            var rule = new PlacementRule(localities, Directory.placementOf(catalog.rows(), shard));
+            if (!rule.placement().limitsReplicas() || !NodeStates.hasVoter(shard, node)) continue;
             if (others.stream()
                     .anyMatch(other -> rule.allows(other) && !NodeStates.hasVoter(shard, other)))
                 continue;
@@ -108,7 +136,13 @@ record Placements(Catalog catalog) {
                             + catalog.table(shard.table()).map(TableEntry::name).orElse("?")
                             + "' from "
                             + catalog.nameOf(node)
-                            + "; start a node there, or widen the table's placement");
+                            + Directory.entryOf(catalog.rows(), shard)
+                                    .map(entry ->
+                                            "; first give partition '"
+                                                    + entry.name()
+                                                    + "' other nodes with capstan directory move")
+                                    .orElse(
+                                            "; start a node there, or widen the table's placement"));
         }
         return Optional.empty();
     }

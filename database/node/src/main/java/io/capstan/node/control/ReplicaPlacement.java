@@ -1,9 +1,9 @@
 package io.capstan.node.control;
 
 import io.capstan.core.catalog.NodeEntry;
+import io.capstan.core.directory.Directory;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.locality.Localities;
-import io.capstan.core.locality.Placement;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.control.job.NodeStates;
@@ -47,7 +47,7 @@ record ReplicaPlacement(
     }
 
     PlacementRule ruleOf(ShardDescriptor shard) {
-        return new PlacementRule(localities, Placement.in(catalog.rows(), shard.table()));
+        return new PlacementRule(localities, Directory.placementOf(catalog.rows(), shard));
     }
 
     /// Empty if no node can take the shard's replica on `from`.
@@ -66,7 +66,7 @@ record ReplicaPlacement(
         return inOrder(shard).stream().filter(node -> shard.replicaOn(node).isEmpty()).findFirst();
     }
 
-    /// The candidates that the table's placement allows, clockwise from the shard.
+    /// The candidates that the shard's placement allows, clockwise from the shard.
     List<NodeId> inOrder(ShardDescriptor shard) {
         if (candidates.isEmpty()) return List.of();
         return ring.owners(shard.shard(), candidates.size()).stream()

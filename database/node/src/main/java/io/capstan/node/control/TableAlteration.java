@@ -9,7 +9,6 @@ import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.TableId;
-import io.capstan.core.locality.Placement;
 import io.capstan.core.policy.AlterRules;
 import io.capstan.core.policy.PolicyChange;
 import io.capstan.core.policy.PolicyCheck;
@@ -61,11 +60,7 @@ record TableAlteration(
         Optional<Outcome.Refused> refusal =
                 tableRefusal(table, last, alter)
                         .or(() -> nodeRefusal(catalog, alter.to(), nodes, alive))
-                        .or(() ->
-                                new Placements(catalog)
-                                        .refusal(
-                                                alter.to(),
-                                                Placement.in(catalog.rows(), table.id())));
+                        .or(() -> new Placements(catalog).refusalToAlter(table.id(), alter.to()));
         if (refusal.isPresent()) return refusing(conditions, refusal);
         Bytes value =
                 PolicyChangeCodec.INSTANCE.encode(

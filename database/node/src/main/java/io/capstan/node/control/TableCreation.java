@@ -6,6 +6,7 @@ import io.capstan.core.catalog.JobKeys;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.catalog.TableEntryCodec;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.directory.Directory;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
@@ -18,7 +19,9 @@ import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.RequestLimits;
+import io.capstan.core.shard.PartitionLayout;
 import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.core.wire.PartitionLayoutCodec;
 import io.capstan.core.wire.ShardDescriptorCodec;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.catalog.SystemTableRequests;
@@ -127,6 +130,16 @@ public record TableCreation(TableEntry table, List<Condition> conditions, List<M
         if (table.policy().replicas() >= TablePolicy.DEFAULT.replicas()) return this;
         List<Mutation> more = new ArrayList<>(mutations);
         more.add(new Mutation.Put(JobKeys.growing(table.id()), Bytes.EMPTY));
+        return new TableCreation(table, conditions, more);
+    }
+
+    /// The same, for a directory table. Its layout is written first, so that no node finds the
+    /// table without it.
+    TableCreation withDirectory(PartitionLayout layout) {
+        List<Mutation> more = new ArrayList<>(mutations);
+        more.addFirst(
+                new Mutation.Put(
+                        Directory.key(table.id()), PartitionLayoutCodec.INSTANCE.encode(layout)));
         return new TableCreation(table, conditions, more);
     }
 

@@ -5,6 +5,7 @@ import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.JobKeys;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.catalog.TableEntryCodec;
+import io.capstan.core.directory.Directory;
 import io.capstan.core.format.Feature;
 import io.capstan.core.id.TableId;
 import io.capstan.core.locality.Placement;
@@ -64,6 +65,9 @@ record TableRemoval(TableEntry table, List<Condition> conditions, List<Mutation>
         for (ShardDescriptor shard : catalog.shardsOf(table.id()).values())
             mutations.add(new Mutation.Delete(CatalogKeys.shard(shard.shard())));
         for (Bytes key : BoundsRows.keysOf(catalog, table.id()))
+            mutations.add(new Mutation.Delete(key));
+        for (Bytes key :
+                Directory.in(catalog.rows(), table.id()).map(Directory::keys).orElse(List.of()))
             mutations.add(new Mutation.Delete(key));
         return new TableRemoval(table, conditions(catalog, table), mutations);
     }

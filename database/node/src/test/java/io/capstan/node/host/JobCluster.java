@@ -15,7 +15,6 @@ import io.capstan.core.quorum.ReplicaCount;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.AdminOperation.ChangeSettings;
 import io.capstan.core.request.AdminOperation.ControlJob;
-import io.capstan.core.request.AdminOperation.JobOperation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Request;
@@ -83,11 +82,11 @@ final class JobCluster {
         return client.administer(contact(), ShardId.NONE, operation);
     }
 
-    Job start(JobOperation operation) {
+    Job start(AdminOperation operation) {
         return JobCodec.INSTANCE.decode(TestClient.rows(ask(operation)).getFirst().value());
     }
 
-    String refusal(JobOperation operation) {
+    String refusal(AdminOperation operation) {
         Outcome outcome = ask(operation);
         assertThat(outcome).isInstanceOf(Outcome.Refused.class);
         return ((Outcome.Refused) outcome).message();

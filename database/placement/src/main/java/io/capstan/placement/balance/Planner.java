@@ -84,7 +84,18 @@ public final class Planner {
     }
 
     public void add(ShardView view) {
-        PlannedShard shard = new PlannedShard(view, rule, nodes, replicaTallies, leaderTallies);
+        // A shard that its entry confines says nothing about how evenly the table is spread.
+        PlannedShard shard =
+                view.ownPlacement()
+                        .map(own ->
+                                new PlannedShard(
+                                        view,
+                                        new PlacementRule(nodes.localities, own),
+                                        nodes,
+                                        List.of(replicas, bytes, load),
+                                        List.of(leaders, leaderLoad)))
+                        .orElseGet(() ->
+                                new PlannedShard(view, rule, nodes, replicaTallies, leaderTallies));
         for (int node : shard.holders) {
             nodes.shardsOn(node).add(shard);
             for (Tally tally : shard.replicaTallies) tally.add(node, view);

@@ -62,7 +62,7 @@ final class Repairs {
     private long lowestCost(PlannedShard shard) {
         int count = shard.view.holders().size();
         return lowestCosts.computeIfAbsent(
-                count + " " + shard.rule.placement(),
+                count + " " + shard.rule.placement() + shard.rule.placement().nodes().keySet(),
                 _ -> shard.rule.cost(shard.rule.choose(List.of(), staying, count)));
     }
 
@@ -139,7 +139,9 @@ final class Repairs {
         NodeView from = nodes.get(move.from);
         if (!rule.allows(from.id()))
             return from.name()
-                    + " is outside the table's placement, "
+                    + " is outside "
+                    + shard.view.placementOwner()
+                    + "'s placement, "
                     + rule.placement().placesText();
         boolean forLeader =
                 rule.prefersAsLeader(nodes.get(move.to).id())
@@ -174,6 +176,8 @@ final class Repairs {
     }
 
     private static String preference(PlannedShard shard) {
-        return "the table prefers its leaders in " + shard.rule.placement().leaderPreference();
+        return shard.view.placementOwner()
+                + " prefers its leaders in "
+                + shard.rule.placement().leaderPreference();
     }
 }

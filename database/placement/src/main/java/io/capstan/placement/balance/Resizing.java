@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
 /// Invariants
 /// 1. Neither undoes the other: a merged shard must grow fourfold to split, and the halves of a
 ///    split must shrink to a quarter to merge.
-/// 2. A boundary stays if a user asked for it, or if the table was created with it.
+/// 2. A boundary stays if a user asked for it, if the table was created with it, or if it is an
+///    edge of a partition with an entry in the table's directory.
 final class Resizing {
     /// The most notes about shards in a plan; the largest shards come first.
     private static final int MAX_NOTES = 8;
@@ -119,6 +120,9 @@ final class Resizing {
 
     private Optional<String> splitObstacle(PlannedShard shard) {
         Usage usage = shard.view.usage();
+        if (shard.view.partition().isPresent())
+            return Optional.of(
+                    "it is one partition, which is never divided; capstan directory list --all names it");
         if (splitKey(usage).filter(key -> isInside(shard.view, key)).isEmpty())
             return Optional.of(whyNoKey(usage));
         if (Arrays.stream(shard.holders)
@@ -161,6 +165,8 @@ final class Resizing {
                 && left.view.usage().bytes() + right.view.usage().bytes() <= options.mergeBytes()
                 && right.view.usage().bytes() <= MAX_ABSORBED_BYTES
                 && !right.view.startsAtManualSplit()
+                && left.view.ownPlacement().isEmpty()
+                && right.view.ownPlacement().isEmpty()
                 && !(policy.partitioning() == Partitioning.HASH
                         && ShardRanges.isFirstBoundary(boundary, policy.shards()));
     }

@@ -4,6 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
+import io.capstan.core.locality.Placement;
 import io.capstan.core.shard.KeyRange;
 import java.time.Duration;
 import java.util.List;
@@ -18,6 +19,7 @@ import java.util.Optional;
 /// - `pinnedReplicas`: nodes that neither give nor get a replica of this shard for now.
 /// - `pinnedLeaders`: the same for its leadership.
 /// - `startsAtManualSplit`: a user asked for the boundary at which it starts.
+/// - `partition`: in a directory table, present if the shard is exactly one partition.
 public record ShardView(
         ShardId id,
         TableEntry table,
@@ -28,7 +30,10 @@ public record ShardView(
         boolean busy,
         List<NodeId> pinnedReplicas,
         List<NodeId> pinnedLeaders,
-        boolean startsAtManualSplit) {
+        boolean startsAtManualSplit,
+        Optional<Partition> partition) {
+    /// `entry`: the placement that the directory gives it, which then replaces the table's.
+    public record Partition(Optional<Placement> entry) {}
 
     /// `load`: requests per second. `steadyFor`: for how long the shard has had its range and its
     /// [BalanceOptions.Heat]. The keys are routing keys that halve the bytes and the load.
@@ -48,6 +53,14 @@ public record ShardView(
 
     boolean hasLog() {
         return table.policy().quorum().isEmpty();
+    }
+
+    Optional<Placement> ownPlacement() {
+        return partition.flatMap(Partition::entry);
+    }
+
+    String placementOwner() {
+        return ownPlacement().isPresent() ? "its partition" : "the table";
     }
 
     String label() {

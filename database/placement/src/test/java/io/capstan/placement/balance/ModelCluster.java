@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.DoubleSupplier;
 import java.util.function.Function;
@@ -127,7 +128,8 @@ final class ModelCluster {
                 shard.busy,
                 shard.pinned,
                 shard.pinned,
-                false);
+                false,
+                Optional.empty());
     }
 
     private double measured(double value, double noise) {

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -60,7 +61,8 @@ class RepairsTest {
                             false,
                             List.of(),
                             List.of(),
-                            false));
+                            false,
+                            Optional.empty()));
         return planner.plan(new Plan.Limits(4, 0, 0), round);
     }
 

@@ -56,7 +56,8 @@ class ResizingTest {
                         false,
                         List.of(),
                         List.of(),
-                        manual));
+                        manual,
+                        Optional.empty()));
     }
 
     private Plan plan() {

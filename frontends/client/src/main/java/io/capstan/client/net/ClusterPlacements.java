@@ -31,7 +31,8 @@ public record ClusterPlacements(CapstanClient client) {
                 table.id(),
                 table.policy(),
                 placement,
-                hasLines ? catalog.shards() : List.of());
+                hasLines ? catalog.shards() : List.of(),
+                Directories.find(catalog, table.id()));
     }
 
     /// `options`: those of a [Placement], perhaps none.

@@ -35,7 +35,7 @@ public record ShardBounds(CapstanClient client, Consumer<Job> progress) {
         run(new AdminOperation.MergeShards(left.table(), left.shard(), left.range().until()));
     }
 
-    private void run(AdminOperation.BoundsRequest request) {
+    void run(AdminOperation.ClusterAdminOperation request) {
         Job job = new ClusterJobs(client).start(request);
         while (!job.hasEnded()) {
             progress.accept(job);

@@ -2,7 +2,10 @@ package io.capstan.node.control.balance;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.directory.Directory;
+import io.capstan.core.directory.DirectoryEntry;
 import io.capstan.core.id.NodeId;
+import io.capstan.core.id.ShardId;
 import io.capstan.core.policy.PolicyChange;
 import io.capstan.core.shard.Member;
 import io.capstan.core.shard.Partitioning;
@@ -11,6 +14,7 @@ import io.capstan.core.statistics.ClusterStatistics;
 import io.capstan.core.statistics.ShardStatistics;
 import io.capstan.core.statistics.SplitKeys;
 import io.capstan.node.catalog.Catalog;
+import io.capstan.node.control.directory.DirectoryJob;
 import io.capstan.node.control.job.JobContext;
 import io.capstan.node.control.split.SplitJob;
 import io.capstan.placement.balance.BalanceOptions;
@@ -19,6 +23,8 @@ import io.capstan.placement.balance.ShardView.Usage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedSet;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /// Describes shards for the planner, from the catalog, the nodes' reports, the jobs and the
@@ -34,6 +40,10 @@ final class ShardViews {
     private final History history;
     private final NodeViews nodes;
     private final ShardJobs jobs;
+
+    /// Their jobs choose the moves, and a paused one wants none.
+    private final SortedSet<ShardId> movingPartitions;
+
     private final long nowNanos;
     private int unknown;
 
@@ -49,6 +59,7 @@ final class ShardViews {
         this.history = history;
         this.nodes = nodes;
         jobs = new ShardJobs(context, options, history);
+        movingPartitions = DirectoryJob.shardsOfAll(catalog);
         nowNanos = context.now().monotonicNanos();
     }
 
@@ -58,6 +69,7 @@ final class ShardViews {
     }
 
     ShardView of(TableEntry table, ShardDescriptor shard) {
+        Optional<Directory> directory = Directory.in(catalog.rows(), table.id());
         ShardHistory past = history.of(shard, nowNanos, options.delay());
         Optional<ShardStatistics> figures =
                 statistics.shard(shard).filter(its -> its.epoch() == shard.epoch());
@@ -80,14 +92,24 @@ final class ShardViews {
                 holders,
                 hasLog && holders.contains(leader) ? leader : NodeId.NONE,
                 usage(
-                        table,
-                        shard,
                         past,
-                        figures.map(ShardStatistics::keys).orElse(SplitKeys.NONE)),
-                !known || isChanging(shard),
+                        figures.map(ShardStatistics::keys).orElse(SplitKeys.NONE),
+                        key -> boundary(table, shard, key, directory)),
+                !known || isChanging(shard) || movingPartitions.contains(shard.shard()),
                 pinnedReplicas(past, voters),
                 past.pinnedLeaders.at(nowNanos),
-                catalog.isManualBoundary(table.id(), shard.range().from()));
+                catalog.isManualBoundary(table.id(), shard.range().from()),
+                directory.flatMap(its -> partition(its, shard)));
+    }
+
+    private static Optional<ShardView.Partition> partition(
+            Directory directory, ShardDescriptor shard) {
+        return directory
+                .layout()
+                .prefixOf(shard.range())
+                .map(prefix ->
+                        new ShardView.Partition(
+                                directory.entry(prefix).map(DirectoryEntry::placement)));
     }
 
     private static List<NodeId> voters(ShardDescriptor shard) {
@@ -142,14 +164,22 @@ final class ShardViews {
     }
 
     private static Usage usage(
-            TableEntry table, ShardDescriptor shard, ShardHistory past, SplitKeys keys) {
+            ShardHistory past, SplitKeys keys, Function<Bytes, Optional<Bytes>> boundary) {
         return new Usage(
                 past.bytes,
                 past.load,
                 past.steadyFor(),
-                keys.bySize().map(key -> boundary(table, shard, key)),
-                keys.byLoad().map(key -> boundary(table, shard, key)),
+                keys.bySize().flatMap(boundary),
+                keys.byLoad().flatMap(boundary),
                 keys.hotRow().isPresent());
+    }
+
+    private static Optional<Bytes> boundary(
+            TableEntry table, ShardDescriptor shard, Bytes key, Optional<Directory> directory) {
+        Bytes boundary = boundary(table, shard, key);
+        return directory.isEmpty()
+                ? Optional.of(boundary)
+                : directory.get().layout().edgeNear(boundary, shard.range());
     }
 
     private static Bytes boundary(TableEntry table, ShardDescriptor shard, Bytes key) {

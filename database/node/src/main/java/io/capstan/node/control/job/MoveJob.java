@@ -2,6 +2,7 @@ package io.capstan.node.control.job;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.Job;
+import io.capstan.core.directory.Directory;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.locality.Localities;
@@ -109,12 +110,13 @@ public final class MoveJob implements JobKind {
         if (!NodeStates.takesReplicas(catalog, to))
             return Optional.of(
                     target + " takes no replicas, because it is drained or being removed");
-        Placement placement = Placement.in(catalog.rows(), shard.table());
-        if (!placement.places().isEmpty()
-                && !placement.allows(Localities.in(catalog.rows()).of(to)))
+        Placement placement = Directory.placementOf(catalog.rows(), shard);
+        if (placement.limitsReplicas() && !placement.allows(to, Localities.in(catalog.rows())))
             return Optional.of(
                     target
-                            + " is outside the table's placement, "
+                            + " is outside "
+                            + Directory.ownerOfPlacement(catalog.rows(), shard)
+                            + "'s placement, "
                             + placement.placesText()
                             + "; choose another node");
         if (!answers.test(to))

@@ -2,9 +2,9 @@ package io.capstan.node.control.job;
 
 import io.capstan.core.catalog.Job;
 import io.capstan.core.catalog.NodeEntry;
+import io.capstan.core.directory.Directory;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.locality.Localities;
-import io.capstan.core.locality.Placement;
 import io.capstan.core.policy.PolicyChange;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.node.catalog.Catalog;
@@ -90,7 +90,7 @@ final class MovesOffNode {
 
     private void plan(ShardDescriptor shard) {
         boolean needsSuccessor = NodeStates.hasVoter(shard, node);
-        var rule = new PlacementRule(localities, Placement.in(catalog.rows(), shard.table()));
+        var rule = new PlacementRule(localities, Directory.placementOf(catalog.rows(), shard));
         List<NodeId> free =
                 replicaCounts.keySet().stream()
                         .filter(other -> !NodeStates.hasVoter(shard, other) && rule.allows(other))
@@ -104,10 +104,14 @@ final class MovesOffNode {
                             Obstacle.Cause.NO_NODE,
                             "no other live node can take a replica of table '"
                                     + Jobs.tableName(catalog, shard)
-                                    + (rule.placement().places().isEmpty()
-                                            ? "'"
-                                            : "' within its placement "
-                                                    + rule.placement().placesText())));
+                                    + "'"
+                                    + Directory.entryOf(catalog.rows(), shard)
+                                            .map(entry -> ", partition '" + entry.name() + "',")
+                                            .orElse("")
+                                    + (rule.placement().limitsReplicas()
+                                            ? " within its placement "
+                                                    + rule.placement().placesText()
+                                            : "")));
         if (obstacles.size() > before || running + moves.size() >= MAX_MOVES) return;
         if (needsSuccessor)
             moveToOneOf(rule.bestSuccessors(NodeStates.voters(shard), node, free), shard);

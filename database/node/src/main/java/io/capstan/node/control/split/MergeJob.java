@@ -3,6 +3,7 @@ package io.capstan.node.control.split;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.Job;
 import io.capstan.core.consistency.BoundsVersion;
+import io.capstan.core.directory.Directory;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.Row;
@@ -52,6 +53,17 @@ public final class MergeJob implements JobKind {
                 automatic);
     }
 
+    /// Why these neighbours must stay apart; empty if they need not.
+    public static Optional<String> obstacle(
+            Catalog catalog, ShardDescriptor left, ShardDescriptor right) {
+        return Directory.entryOf(catalog.rows(), left)
+                .or(() -> Directory.entryOf(catalog.rows(), right))
+                .map(entry ->
+                        "partition '"
+                                + entry.name()
+                                + "' has an entry in the directory, and so keeps a shard of its own; capstan directory reset deletes the entry");
+    }
+
     @Override
     public String name() {
         return KIND;
@@ -88,6 +100,9 @@ public final class MergeJob implements JobKind {
         Bytes boundary = right.range().from();
         if (boundary.isEmpty() || !left.range().until().equals(boundary))
             return JobStep.save(job.failed("the shards are no neighbours any more"));
+        // An entry that is written after this check finds both shards claimed, and its job waits.
+        Optional<String> obstacle = obstacle(catalog, left, right);
+        if (obstacle.isPresent()) return JobStep.save(job.failed(obstacle.get()));
         if (Math.max(BoundsVersion.of(left), BoundsVersion.of(right)) >= BoundsVersion.MAX)
             return JobStep.save(job.failed("the shards have changed their bounds too often"));
         var intent =

@@ -4,7 +4,9 @@ import io.capstan.core.Bytes;
 import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.Job;
 import io.capstan.core.consistency.BoundsVersion;
+import io.capstan.core.directory.Directory;
 import io.capstan.core.id.ShardId;
+import io.capstan.core.id.TableId;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.Mutation;
@@ -21,6 +23,7 @@ import io.capstan.node.control.job.Jobs;
 import io.capstan.node.control.job.NewJob;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /// Splits a shard. The job's data is the routing key at which the new shard begins; it is empty
 /// until the shard's leader has named its middle.
@@ -101,11 +104,35 @@ public final class SplitJob implements JobKind {
 
     private static JobStep findMiddle(Job job, ShardDescriptor shard, JobContext context) {
         return Steps.row(context, shard.shard())
-                .map(middle -> JobStep.save(job.withData(boundary(shard, middle.value()))))
+                .map(middle ->
+                        JobStep.save(withMiddle(job, shard, middle.value(), context.catalog())))
                 .orElseGet(() -> new JobStep.Call(shard, new AdminOperation.FindMiddleKey()));
     }
 
+    private static Job withMiddle(Job job, ShardDescriptor shard, Bytes middle, Catalog catalog) {
+        Directory directory = Directory.in(catalog.rows(), shard.table()).orElse(null);
+        if (directory == null) return job.withData(boundary(shard, middle));
+        return directory
+                .layout()
+                .edgeNear(middle, shard.range())
+                .map(job::withData)
+                .orElseGet(() -> job.failed("the shard is one partition, which is never divided"));
+    }
+
+    /// Why no shard of the table may begin at this key; empty if one may.
+    public static Optional<String> obstacle(Catalog catalog, TableId table, Bytes boundary) {
+        return Directory.in(catalog.rows(), table)
+                .map(Directory::layout)
+                .filter(layout -> layout.divides(boundary))
+                .map(layout ->
+                        "the key is inside partition '"
+                                + layout.format().nameOf(layout.prefixIn(boundary).orElseThrow())
+                                + "', which is never divided; capstan directory move gives a partition its own shard");
+    }
+
     private static JobStep reserve(Job job, ShardDescriptor shard, Catalog catalog) {
+        Optional<String> obstacle = obstacle(catalog, shard.table(), job.data());
+        if (obstacle.isPresent()) return JobStep.save(job.failed(obstacle.get()));
         if (BoundsVersion.of(shard) >= BoundsVersion.MAX)
             return JobStep.save(job.failed("the shard has changed its bounds too often"));
         long id = catalog.row(CatalogKeys.NEXT_SHARD).orElseThrow().longAt(0);
