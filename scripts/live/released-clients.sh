@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # The clients of both releases write, read their own writes and scan while their tables are split, merged and moved and
-# a node is killed. Then the commands of those releases list the cluster, export the tables, commit a transaction over
-# two shards, and back up and restore a split table.
+# a node is killed, and while partitions of a directory table move. Then the commands of those releases list the
+# cluster and export the tables, commit a transaction over two shards, back up and restore a split table, and alter and
+# restore a directory table without touching its directory.
 # Builds the releases on first use, which takes some minutes.
 # The last line is `N passed, N failed[, N skipped]`.
 set -eu
@@ -18,9 +19,10 @@ start_client() { # RELEASE
     "$JDK25/bin/javac" -nowarn -proc:none -cp "$classpath" -d "$work/$1" "$root/scripts/live/clients/CountingClient.java"
     on 1 table create "hashed_$1" --shards 2 >/dev/null
     on 1 table create "ordered_$1" --partitioning range >/dev/null
+    on 1 table create "tenants_$1" --partitioning directory >/dev/null
     # shellcheck disable=SC2086
     "$JDK25/bin/java" -XX:TieredStopAtLevel=1 -cp "$classpath" CountingClient "$work/enough" "hashed_$1" "ordered_$1" \
-        ${servers//,/ } >"$work/$1.out" 2>&1 &
+        "tenants_$1" ${servers//,/ } >"$work/$1.out" 2>&1 &
     client[$1]=$!
     background+=" $!"
 }
@@ -46,6 +48,13 @@ change_all() { # COMMAND ARGUMENT...
     said "shard $*"
 }
 
+# Runs `capstan directory COMMAND TABLE ARGUMENT...` for both directory tables.
+change_directories() { # COMMAND ARGUMENT...
+    local release
+    for release in "${releases[@]}"; do on 1 directory "$1" "tenants_$release" "${@:2}" >/dev/null; done
+    said "directory $*"
+}
+
 must_export_all() { # RELEASE TABLE
     "${program[$1]}" kv export "$work/rows.jsonl" --table "$2" --server "$servers" >/dev/null
     [ "$(sort -u "$work/rows.jsonl" | wc -l)" -eq 40 ] || fail "$1 exports $(wc -l <"$work/rows.jsonl") rows of $2"
@@ -60,6 +69,7 @@ for release in "${releases[@]}"; do start_client "$release"; done
 await_rounds
 change_all split --at row20
 change_all split --at row40
+change_directories move row15 --to n1,n2,n3
 kill_node 2
 said "killed n2"
 await_rounds
@@ -69,6 +79,8 @@ await_readiness
 change_all merge --at row20
 add_node 4
 await_readiness
+change_directories move row25 --to n1,n2,n4
+change_directories reset row15
 on 1 node drain n3 >/dev/null
 said "drained n3 to n4"
 await_rounds
@@ -81,18 +93,28 @@ for release in "${releases[@]}"; do
         # shellcheck disable=SC2086
         "${program[$release]}" $command --server "$servers" >/dev/null
     done
-    for table in "hashed_$release" "ordered_$release"; do
+    for table in "hashed_$release" "ordered_$release" "tenants_$release"; do
         must_export_all "$release" "$table"
         on 1 shard verify "$table" --wait 60 >"$work/verify" || fail "$(<"$work/verify")"
     done
 done
 
+present=$capstan
 table=ordered_$second_release
 capstan=${program[$second_release]}
-printf 'put row10 first\nput row49 last\ncommit\n' | on 1 kv txn --table "$table" >/dev/null
+printf 'put row10/n first\nput row49/n last\ncommit\n' | on 1 kv txn --table "$table" >/dev/null
 on 1 backup create "$work/backups" >/dev/null
 on 1 table drop "$table" >/dev/null
 on 1 backup restore "$work/backups" --table "$table" >/dev/null
 must_export_all "$second_release" "$table"
-[ "$(on 1 kv get row49 --table "$table")" = last ] || fail "the restored table lacks the transaction"
+[ "$(on 1 kv get row49/n --table "$table")" = last ] || fail "the restored table lacks the transaction"
 said "$second_release committed over two shards, backed the table up, and restored it"
+
+table=tenants_$second_release
+on 1 table alter "$table" --version-age 20m >/dev/null
+on 1 kv delete row25/n --table "$table" >/dev/null
+on 1 backup restore "$work/backups" --table "$table" --replace >/dev/null
+must_export_all "$second_release" "$table"
+capstan=$present
+on 1 directory list "$table" | grep -q '^row25 .* n1,n2,n4 .* placed$' || fail "$(on 1 directory list "$table")"
+said "$second_release altered a directory table and restored its rows, and it kept its entry"

@@ -14,10 +14,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Counts all rows of two tables up, round after round, and checks each step. It compiles against
+ * Counts all rows of three tables up, round after round, and checks each step. It compiles against
  * every released client.
  *
- * <p>Arguments: the file that ends it, a hash table, a range table, and HOST:PORT of the nodes.
+ * <p>Arguments: the file that ends it, a hash table, a range table, a directory table, and
+ * HOST:PORT of the nodes.
  */
 @SuppressWarnings("deprecation") // the first release has only the former names
 public class CountingClient {
@@ -26,14 +27,18 @@ public class CountingClient {
 
     public static void main(String[] arguments) {
         ClientBuilder builder = CapstanClient.builder().deadline(Duration.ofSeconds(60));
-        for (int i = 3; i < arguments.length; i++) builder.contact(arguments[i]);
+        for (int i = 4; i < arguments.length; i++) builder.contact(arguments[i]);
         try (CapstanClient client = builder.build()) {
             Table hashed = client.table(arguments[1]);
             Table ordered = client.table(arguments[2]);
+            Table partitioned = client.table(arguments[3]);
             int round = 0;
             for (; !Files.exists(Path.of(arguments[0])); round++) {
                 countOneByOne(hashed, round);
                 countInOneCommand(ordered, round);
+                if (round % 2 == 0) countOneByOne(partitioned, round);
+                else countInOneCommand(partitioned, round);
+                mustAllBe(partitioned, round);
                 mustAllBe(hashed, round);
                 mustAllBe(ordered, round);
                 must("catalog", client.shards().size() >= client.tables().size());
@@ -69,7 +74,7 @@ public class CountingClient {
     }
 
     private static Bytes key(int row) {
-        return Bytes.utf8("row" + (10 + row));
+        return Bytes.utf8("row" + (10 + row) + "/n");
     }
 
     private static Bytes value(int round) {

@@ -9,6 +9,7 @@ import io.capstan.cli.common.ExitCode;
 import io.capstan.cli.common.Terminal;
 import io.capstan.cli.common.Version;
 import io.capstan.cli.config.ConfigCommand;
+import io.capstan.cli.directory.DirectoryCommand;
 import io.capstan.cli.doctor.DoctorCommand;
 import io.capstan.cli.help.CompletionCommand;
 import io.capstan.cli.help.HelpCommand;
@@ -159,7 +160,8 @@ public final class Capstan {
         verbs.put(
                 "shard",
                 () -> ShardCommand.with(terminal).addSubcommand(new ShardMoveCommand(terminal)));
-        verbs.put("balance", () -> BalanceCommand.with(terminal));
+        verbs.put("directory", () -> new DirectoryCommand(terminal));
+verbs.put("balance", () -> BalanceCommand.with(terminal));
         verbs.put("node", () -> NodeCommand.with(terminal));
         verbs.put("job", () -> new JobCommand(terminal));
         verbs.put("cluster", () -> SettingsCommands.addTo(ClusterCommand.with(terminal), terminal));

@@ -3,6 +3,7 @@ package io.capstan.console.cluster;
 import io.capstan.client.net.Address;
 import io.capstan.console.fault.NodeFaults;
 import io.capstan.console.http.RequestRefusedException;
+import io.capstan.core.Bytes;
 import io.capstan.core.catalog.Job;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.TableEntry;
@@ -12,17 +13,19 @@ import io.capstan.server.health.NodeReport;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 
 /// What the nodes reported at about one moment, and the catalog as this node knows it.
 ///
-/// `self`: the name of this node. `nodes` are ordered by name.
+/// `self`: the name of this node. `nodes` are ordered by name. `directories`: the rows of all
+/// tables' directories.
 public record ClusterSample(
         String self,
         long timeMillis,
         List<Node> nodes,
         List<TableEntry> tables,
         List<ShardDescriptor> shards,
-        List<Job> jobs) {
+        List<Job> jobs, SortedMap<Bytes, Bytes> directories) {
     /// A node, with what it answered. `replicas`: those of its `/status`, with all fields.
     public record Node(
             NodeEntry entry,

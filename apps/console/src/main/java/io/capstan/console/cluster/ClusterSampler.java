@@ -8,11 +8,13 @@ import io.capstan.client.net.ClusterJobs;
 import io.capstan.console.access.ClusterAccess;
 import io.capstan.console.http.Json;
 import io.capstan.console.http.RequestRefusedException;
+import io.capstan.core.Bytes;
 import io.capstan.core.catalog.Job;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.directory.Directory;
 import io.capstan.core.id.TableId;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.node.host.NodeStatus;
@@ -24,6 +26,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +53,7 @@ public final class ClusterSampler {
     private long catalogVersion;
     private List<TableEntry> tables = List.of();
     private List<Job> jobs = List.of();
+private SortedMap<Bytes, Bytes> directories = new TreeMap<>();
     private volatile List<ShardDescriptor> shards = List.of();
 
     public ClusterSampler(RestartableNode node, ClusterAccess access) {
@@ -82,8 +87,7 @@ public final class ClusterSampler {
                         System.currentTimeMillis(),
                         ClusterAccess.allAtOnce(entries, this::ask),
                         tables,
-                        shards,
-                        jobs);
+                        shards, jobs, directories);
         expiresNanos = System.nanoTime() + interval().toNanos();
         return latest;
     }
@@ -109,6 +113,7 @@ public final class ClusterSampler {
             tables = Stream.concat(ofUsers, Stream.of(SYSTEM)).toList();
             shards = catalog.shards();
             jobs = ClusterJobs.all(catalog);
+directories = catalog.rows(Directory.PREFIX);
             return !catalog.isFallback();
         } catch (CapstanException unavailable) {
             return false;

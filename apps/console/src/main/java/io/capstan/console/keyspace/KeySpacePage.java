@@ -5,6 +5,7 @@ import io.capstan.console.table.ByteText;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.Job;
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.directory.Directory;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
@@ -57,7 +58,10 @@ public final class KeySpacePage {
             Optional<String> from,
             Optional<String> until,
             List<Replica> replicas,
-            Optional<String> hotRow) {}
+            Optional<String> hotRow, Optional<Partition> partition) {}
+
+ /// The shard's entry in its table's directory. The name is a key, and hidden like the bounds.
+ record Partition(Optional<String> name, String placement) {}
 
     record Replica(String node, boolean catchesUp) {}
 
@@ -169,8 +173,8 @@ public final class KeySpacePage {
                 withKeys.flatMap(all -> all.shard(shard))
                         .flatMap(its -> its.keys().hotRow())
                         .map(shard.partitioning()::key)
-                        .map(ByteText::ofKey));
-    }
+                        .map(ByteText::ofKey),
+ Directory.entryOf(sample.directories(), shard).map(entry -> new Partition(withKeys.map(_ -> entry.name()), entry.placement().toString()))); }
 
     private Replica replica(ShardDescriptor shard, Member member) {
         return new Replica(name(member.node()), shard.configuration().isLearner(member.replica()));

@@ -7,7 +7,9 @@ import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.Durations;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.directory.Directory;
 import io.capstan.core.policy.AlterRules;
+import io.capstan.core.policy.DirectoryOptions;
 import io.capstan.core.policy.GuaranteeCard;
 import io.capstan.core.policy.Guarantees;
 import io.capstan.core.policy.LevelCheck;
@@ -50,8 +52,8 @@ public record TableGuarantees(String card, List<Level> levels) {
     public static TableGuarantees of(ClusterSample sample, Request request) {
         TableEntry table = sample.table(request.table());
         Guarantees guarantees = guarantees(table);
-        return new TableGuarantees(
-                GuaranteeCard.format(table.name(), guarantees, SystemGroupSize.of(sample.shards())),
+        String card = GuaranteeCard.format(table.name(), guarantees, SystemGroupSize.of(sample.shards()));
+ return new TableGuarantees(Directory.in(sample.directories(), table.id()).map(directory -> DirectoryOptions.cardOf(card, directory.entries().size())).orElse(card),
                 levels(table).stream()
                         .map(level ->
                                 new Level(

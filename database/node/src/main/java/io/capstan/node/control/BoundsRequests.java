@@ -27,7 +27,6 @@ import io.capstan.node.control.split.SplitJob;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /// Works out the start of the job that a request to split or merge asks for. A request that arrives
 /// again while its job runs gets that job.
@@ -103,15 +102,12 @@ record BoundsRequests(Catalog catalog, CurrentTime now) {
         ShardDescriptor right = catalog.shardAt(left.table(), left.range().until()).orElseThrow();
         Optional<String> obstacle = MergeJob.obstacle(catalog, left, right);
         if (obstacle.isEmpty()) return start(MergeJob.of(catalog, left, right, false));
-        List<Condition> entries =
-                Stream.of(left, right)
-                        .flatMap(shard -> DirectoryRequests.entryUnchanged(catalog, shard).stream())
-                        .toList();
+        List<Condition> read = new ArrayList<>(unchanged(List.of(left.shard())));
+ for (ShardDescriptor shard : List.of(left, right)) DirectoryRequests.entryUnchanged(catalog, shard).ifPresent(read::add);
         return new JobChange(
                 Bytes.EMPTY,
                 Bytes.EMPTY,
-                entries,
-                List.of(),
+                read, List.of(),
                 refused(ErrorCode.ALTER_REFUSED, obstacle.get()));
     }
 

@@ -1,6 +1,7 @@
 package io.capstan.client.net;
 
 import io.capstan.client.ReadOptions;
+import io.capstan.core.Bytes;
 import io.capstan.core.catalog.Job;
 import io.capstan.core.catalog.JobKeys;
 import io.capstan.core.catalog.TableEntry;
@@ -19,7 +20,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /// Creates tables with `partitioning=directory`, and reads and changes their directories. A change
@@ -27,7 +30,9 @@ import java.util.function.Consumer;
 ///
 /// @param progress is shown the job at every look
 public record Directories(CapstanClient client, Consumer<Job> progress) {
-    public Directories(CapstanClient client) {
+    private static final int ROWS_PER_LOOK = 64;
+
+public Directories(CapstanClient client) {
         this(client, job -> {});
     }
 
@@ -102,5 +107,21 @@ public record Directories(CapstanClient client, Consumer<Job> progress) {
     /// Deletes the partition's entry, and moves its rows to the table's placement.
     public void reset(TableId table, String partition) {
         new ShardBounds(client, progress).run(new AdminOperation.ResetPartition(table, partition));
+    }
+
+    /// The prefixes of the first `limit` partitions that have rows. It skips most rows of each.
+    public static List<Bytes> prefixesWithRows(Table table, PartitionLayout layout, int limit) {
+        SortedSet<Bytes> prefixes = new TreeSet<>();
+        Bytes from = layout.head();
+        Bytes after = Bytes.EMPTY;
+        while (prefixes.size() < limit) {
+            CapstanClient.Page page = table.page(from, layout.head().prefixEnd(), ROWS_PER_LOOK, after, ReadOptions.DEFAULT);
+            page.rows().forEach(row -> layout.prefixIn(row.key()).ifPresent(prefixes::add));
+            if (page.more().isEmpty()) break;
+            Optional<Bytes> last = page.rows().isEmpty() ? Optional.empty() : layout.prefixIn(page.rows().getLast().key());
+            from = last.map(prefix -> layout.span(prefix).until()).orElse(from);
+            after = last.isPresent() ? Bytes.EMPTY : page.more();
+        }
+        return prefixes.stream().limit(limit).toList();
     }
 }

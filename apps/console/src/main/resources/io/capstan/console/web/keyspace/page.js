@@ -59,11 +59,11 @@ function Tables({ strips, tables }) {
 
 const bound = (key, end) => (key === '' ? html`<span class="muted">${end}</span>` : key == null ? html`<span class="muted">hidden</span>` : html`<code>${key}</code>`);
 
-function shardRow({ segment: { first, usage, leader, job }, from, until, replicas, hotRow }) {
+function shardRow({ segment: { first, usage, leader, job }, from, until, replicas, hotRow, partition }) {
   const replica = ({ node, catchesUp }) => html`
     <span class="badge ${catchesUp ? 'warn' : node === leader ? 'ok' : 'plain'}">${node}${catchesUp ? ' catches up' : node === leader && ' leader'}</span>`;
   return [
-    html`s${first} ${job && html`<${Badge} tone="warn">${job}<//>`}`,
+    html`s${first} ${job && html`<${Badge} tone="warn">${job}<//>`}${partition && html`<small>partition ${partition.name ?? 'with an entry'}: ${partition.placement || 'anywhere'}</small>`}`,
     bound(from, 'start'),
     bound(until, 'end'),
     ...(usage ? [size(usage.bytes), rate(usage.reads), rate(usage.writes)] : ['unknown', '–', '–']),

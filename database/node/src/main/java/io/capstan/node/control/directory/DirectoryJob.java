@@ -5,9 +5,11 @@ import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.Job;
 import io.capstan.core.catalog.JobKeys;
 import io.capstan.core.directory.Directory;
+import io.capstan.core.directory.PartitionChange;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.Condition;
+import io.capstan.core.request.Mutation;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.catalog.SystemTableRequests;
 import io.capstan.node.control.job.JobContext;
@@ -34,32 +36,32 @@ import java.util.stream.Stream;
 /// Invariant: when the job is done, the span of an entry is one shard, all its members are within
 /// the placement, and no other job is changing it.
 public final class DirectoryJob implements JobKind {
-    public static final String KIND = "directory";
+    public static final String KIND = PartitionChange.JOB_KIND;
 
     /// The job's step once it has started the transfer.
     private static final int TRANSFERRED = 1;
 
     public static NewJob of(Catalog catalog, PartitionChange change, String description) {
         return new NewJob(KIND, description, List.of(), change.encode(), false)
-                .and(change.conditions(catalog), List.of(change.write(change.after())));
+                .and(unchanged(catalog, change), List.of(write(change, change.after())));
     }
 
     /// The unfinished job of this partition.
     public static Optional<Job> on(Catalog catalog, TableId table, Bytes prefix) {
         return unfinished(catalog)
-                .filter(job -> PartitionChange.of(job).table().equals(table))
-                .filter(job -> PartitionChange.of(job).prefix().equals(prefix))
+                .filter(job -> changeOf(job).table().equals(table))
+                .filter(job -> changeOf(job).prefix().equals(prefix))
                 .findFirst();
     }
 
     public static boolean leadsTo(Job job, Bytes entry) {
-        return !job.isUndoing() && PartitionChange.of(job).after().equals(entry);
+        return !job.isUndoing() && changeOf(job).after().equals(entry);
     }
 
     /// The shards of all partitions that have an unfinished job.
     public static SortedSet<ShardId> shardsOfAll(Catalog catalog) {
         SortedSet<ShardId> shards = new TreeSet<>();
-        for (PartitionChange change : unfinished(catalog).map(PartitionChange::of).toList())
+        for (PartitionChange change : unfinished(catalog).map(DirectoryJob::changeOf).toList())
             Directory.in(catalog.rows(), change.table()).stream()
                     .map(directory -> directory.layout().span(change.prefix()))
                     .flatMap(span -> catalog.shardAt(change.table(), span.from()).stream())
@@ -79,13 +81,13 @@ public final class DirectoryJob implements JobKind {
     @Override
     public JobStep next(Job job, JobContext context) {
         Catalog catalog = context.catalog();
-        PartitionChange change = PartitionChange.of(job);
+        PartitionChange change = changeOf(job);
         Directory directory = Directory.in(catalog.rows(), change.table()).orElse(null);
         if (directory == null) return JobStep.save(job.failed("the table was dropped"));
-        if (!change.isInEffect(catalog))
+        if (!isInEffect(catalog, change))
             return new JobStep.Write(
                     job.failed("another command has changed the entry"),
-                    change.conditions(catalog),
+                    unchanged(catalog, change),
                     List.of());
         return PartitionPlan.of(context, directory, change.prefix())
                 .map(plan -> next(job, plan, context))
@@ -123,7 +125,7 @@ public final class DirectoryJob implements JobKind {
     }
 
     private static JobStep finish(Job job, ShardId shard, Catalog catalog) {
-        List<Condition> conditions = new ArrayList<>(PartitionChange.of(job).conditions(catalog));
+        List<Condition> conditions = new ArrayList<>(unchanged(catalog, changeOf(job)));
         conditions.add(new Condition.Absent(JobKeys.claim(shard)));
         conditions.add(SystemTableRequests.unchanged(catalog, CatalogKeys.shard(shard)));
         return new JobStep.Write(job.finished(), conditions, List.of());
@@ -132,13 +134,32 @@ public final class DirectoryJob implements JobKind {
     @Override
     public JobStep undo(Job job, JobContext context) {
         Catalog catalog = context.catalog();
-        PartitionChange change = PartitionChange.of(job);
+        PartitionChange change = changeOf(job);
         boolean restores =
                 Directory.in(catalog.rows(), change.table()).isPresent()
-                        && change.isInEffect(catalog);
+                        && isInEffect(catalog, change);
         return new JobStep.Write(
                 job.cancelled(),
-                change.conditions(catalog),
-                restores ? List.of(change.write(change.before())) : List.of());
+                unchanged(catalog, change),
+                restores ? List.of(write(change, change.before())) : List.of());
+    }
+
+    static PartitionChange changeOf(Job job) {
+        return PartitionChange.decode(job.data());
+    }
+
+    private static boolean isInEffect(Catalog catalog, PartitionChange change) {
+        return catalog.row(change.entryKey()).orElse(Bytes.EMPTY).equals(change.after());
+    }
+
+    /// The table and the entry are as the catalog has them.
+    private static List<Condition> unchanged(Catalog catalog, PartitionChange change) {
+        return List.of(
+                SystemTableRequests.unchanged(catalog, Directory.key(change.table())),
+                SystemTableRequests.unchanged(catalog, change.entryKey()));
+    }
+
+    private static Mutation write(PartitionChange change, Bytes entry) {
+        return entry.isEmpty() ? new Mutation.Delete(change.entryKey()) : new Mutation.Put(change.entryKey(), entry);
     }
 }

@@ -36,7 +36,7 @@ public final class DirectoryRepair implements JobSource {
         Catalog catalog = context.catalog();
         List<Bytes> moving =
                 DirectoryJob.unfinished(catalog)
-                        .map(job -> PartitionChange.of(job).entryKey())
+                        .map(job -> DirectoryJob.changeOf(job).entryKey())
                         .toList();
         long room =
                 MAX_RUNNING

@@ -17,6 +17,7 @@ import io.capstan.node.control.job.JobKind;
 import io.capstan.node.control.job.JobStep;
 import io.capstan.node.control.job.Jobs;
 import io.capstan.node.control.job.NewJob;
+import io.capstan.placement.PlacementRule;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -61,7 +62,18 @@ public final class MergeJob implements JobKind {
                 .map(entry ->
                         "partition '"
                                 + entry.name()
-                                + "' has an entry in the directory, and so keeps a shard of its own; capstan directory reset deletes the entry");
+                                + "' has an entry in the directory, and so keeps a shard of its own; capstan directory reset deletes the entry")
+                .or(() -> misplacement(catalog, left));
+    }
+
+    /// A partition that has lost its entry may still be where the entry put it, and the merged shard
+    /// would have its nodes.
+    private static Optional<String> misplacement(Catalog catalog, ShardDescriptor left) {
+        if (Directory.in(catalog.rows(), left.table()).isEmpty()) return Optional.empty();
+        PlacementRule rule = PlacementRule.in(catalog.rows(), left.table());
+        return left.members().stream().allMatch(member -> rule.allows(member.node()))
+                ? Optional.empty()
+                : Optional.of("shard " + left.shard() + " is still outside the table's placement; merge it once it has moved");
     }
 
     @Override
