@@ -9,6 +9,7 @@ import io.capstan.sim.fault.FaultKind;
 import io.capstan.sim.simulation.RunCounters;
 import io.capstan.sim.swarm.WorkloadPlan;
 import io.capstan.sim.transaction.TransactionLoad;
+import io.capstan.sim.workload.DirectoryMark;
 import io.capstan.sim.workload.OperationCounts;
 import io.capstan.sim.workload.ReshardMark;
 import java.util.ArrayList;
@@ -50,6 +51,7 @@ public final class CoverageCheck {
         boolean full = report.options().seeds() >= FULL_SEEDS;
         if (full && report.options().overrides().reshard())
             checkMarks(missing, report, Stream.of(ReshardMark.values()));
+if (full && report.options().overrides().hasDirectories()) checkMarks(missing, report, Stream.of(DirectoryMark.values()));
         Optional<WorkloadPlan> workload = report.options().overrides().transactions();
         if (workload.isPresent()) {
             if (full) {

@@ -79,10 +79,16 @@ final class CatalogCopy {
                                 ShardDescriptor::table, TreeMap::new, Collectors.toList()));
     }
 
-    /// Describes the splits, merges and jobs that are under way.
-    List<String> unfinishedChanges() {
+    /// As a node would see it.
+    Catalog whole() {
         Catalog whole = new Catalog();
         whole.replaceAll(rows, 1);
+        return whole;
+    }
+
+    /// Describes the splits, merges and jobs that are under way.
+    List<String> unfinishedChanges() {
+        Catalog whole = whole();
         Stream<Job> jobs =
                 rows.subMap(JobKeys.JOBS, JobKeys.JOBS.prefixEnd()).values().stream()
                         .map(JobCodec.INSTANCE::decode)

@@ -3,7 +3,6 @@ package io.capstan.sim.simulation;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntryCodec;
 import io.capstan.core.consistency.Consistency;
-import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.ShardId;
@@ -16,6 +15,8 @@ import io.capstan.core.request.Query;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.Row;
 import io.capstan.core.shard.Member;
+import io.capstan.core.shard.PartitionLayout;
+import io.capstan.core.shard.Partitioning;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.sim.swarm.TableSpec;
 import io.capstan.sim.workload.SimClient;
@@ -23,6 +24,7 @@ import io.capstan.sim.world.World;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /// The client that administers the cluster: it reads the catalog, creates tables, and moves
@@ -46,10 +48,16 @@ final class ClusterAdmin {
     private long lastReplica = FIRST_REPLICA;
     private long changesDone;
     private int pendingTasks;
+private boolean createsDirectories;
 
     ClusterAdmin(World world, SimClient client) {
         this.world = world;
         this.client = client;
+    }
+
+    /// From now on, tables by range are created as directory tables.
+    void createDirectories() {
+        createsDirectories = true;
     }
 
     CatalogCopy catalog() {
@@ -105,11 +113,10 @@ final class ClusterAdmin {
     }
 
     private void tryCreate(TableSpec plan, Consumer<TableId> then) {
-        TablePolicy policy = plan.policy();
         submit(
                 TableId.SYSTEM,
                 ShardId.NONE,
-                new AdminOperation.CreateTable(plan.name(), policy),
+                creation(plan),
                 result -> {
                     Optional<TableId> made = result.flatMap(ClusterAdmin::createdTable);
                     if (made.isEmpty()) {
@@ -119,6 +126,13 @@ final class ClusterAdmin {
                         readCatalog(read -> then.accept(made.get()));
                     }
                 });
+    }
+
+    private AdminOperation creation(TableSpec plan) {
+        var table = new AdminOperation.CreateTable(plan.name(), plan.policy());
+        return createsDirectories && plan.policy().partitioning() == Partitioning.RANGE
+                ? new AdminOperation.CreateDirectoryTable(new AdminOperation.CreatePlacedTable(table, new TreeMap<>()), PartitionLayout.KEY_VALUE)
+                : table;
     }
 
     /// An earlier attempt may have created it although its response was lost.

@@ -1,6 +1,7 @@
 package io.capstan.sim.simulation;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.directory.DirectoryEntry;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
@@ -18,6 +19,7 @@ import io.capstan.sim.swarm.TableSpec;
 import io.capstan.sim.workload.ClientLoad;
 import io.capstan.sim.workload.ReshardMark;
 import io.capstan.sim.workload.SimClient;
+import io.capstan.sim.workload.Workload;
 import io.capstan.sim.world.SimNode;
 import io.capstan.sim.world.World;
 import java.util.ArrayList;
@@ -45,6 +47,7 @@ final class Resharding {
     private static final int MAX_SHARDS = 4;
 
     private static final double MOVES = 0.1;
+private static final double DIRECTORY_CHANGES = 0.5;
     private static final double LOST_ANSWERS = 0.2;
     private static final double CHANGES_OF_OWN_TABLE = 0.3;
 
@@ -57,7 +60,8 @@ final class Resharding {
     private final Randomness random;
     private final List<BatchClient> clients = new ArrayList<>();
     private final SortedMap<TableId, Integer> shardCounts = new TreeMap<>();
-    private TableId ownTable = TableId.SYSTEM;
+    private Optional<DirectoryChanges> directories = Optional.empty();
+private TableId ownTable = TableId.SYSTEM;
     private int openRequests;
     private boolean stopped;
     private boolean done;
@@ -75,6 +79,15 @@ final class Resharding {
         this.violations = run.violations();
         this.counters = counters;
         random = new Randomness(run.config().seed()).stream("resharding");
+    }
+
+    /// Makes the tables by range directory tables, and changes their directories too. Call it before
+    /// nodes start.
+    void addDirectories(DirectoryChanges changes) {
+        directories = Optional.of(changes);
+        world.setLocalities(DirectoryChanges::localityOf);
+        admin.createDirectories();
+        if (workload instanceof Workload plain) plain.usePartitionedKeys();
     }
 
     void createTable(List<SimClient> sessions) {
@@ -95,7 +108,7 @@ final class Resharding {
                                     violations,
                                     counters::markReached);
                     for (SimClient session : sessions) {
-                        String name = "-" + clients.size();
+                        String name = (directories.isPresent() ? "/" : "-") + clients.size();
                         clients.add(new BatchClient(run, name, session, random.stream(name)));
                     }
                 });
@@ -128,13 +141,19 @@ final class Resharding {
         boolean isLast = stopped && openRequests == 0;
         admin.readCatalog(read -> {
             if (read) admin.catalog().shardsByTable().forEach(this::check);
-            if (read && !stopped) change();
-            done = read && isLast && admin.catalog().unfinishedChanges().isEmpty();
+            if (read) directories.ifPresent(its -> its.check(admin.catalog().whole()));
+ if (read && !stopped) change();
+ if (read && stopped && openRequests == 0) directories.ifPresent(its -> its.resumptions().forEach(this::submit));
+            done = read && isLast && admin.catalog().unfinishedChanges().isEmpty() && unmetEntries().isEmpty();
             if (!done) changeLater();
         });
     }
 
-    private void check(TableId table, List<ShardDescriptor> shards) {
+    private List<DirectoryEntry> unmetEntries() {
+ return directories.map(DirectoryChanges::unmetEntries).orElse(List.of());
+ }
+
+ private void check(TableId table, List<ShardDescriptor> shards) {
         Bytes next = Bytes.EMPTY;
         for (ShardDescriptor shard : shards) {
             if (!shard.range().from().equals(next)
@@ -161,6 +180,11 @@ final class Resharding {
                                 new ClientLoad.HotKey(
                                         ownTable, random.pick(random.pick(clients).keys())))
                         : workload.hotKey(random);
+ if (directories.isPresent() && random.chance(DIRECTORY_CHANGES)) hot.flatMap(directories.get()::changeAt).ifPresent(this::request);
+ else changeShards(hot);
+ }
+
+ private void changeShards(Optional<ClientLoad.HotKey> hot) {
         SortedMap<TableId, List<ShardDescriptor>> tables = admin.catalog().shardsByTable();
         TableId table =
                 hot.map(ClientLoad.HotKey::table)
@@ -197,8 +221,15 @@ final class Resharding {
 
     private void request(AdminOperation change) {
         if (random.chance(LOST_ANSWERS)) loseAnswersOfABurst();
-        world.logEvent(0, "requests " + change);
-        openRequests++;
+        submit(change);
+        world.scheduler().at(world.now() + random.below(CHANGE_NANOS), workload::burst);
+        for (BatchClient client : clients)
+            world.scheduler().at(world.now() + random.below(CHANGE_NANOS), client::act);
+    }
+
+private void submit(AdminOperation change) {
+world.logEvent(0, "requests " + change);
+openRequests++;
         admin.submit(
                 TableId.SYSTEM,
                 ShardId.NONE,
@@ -207,10 +238,7 @@ final class Resharding {
                     openRequests--;
                     admin.countChange(result.isPresent());
                 });
-        world.scheduler().at(world.now() + random.below(CHANGE_NANOS), workload::burst);
-        for (BatchClient client : clients)
-            world.scheduler().at(world.now() + random.below(CHANGE_NANOS), client::act);
-    }
+}
 
     /// Counts what a command has met in a replica's log.
     static void commandApplied(ShardId shard, Outcome outcome, RunCounters counters) {
@@ -222,6 +250,6 @@ final class Resharding {
 
     @Override
     public String toString() {
-        return admin.catalog().unfinishedChanges() + " " + admin.catalog().shards();
+        return admin.catalog().unfinishedChanges() + " " + unmetEntries() + " " + admin.catalog().shards();
     }
 }

@@ -162,7 +162,8 @@ public final class Simulation {
                         ? Optional.of(
                                 new Resharding(run, admin, workload, faults.dataLoss(), counters))
                         : Optional.empty();
-        if (alterations.areWanted() && workload instanceof Workload plain)
+        if (plan.overrides().hasDirectories()) resharding.orElseThrow().addDirectories(new DirectoryChanges(run, counters));
+if (alterations.areWanted() && workload instanceof Workload plain)
             plain.useOnlyTableQuorums();
         observer.forwardTo(allowedAnomalies);
         observer.setExpectedFailures(faults.dataLoss()::isExpectedFailure);

@@ -5,6 +5,7 @@ import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.LevelChoice;
 import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.policy.AlterRules;
+import io.capstan.core.policy.DirectoryOptions;
 import io.capstan.core.random.Randomness;
 import io.capstan.sim.fault.FaultKind;
 import java.util.ArrayList;
@@ -110,6 +111,12 @@ public record CampaignOverrides(
         return new CampaignOverrides(policy, level, claim, Optional.of(workload), alter, reshard);
     }
 
+    /// Whether the policy is `partitioning=directory`: all tables with a log are directory tables, and
+    /// their partitions move.
+    public boolean hasDirectories() {
+        return DirectoryOptions.namesDirectory(policy);
+    }
+
     /// Whether the workload allows faults of this kind.
     public boolean tolerates(FaultKind kind) {
         return transactions.map(workload -> workload.tolerates(kind)).orElse(true);
@@ -154,11 +161,14 @@ public record CampaignOverrides(
     /// Throws [IllegalArgumentException] if the options are not valid for this protocol, or if the
     /// seed must decide them.
     public void check(String protocol) {
+ if (hasDirectories() && (!reshard || policy.size() > 1 || transactions.filter(plan -> !(plan instanceof TransactionPlan)).isPresent()))
+ throw new IllegalArgumentException("partitioning=directory needs --reshard, no further option, and a workload of single requests or of transactions");
+ SortedMap<String, String> options = hasDirectories() ? new TreeMap<>() : policy;
         for (String key : FIXED_OPTIONS)
-            if (policy.containsKey(key) || claim.containsKey(key))
+            if (options.containsKey(key) || claim.containsKey(key))
                 throw new IllegalArgumentException(key + " cannot be set: the seed decides it");
         if (transactions.isPresent()
-                && (!protocol.equals("raft") || level.isPresent() || !policy.isEmpty()))
+                && (!protocol.equals("raft") || level.isPresent() || !options.isEmpty()))
             throw new IllegalArgumentException(
                     "--workload needs the protocol raft, and takes neither --level nor --policy");
         if (reshard && !protocol.equals("raft"))
@@ -166,26 +176,26 @@ public record CampaignOverrides(
         if (claimedIsolation().isPresent() && transactions.isEmpty())
             throw new IllegalArgumentException("a claim of isolation needs --workload");
         claimedLevel();
-        TableSpec sample = new TableSpec("t", 1, 3).withPolicy(protocol, policy);
+        TableSpec sample = new TableSpec("t", 1, 3).withPolicy(protocol, options);
         asClaimed(sample);
         AlterRules.apply(sample.policy(), alter).orElseThrow();
     }
 
     /// The generated configuration with these overrides.
     public SimulationConfig applyTo(SimulationConfig drawn) {
-        if (transactions.isPresent()) return drawn.with(transactions.get().tables(drawn));
-        SimulationConfig with = policy.isEmpty() ? drawn : drawn.with(tables(drawn));
+        if (transactions.isPresent()) { SimulationConfig with = drawn.with(transactions.get().tables(drawn)); return hasDirectories() ? with.with(someByRange(with)) : with; }
+SimulationConfig with = policy.isEmpty() || hasDirectories() ? drawn : drawn.with(tables(drawn));
         if (reshard) with = with.with(someByRange(with));
         return level.isEmpty() ? with : with.with(with.workload().withLevel(level));
     }
 
     /// Seeds generate only hashed tables. A table by range begins with one shard.
-    private static List<TableSpec> someByRange(SimulationConfig drawn) {
+    private List<TableSpec> someByRange(SimulationConfig drawn) {
         Randomness random = new Randomness(drawn.seed()).stream("partitioning");
         SortedMap<String, String> byRange = parseOptions("partitioning=range,shards=1");
         return drawn.tables().stream()
                 .map(table ->
-                        table.policy().quorum().isEmpty() && random.nextBoolean()
+                        table.policy().quorum().isEmpty() && (hasDirectories() || random.nextBoolean())
                                 ? table.withOptions(byRange)
                                 : table)
                 .toList();

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.IntFunction;
 
 /// The clients of one run and their bursts of operations.
 ///
@@ -49,6 +50,7 @@ public final class Workload implements ClientLoad {
     private final SessionMigration migration;
     private final ReplicaCountGenerator replicaCounts;
     private boolean namesReplicaCounts = true;
+private IntFunction<String> keyName = number -> "k" + number;
     private final Map<String, WorkloadTable> tables = new TreeMap<>();
     private final List<String> tableNames = new ArrayList<>();
     private final int[] remaining;
@@ -91,6 +93,11 @@ public final class Workload implements ClientLoad {
     /// What a named number guarantees depends on the policy, so runs that alter tables name none.
     public void useOnlyTableQuorums() {
         namesReplicaCounts = false;
+    }
+
+    /// Puts the keys into partitions of a directory table, two in each.
+    public void usePartitionedKeys() {
+        keyName = number -> "p" + number / 2 + "/k" + number;
     }
 
     @Override
@@ -141,7 +148,7 @@ public final class Workload implements ClientLoad {
         if (stopped || tableNames.isEmpty() || started >= options.operations()) return;
         List<String> keys = new ArrayList<>();
         for (int i = 0; i < options.hotKeys(); i++)
-            keys.add(random.pick(tableNames) + "/k" + random.below(options.keys()));
+            keys.add(random.pick(tableNames) + "/" + keyName.apply(random.below(options.keys())));
         latestHotKeys = keys;
         double busy = random.chance(0.3) ? 0.5 : 1;
         for (int client = 0; client < remaining.length; client++) {

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /// One simulated world: virtual time, a network, nodes in the places 1 to n, and clients in the
@@ -54,6 +55,7 @@ public final class World {
     private final @Nullable Endpoint[] endpoints;
     private BooleanSupplier clientsWaiting = () -> true;
     private ProgramVersions program = ProgramVersions.WITHOUT_RAISING;
+    private IntFunction<Locality> localityOfPlace = _ -> Locality.NONE;
     private boolean clientsFollowPlaces;
     private int nestingDepth;
     private int generation;
@@ -99,6 +101,11 @@ public final class World {
         program = ProgramVersions.OF_THIS_PROGRAM;
     }
 
+    /// Call it before nodes start.
+    public void setLocalities(IntFunction<Locality> ofPlace) {
+        localityOfPlace = ofPlace;
+    }
+
     ProgramVersions program() {
         return program;
     }
@@ -123,7 +130,7 @@ public final class World {
                         LivenessOptions.DEFAULT,
                         options.log(),
                         Optional.empty(),
-                        Locality.NONE);
+                        localityOfPlace.apply(place));
         Randomness own = random.stream("node" + place).stream(name);
         SimNode node =
                 new SimNode(this, place, of, new NodeDevices(scheduler, own.stream("body")), own);
