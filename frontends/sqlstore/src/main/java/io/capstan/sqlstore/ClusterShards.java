@@ -4,6 +4,7 @@ import io.capstan.client.ReadOptions;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
 import io.capstan.client.net.ClusterPlacements;
+import io.capstan.client.net.Directories;
 import io.capstan.client.net.ShardBounds;
 import io.capstan.client.net.StatisticsReader;
 import io.capstan.core.Bytes;
@@ -126,5 +127,13 @@ record ClusterShards(CapstanClient client, Keyspaces keyspaces, VersionCopies co
                 ClusterPlacements.card(
                                 client.catalog(ReadOptions.DEFAULT), client.table(keyspace).entry())
                         .lines());
+    }
+
+    @Override
+    public boolean hasPlacedPartitions(String keyspace) {
+        return keyspaces.call(() ->
+                Directories.find(client.catalog(ReadOptions.DEFAULT), client.table(keyspace).id())
+                        .filter(directory -> !directory.entries().isEmpty())
+                        .isPresent());
     }
 }

@@ -20,6 +20,7 @@ import io.capstan.core.request.Condition;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.Row;
+import io.capstan.core.shard.PartitionLayout;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.core.transaction.TransactionLimits;
 import io.capstan.core.version.ConflictRule;
@@ -112,10 +113,15 @@ public final class ClusterStore implements KvDatabase {
     }
 
     @Override
-    public String createKeyspace(String name, Map<String, String> options, Placement placement) {
+    public String createKeyspace(
+            String name,
+            Map<String, String> options,
+            Placement placement,
+            Optional<PartitionLayout> directory) {
         String card =
-                keyspaces.call(
-                        () -> keyspaces.create(name, options, placement) + systemGroupLine(name));
+                keyspaces.call(() ->
+                        keyspaces.create(name, options, placement, directory)
+                                + systemGroupLine(name));
         return placement.isNone() ? card : card + shards().placementLines(name);
     }
 

@@ -5,6 +5,7 @@ import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
 import io.capstan.client.net.ClusterJobs;
 import io.capstan.client.net.ClusterPlacements;
+import io.capstan.client.net.Directories;
 import io.capstan.client.net.Table;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
@@ -13,13 +14,14 @@ import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.id.TableId;
 import io.capstan.core.locality.Placement;
+import io.capstan.core.policy.DirectoryOptions;
 import io.capstan.core.policy.GuaranteeCard;
 import io.capstan.core.policy.Guarantees;
 import io.capstan.core.policy.PolicyCheck;
-import io.capstan.core.policy.PolicyOptions;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Row;
+import io.capstan.core.shard.PartitionLayout;
 import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.WaitLimit;
@@ -135,7 +137,11 @@ public final class Keyspaces {
     }
 
     /// Creates the table unless it exists, and returns its guarantee card once all shards answer.
-    String create(String name, Map<String, String> options, Placement placement) {
+    String create(
+            String name,
+            Map<String, String> options,
+            Placement placement,
+            Optional<PartitionLayout> directory) {
         try {
             TablePolicy policy = policy(options);
             var table =
@@ -145,7 +151,9 @@ public final class Keyspaces {
                     !options.containsKey("replicas")
                             && policy.quorum().isEmpty()
                             && policy.replicas() < TablePolicy.DEFAULT.replicas();
-            if (!placement.isNone())
+            if (directory.isPresent())
+                new Directories(client).create(table, placement.options(), directory.get());
+            else if (!placement.isNone())
                 new ClusterPlacements(client).create(table, placement.options());
             else if (grows) new ClusterJobs(client).createGrowing(table);
             else client.createTable(table);
@@ -169,7 +177,7 @@ public final class Keyspaces {
         all.computeIfAbsent(
                 "replicas",
                 _ -> Integer.toString(Math.min(nodeCount(), TablePolicy.DEFAULT.replicas())));
-        return switch (PolicyOptions.parse(all)) {
+        return switch (DirectoryOptions.parse(all)) {
             case PolicyCheck.Accepted accepted -> accepted.policy();
             case PolicyCheck.Refused refused ->
                     throw new KvException(KvException.Kind.UNSUPPORTED, refused.toString());

@@ -3,6 +3,7 @@ package io.capstan.sql.activity;
 import io.capstan.core.Bytes;
 import io.capstan.core.wire.WireWriter;
 import io.capstan.sql.table.transaction.KeyspaceNames;
+import io.capstan.sql.table.transaction.PartitionedKeys;
 import io.capstan.sql.table.transaction.StorageKeys;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -25,7 +26,9 @@ final class KeyLog {
         Bytes target() {
             if (!KeyspaceNames.belongsToSql(keyspace) || key.length() < StorageKeys.PREFIX_BYTES)
                 return Bytes.EMPTY;
-            return key.intAt(0) == 0 ? key : key.slice(0, StorageKeys.PREFIX_BYTES);
+            return key.intAt(0) == 0
+                    ? key
+                    : PartitionedKeys.original(key).slice(0, StorageKeys.PREFIX_BYTES);
         }
 
         /// Equal on all nodes and in all versions.

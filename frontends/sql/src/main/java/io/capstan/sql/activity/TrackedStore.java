@@ -4,6 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.locality.Placement;
+import io.capstan.core.shard.PartitionLayout;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.store.KvDatabase;
@@ -29,8 +30,12 @@ public record TrackedStore(KvDatabase store, SessionActivity session) implements
     }
 
     @Override
-    public String createKeyspace(String name, Map<String, String> options, Placement placement) {
-        return store.createKeyspace(name, options, placement);
+    public String createKeyspace(
+            String name,
+            Map<String, String> options,
+            Placement placement,
+            Optional<PartitionLayout> directory) {
+        return store.createKeyspace(name, options, placement, directory);
     }
 
     @Override

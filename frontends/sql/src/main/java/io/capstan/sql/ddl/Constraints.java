@@ -98,7 +98,7 @@ record Constraints(SchemaEdit edit, int tableOid) {
                 indexName(table, unique, unique.columns(), "key"),
                 IndexDefinition.Kind.UNIQUE_CONSTRAINT,
                 edit.newId(),
-                new Indexes(edit).newStorageId(table),
+                new Indexes(edit).newStorageId(table, parts),
                 parts,
                 null,
                 !unique.nullsNotDistinct());

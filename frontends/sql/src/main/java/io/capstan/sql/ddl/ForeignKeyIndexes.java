@@ -32,9 +32,10 @@ final class ForeignKeyIndexes {
                 updated = updated.without(index.oid());
         }
         for (Shape shape : needed) {
-            int id = edit.change().newStorageId(table.storage().keyspace());
+
             List<IndexDefinition.Part> parts =
                     shape.columns().stream().map(IndexDefinition.Part::ascending).toList();
+            int id = edit.newStorageId(table, parts);
             updated =
                     updated.with(
                             new IndexDefinition(

@@ -10,7 +10,6 @@ import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.StoredExpression;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
-import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.syntax.Ddl;
 import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.syntax.IndexElement;
@@ -60,15 +59,14 @@ record Indexes(SchemaEdit edit) {
                                 name,
                                 kind,
                                 0,
-                                newStorageId(table),
+                                newStorageId(table, parts),
                                 parts,
                                 predicate,
                                 !create.nullsNotDistinct())));
     }
 
-    int newStorageId(TableDefinition table) {
-        Keyspace keyspace = table.storage().keyspace();
-        if (keyspace.transactional()) return edit.change().newStorageId(keyspace);
+    int newStorageId(TableDefinition table, List<IndexDefinition.Part> parts) {
+        if (table.storage().keyspace().transactional()) return edit.newStorageId(table, parts);
         throw SqlException.unsupported("a secondary index on a quorum table")
                 .withDetail(
                         "Without transactions, a row and its index entry cannot change together.");

@@ -4,6 +4,7 @@ import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.locality.Placement;
 import io.capstan.core.policy.AlterRules;
+import io.capstan.core.policy.DirectoryOptions;
 import io.capstan.core.policy.GuaranteeCard;
 import io.capstan.core.policy.Guarantees;
 import io.capstan.core.policy.PolicyCheck;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /// ALTER TABLE SET (...) of a policy or placement, and RESET of a placement. A table with a
@@ -30,6 +32,7 @@ import java.util.stream.Stream;
 /// move.
 record PolicyAlteration(SchemaEdit edit) {
     private static final String UNSET = "none";
+    private static final String PARTITIONING = "partitioning";
 
     /// Whether the statement does nothing but set or reset options, and one of them is for this
     /// class.
@@ -81,7 +84,7 @@ record PolicyAlteration(SchemaEdit edit) {
     private void alter(TableDefinition table, List<String> written) {
         TableStorage storage = table.storage();
         String name = storage.keyspace().name();
-        TableOptions changes = TableOptions.of(written);
+        TableOptions changes = withoutDirectory(table, TableOptions.of(written));
         TablePolicy from = store().policy(name);
         PolicyCheck.Accepted accepted =
                 TableOptions.require(AlterRules.apply(from, changes.ofPolicy()));
@@ -123,8 +126,28 @@ record PolicyAlteration(SchemaEdit edit) {
         }
     }
 
+    /// [DirectoryTables] carries that option out, by a rewrite.
+    private static TableOptions withoutDirectory(TableDefinition table, TableOptions changes) {
+        TableStorage storage = table.storage();
+        boolean wanted = DirectoryOptions.namesDirectory(changes.ofPolicy());
+        boolean isRangeTable =
+                storage.keyspace().ordered()
+                        && storage.keyspace().transactional()
+                        && !storage.isKeyValueTable();
+        if (wanted
+                ? !isRangeTable
+                : storage.isDirectory() && changes.ofPolicy().containsKey(PARTITIONING))
+            throw SqlException.unsupported(
+                            "this change of the partitioning of \"" + table.name() + "\"")
+                    .withHint("Create a new table, and copy the rows.");
+        Map<String, String> rest = new TreeMap<>(changes.ofPolicy());
+        if (wanted) rest.remove(PARTITIONING);
+        return new TableOptions(rest, changes.ofPlacement());
+    }
+
     /// Two requests could leave one of the changes made and the other refused.
     private void alterOnline(String keyspace, TableOptions changes) {
+        if (changes.ofPolicy().isEmpty() && changes.ofPlacement().isEmpty()) return;
         if (changes.ofPlacement().isEmpty())
             store().alterKeyspace(keyspace, changes.ofPolicy(), edit.database().waitLimit());
         else if (changes.ofPolicy().isEmpty())
@@ -158,7 +181,11 @@ record PolicyAlteration(SchemaEdit edit) {
                                 : KeyspaceNames.ofTable(database, id),
                         policy);
         edit.change().recordAsGarbage(List.of(edit.change().newStorageId(keyspace)));
-        store().createKeyspace(keyspace.name(), PolicyOptions.toOptions(policy), placement);
+        store().createKeyspace(
+                        keyspace.name(),
+                        PolicyOptions.toOptions(policy),
+                        placement,
+                        Optional.empty());
         return keyspace;
     }
 

@@ -65,7 +65,7 @@ record Reindexing(SchemaEdit edit, Ddl.Reindex statement) {
         List<Integer> storageIds = new ArrayList<>();
         for (IndexDefinition index : old.allIndexes()) {
             if (index.isPrimary() || !chosen.test(index)) continue;
-            storageIds.add(edit.change().newStorageId(old.storage().keyspace()));
+            storageIds.add(edit.newStorageId(old, index.parts()));
             table = table.with(index.withStorageId(storageIds.getLast()));
         }
         if (storageIds.isEmpty()) return;

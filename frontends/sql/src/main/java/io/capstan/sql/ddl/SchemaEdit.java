@@ -11,7 +11,7 @@ import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
-import io.capstan.sql.store.Keyspace;
+import io.capstan.sql.schema.TablePartitions;
 import io.capstan.sql.syntax.Ddl;
 import io.capstan.sql.syntax.QualifiedName;
 import io.capstan.sql.table.CatalogNamespace;
@@ -88,14 +88,21 @@ final class SchemaEdit {
 
     /// The table with new, empty storage for its rows and indexes.
     TableDefinition withNewStorage(TableDefinition table) {
-        Keyspace keyspace = table.storage().keyspace();
-        TableDefinition moved =
-                table.withStorage(table.storage().withId(change.newStorageId(keyspace)));
+        int id =
+                change.newStorageId(
+                        table.storage().keyspace(), new TablePartitions(table).format());
+        TableDefinition moved = table.withStorage(table.storage().withId(id));
         for (IndexDefinition index : table.allIndexes()) {
             if (!index.isPrimary())
-                moved = moved.with(index.withStorageId(change.newStorageId(keyspace)));
+                moved = moved.with(index.withStorageId(newStorageId(table, index.parts())));
         }
         return moved;
+    }
+
+    /// For an index of the table.
+    int newStorageId(TableDefinition table, List<IndexDefinition.Part> parts) {
+        return change.newStorageId(
+                table.storage().keyspace(), new TablePartitions(table).formatOf(parts));
     }
 
     void notice(Notice notice) {

@@ -44,6 +44,7 @@ final class StorageUpdate {
 
     void run() {
         ForeignKeyIndexes.update(edit);
+        new DirectoryTables(edit).update(before);
         context.transaction().lockChangedTables();
         List<TableDefinition> surviving =
                 before.tables().stream()

@@ -58,9 +58,13 @@ record TableCreation(SchemaEdit edit) {
         for (TableColumn column : NewColumns.ofQuery(query, create.columns()))
             table = table.with(column);
         edit.put(table);
+        new DirectoryTables(edit).update(edit.catalogOfStorage());
         if (!create.withData()) return OptionalLong.empty();
         edit.context().useRows(bound.relations());
-        return OptionalLong.of(fill(table, query.open(bound.start(edit.context(), new Object[0]))));
+        return OptionalLong.of(
+                fill(
+                        edit.table(table.oid()),
+                        query.open(bound.start(edit.context(), new Object[0]))));
     }
 
     private long fill(TableDefinition table, RowCursor source) {

@@ -2,8 +2,8 @@ package io.capstan.sql.ddl;
 
 import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.locality.Placement;
+import io.capstan.core.policy.DirectoryOptions;
 import io.capstan.core.policy.PolicyCheck;
-import io.capstan.core.policy.PolicyOptions;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.schema.TableStorage;
@@ -56,7 +56,7 @@ record TableOptions(Map<String, String> ofPolicy, SortedMap<String, String> ofPl
             throw SqlException.unsupported("conflict='siblings' in a SQL table")
                     .withHint("A row has one value in SQL. Use conflict='lww'.");
         }
-        return require(PolicyOptions.parse(ofNewPolicy()));
+        return require(DirectoryOptions.parse(ofNewPolicy()));
     }
 
     static PolicyCheck.Accepted require(PolicyCheck check) {

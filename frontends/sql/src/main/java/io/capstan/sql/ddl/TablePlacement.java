@@ -2,6 +2,7 @@ package io.capstan.sql.ddl;
 
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.locality.Placement;
+import io.capstan.core.policy.DirectoryOptions;
 import io.capstan.core.policy.PolicyCheck;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.sql.error.Notice;
@@ -25,6 +26,10 @@ record TablePlacement(SchemaEdit edit) {
         PolicyCheck.Accepted accepted = options.newPolicy();
         TablePolicy policy = accepted.policy();
         Placement placement = options.change(Placement.NONE);
+        accepted.notices().forEach(text -> edit.notice(Notice.of(text)));
+        // DirectoryTables replaces this storage once the columns are known.
+        if (DirectoryOptions.namesDirectory(options.ofPolicy()))
+            return new TableStorage(mainKeyspace(), edit.newId(), texts);
         boolean shares =
                 policy.partitioning() == Partitioning.RANGE
                         && policy.quorum().isEmpty()
@@ -37,22 +42,28 @@ record TablePlacement(SchemaEdit edit) {
             String card =
                     edit.database()
                             .store()
-                            .createKeyspace(keyspace.name(), options.ofNewPolicy(), placement);
-            accepted.notices().forEach(text -> edit.notice(Notice.of(text)));
+                            .createKeyspace(
+                                    keyspace.name(),
+                                    options.ofNewPolicy(),
+                                    placement,
+                                    Optional.empty());
             edit.notice(Notice.of(card.replace(keyspace.name(), table).stripTrailing()));
         }
         return new TableStorage(keyspace, id, texts).withPlacement(placement);
     }
 
     private Optional<Keyspace> sharedKeyspace(TablePolicy policy) {
-        if (policy.equals(policyOf(List.of())))
-            return Optional.of(new Keyspace(edit.database().keyspace(), true, true, true));
+        if (policy.equals(policyOf(List.of()))) return Optional.of(mainKeyspace());
         return edit.catalog().tables().stream()
                 .map(TableDefinition::storage)
                 .filter(storage -> KeyspaceNames.isShared(storage.keyspace().name()))
                 .filter(storage -> policyOf(storage.options()).equals(policy))
                 .map(TableStorage::keyspace)
                 .findFirst();
+    }
+
+    private Keyspace mainKeyspace() {
+        return new Keyspace(edit.database().keyspace(), true, true, true);
     }
 
     private String newName(int oid, boolean shares) {

@@ -1,8 +1,10 @@
 package io.capstan.sql.schema;
 
 import io.capstan.core.locality.Placement;
+import io.capstan.core.policy.DirectoryOptions;
 import io.capstan.sql.store.Keyspace;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /// Where the rows of a table are.
@@ -17,6 +19,15 @@ public record TableStorage(Keyspace keyspace, int id, List<String> options) {
 
     public boolean isKeyValueTable() {
         return id == 0;
+    }
+
+    /// Whether the table has `partitioning = 'directory'`.
+    public boolean isDirectory() {
+        return options.stream()
+                .map(option -> option.split("=", 2))
+                .anyMatch(parts ->
+                        DirectoryOptions.namesDirectory(
+                                Collections.singletonMap(parts[0], parts[1])));
     }
 
     public TableStorage withId(int newId) {

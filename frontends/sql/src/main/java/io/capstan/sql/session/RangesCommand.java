@@ -7,6 +7,8 @@ import io.capstan.sql.api.ResultColumn;
 import io.capstan.sql.store.KvShards;
 import io.capstan.sql.syntax.Command;
 import io.capstan.sql.table.BoundText;
+import io.capstan.sql.table.KeyFormat;
+import io.capstan.sql.table.transaction.PartitionedKeys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -44,8 +46,12 @@ record RangesCommand(SessionContext context, Command.ShowRanges show) implements
 
     private @Nullable String bound(TableOrIndex target, KeyRange all, Bytes key) {
         if (!all.contains(key) || key.equals(all.from())) return null;
-        return target.hasOwnRange()
-                ? new BoundText(target.format(), context.functions()).of(key)
-                : BoundText.hex(key);
+        if (!target.hasOwnRange()) return BoundText.hex(key);
+        KeyFormat format = target.format();
+        return new BoundText(format, context.functions())
+                .of(
+                        target.partitions().isPresent()
+                                ? PartitionedKeys.keyAt(key, format.storageId())
+                                : key);
     }
 }

@@ -14,6 +14,7 @@ import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.syntax.Command;
 import io.capstan.sql.syntax.Query;
 import io.capstan.sql.table.KeyFormat;
+import io.capstan.sql.table.transaction.PartitionedKeys;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -130,6 +131,7 @@ final class SplitCommand implements Plan {
         if (Arrays.asList(row).contains(RowMarkers.DEFAULT))
             throw new SqlException(SqlState.SYNTAX_ERROR, "DEFAULT is not allowed in this context");
         Bytes key = target.hasOwnRange() ? format.key(row) : keyOfKeyValueTable(row);
+        if (target.partitions().isPresent()) key = partitionStart(key, row.length);
         if (key.length() > RequestLimits.MAX_KEY_BYTES)
             throw SqlErrors.of(
                     SqlState.PROGRAM_LIMIT_EXCEEDED,
@@ -137,6 +139,16 @@ final class SplitCommand implements Plan {
                     key.length(),
                     RequestLimits.MAX_KEY_BYTES);
         return key;
+    }
+
+    private Bytes partitionStart(Bytes key, int values) {
+        if (values == 1)
+            return PartitionedKeys.partitionStart(target.partitions().orElseThrow(), key);
+        throw SqlErrors.of(
+                        SqlState.INVALID_PARAMETER_VALUE,
+                        "cannot split table \"%s\" inside a partition",
+                        target.table().name())
+                .withHint("Give only a value of \"" + keyColumns().getFirst().name() + "\".");
     }
 
     private static Bytes keyOfKeyValueTable(@Nullable Object[] row) {

@@ -3,6 +3,7 @@ package io.capstan.sql.session;
 import io.capstan.core.Bytes;
 import io.capstan.core.access.Privilege;
 import io.capstan.core.shard.KeyRange;
+import io.capstan.core.shard.PartitionFormat;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.schema.IndexDefinition;
@@ -13,6 +14,7 @@ import io.capstan.sql.syntax.Ddl.ObjectKind;
 import io.capstan.sql.syntax.QualifiedName;
 import io.capstan.sql.table.CatalogNamespace;
 import io.capstan.sql.table.KeyFormat;
+import io.capstan.sql.table.transaction.PartitionedKeys;
 import io.capstan.sql.table.transaction.StorageKeys;
 import java.util.List;
 import java.util.Optional;
@@ -57,7 +59,14 @@ record TableOrIndex(
         return keyspace().ordered() && !table.storage().isKeyValueTable();
     }
 
+    /// Present if its keys lie in the partitions of a directory table, among those of other
+    /// indexes.
+    Optional<PartitionFormat> partitions() {
+        return PartitionedKeys.formatOf(keyspace().name(), format().storageId());
+    }
+
     KeyRange range() {
+        if (partitions().isPresent()) return PartitionedKeys.range(partitions().orElseThrow());
         if (!hasOwnRange()) return KeyRange.ALL;
         Bytes prefix = StorageKeys.prefix(format().storageId());
         return new KeyRange(prefix, prefix.prefixEnd());

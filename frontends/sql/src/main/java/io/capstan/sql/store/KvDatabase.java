@@ -4,6 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.locality.Placement;
+import io.capstan.core.shard.PartitionLayout;
 import io.capstan.core.transaction.Isolation;
 import java.util.List;
 import java.util.Map;
@@ -23,10 +24,14 @@ public interface KvDatabase {
 
     /// Creates the keyspace unless it exists, waits until it is usable, and returns the text of its
     /// guarantee card. The options are those of a table policy. Not transactional.
-    String createKeyspace(String name, Map<String, String> options, Placement placement);
+    String createKeyspace(
+            String name,
+            Map<String, String> options,
+            Placement placement,
+            Optional<PartitionLayout> directory);
 
     default String createKeyspace(String name, Map<String, String> options) {
-        return createKeyspace(name, options, Placement.NONE);
+        return createKeyspace(name, options, Placement.NONE, Optional.empty());
     }
 
     /// The keyspace's present policy.

@@ -30,4 +30,7 @@ public interface KvShards {
 
     /// The lines of its guarantee card about regions and zones, each after a newline.
     String placementLines(String keyspace);
+
+    /// Whether the keyspace's directory has an entry.
+    boolean hasPlacedPartitions(String keyspace);
 }

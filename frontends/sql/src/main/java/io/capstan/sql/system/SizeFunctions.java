@@ -5,6 +5,7 @@ import io.capstan.core.shard.KeyRange;
 import io.capstan.sql.function.Arguments;
 import io.capstan.sql.function.FunctionRegistry;
 import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.schema.TableStorage;
 import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.store.KvDatabase;
 import io.capstan.sql.table.transaction.DatabaseRename;
@@ -19,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 /// `pg_relation_size` and its like: the store's estimate of one replica on disk. An unknown size is
 /// NULL, because an error would break psql's `\dt+` and `\l+`.
 ///
-/// A primary key has no entries besides the rows. In a hashed table the entries of all indexes lie
-/// among the rows, and count as rows.
+/// A primary key has no entries besides the rows. In a hashed or directory table the entries of all
+/// indexes lie among the rows, and count as rows.
 final class SizeFunctions {
     private SizeFunctions() {}
 
@@ -53,7 +54,8 @@ final class SizeFunctions {
     }
 
     private static boolean sharesKeyspace(TableDefinition table) {
-        return table.storage().keyspace().ordered() && !table.storage().isKeyValueTable();
+        TableStorage storage = table.storage();
+        return storage.keyspace().ordered() && !storage.isKeyValueTable() && !storage.isDirectory();
     }
 
     private static @Nullable Long ofStorage(

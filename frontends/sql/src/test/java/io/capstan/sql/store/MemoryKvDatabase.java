@@ -7,11 +7,12 @@ import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.locality.Placement;
 import io.capstan.core.policy.AlterRules;
+import io.capstan.core.policy.DirectoryOptions;
 import io.capstan.core.policy.GuaranteeCard;
 import io.capstan.core.policy.Guarantees;
 import io.capstan.core.policy.PolicyCheck;
-import io.capstan.core.policy.PolicyOptions;
 import io.capstan.core.request.RequestLimits;
+import io.capstan.core.shard.PartitionLayout;
 import io.capstan.core.transaction.Isolation;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -79,9 +80,12 @@ public final class MemoryKvDatabase implements KvDatabase {
 
     @Override
     public synchronized String createKeyspace(
-            String name, Map<String, String> options, Placement placement) {
+            String name,
+            Map<String, String> options,
+            Placement placement,
+            Optional<PartitionLayout> directory) {
         Invariant.check(RequestLimits.nameRefusal(name).isEmpty(), "invalid name %s", name);
-        TablePolicy policy = ((PolicyCheck.Accepted) PolicyOptions.parse(options)).policy();
+        TablePolicy policy = ((PolicyCheck.Accepted) DirectoryOptions.parse(options)).policy();
         if (!keyspaces.containsKey(name)) {
             policies.put(name, policy);
             shards.placements.put(name, placement);

@@ -10,12 +10,16 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
 /// The shards of a [MemoryKvDatabase]: only their bounds. A row has the size of its key and value.
 public final class MemoryShards implements KvShards {
+    /// The keyspaces whose directories have entries.
+    public final Set<String> placedPartitions = new TreeSet<>();
+
     final Map<String, Placement> placements = new TreeMap<>();
     private final MemoryKvDatabase database;
     private final Map<String, NavigableSet<Bytes>> starts = new TreeMap<>();
@@ -78,5 +82,10 @@ public final class MemoryShards implements KvShards {
     @Override
     public String placementLines(String keyspace) {
         return "\n" + placement(keyspace);
+    }
+
+    @Override
+    public boolean hasPlacedPartitions(String keyspace) {
+        return placedPartitions.contains(keyspace);
     }
 }

@@ -1,6 +1,7 @@
 package io.capstan.sql.table.transaction;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.consistency.Consistency;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.SqlCatalog;
@@ -117,6 +118,12 @@ public final class Database {
         return waitLimit;
     }
 
+    /// For all transactions that use the rows of tables.
+    KvTransaction begin(
+            Isolation isolation, boolean readOnly, @Nullable Consistency level, WaitLimit limit) {
+        return new PartitionedTransaction(store.begin(isolation, readOnly, level, limit));
+    }
+
     /// The catalog in the transaction's snapshot.
     SqlCatalog readCatalog(KvTransaction transaction) {
         return readCatalog(transaction, transaction.get(keyspace, StorageKeys.CATALOG_VERSION));
@@ -169,7 +176,7 @@ public final class Database {
     <T> T computeSeparately(Function<KvTransaction, T> work) {
         return repeat(() -> {
             KvTransaction transaction =
-                    store.begin(Isolation.READ_COMMITTED, false, null, new SeparateWait(waitLimit));
+                    begin(Isolation.READ_COMMITTED, false, null, new SeparateWait(waitLimit));
             try {
                 T result = work.apply(transaction);
                 transaction.commit();
@@ -218,7 +225,7 @@ public final class Database {
     /// Runs optional `work` once, in a transaction of its own. Returns whether it surely committed.
     boolean trySeparately(long lockTimeoutMillis, Consumer<KvTransaction> work) {
         var limit = new LockTimeout(lockTimeoutMillis);
-        KvTransaction transaction = store.begin(Isolation.READ_COMMITTED, false, null, limit);
+        KvTransaction transaction = begin(Isolation.READ_COMMITTED, false, null, limit);
         try {
             work.accept(transaction);
             transaction.commit();

@@ -14,6 +14,7 @@ public final class KeyspaceNames {
     private static final String PREFIX = "sql.";
     private static final String POLICY = ".range_";
     private static final String TABLE = ".table_";
+    private static final String DIRECTORY = ".directory_";
     private static final Pattern DATABASE_NAME = Pattern.compile("[A-Za-z0-9_-]{1,40}");
 
     private KeyspaceNames() {}
@@ -34,6 +35,16 @@ public final class KeyspaceNames {
     /// For one hash or quorum table, or one with a placement.
     public static String ofTable(String database, int tableOid) {
         return PREFIX + database + TABLE + tableOid;
+    }
+
+    /// For one table with `partitioning = 'directory'`.
+    public static String ofDirectory(String database, int number) {
+        return PREFIX + database + DIRECTORY + number;
+    }
+
+    public static boolean isDirectory(String keyspace) {
+        return belongsToSql(keyspace)
+                && keyspace.startsWith(DIRECTORY, keyspace.indexOf('.', PREFIX.length()));
     }
 
     /// Whether several tables may use this keyspace of SQL.

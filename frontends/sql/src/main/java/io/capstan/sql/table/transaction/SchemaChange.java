@@ -1,6 +1,7 @@
 package io.capstan.sql.table.transaction;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.shard.PartitionFormat;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.schema.RelationDefinition;
@@ -14,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -50,8 +52,17 @@ public final class SchemaChange {
         this.seesLaterCommits = isolation == Isolation.READ_COMMITTED;
     }
 
+    /// For keys that belong to no partition.
     public int newStorageId(Keyspace keyspace) {
+        return newStorageId(keyspace, Optional.empty());
+    }
+
+    /// `partitions`: the type of the first value of its keys, if that names their partition.
+    public int newStorageId(Keyspace keyspace, Optional<PartitionFormat> partitions) {
         int id = database.newId();
+        while (KeyspaceNames.isDirectory(keyspace.name())
+                && !PartitionedKeys.formatOf(keyspace.name(), id).equals(partitions))
+            id = database.newId();
         newStorage.put(id, keyspace.name());
         if (seesLaterCommits && keyspace.transactional()) loadable.add(id);
         return id;

@@ -69,7 +69,7 @@ public final class SqlTransaction {
         this.isolation = isolation;
         this.level = level;
         this.committed = database.cachedCatalog();
-        this.store = database.store().begin(isolation, readOnly, level, database.waitLimit());
+        this.store = database.begin(isolation, readOnly, level, database.waitLimit());
         this.checks = new SchemaChecks(database, store, isolation, tableLocks);
         this.tableLocks = tableLocks;
     }

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 
 /// Removes the rows that DROP, TRUNCATE, table rewrites and aborted loads leave behind. It can stop
 /// at any point, and several can run at once.
@@ -161,11 +162,13 @@ public final class StorageCleaner {
         KvScan all =
                 KvScan.ofPrefix(
                         keyspace, StorageKeys.prefix(claim.storageId()), KvCursor.MAX_PAGE_ROWS);
-        var rows =
-                new KvCursor(
-                        scan -> store.scan(scan, quorum ? null : Consistency.LINEARIZABLE), all);
+        Function<KvScan, KvPage> source =
+                scan -> {
+                    database.waitLimit().check();
+                    return store.scan(scan, quorum ? null : Consistency.LINEARIZABLE);
+                };
+        var rows = new KvCursor(scan -> PartitionedScan.read(scan, source), all);
         for (var page = rows.nextPage(); !page.isEmpty(); page = rows.nextPage()) {
-            database.waitLimit().check();
             if (quorum) page.forEach(row -> pinned.orElseThrow().delete(row.key()));
             else if (!deleteIfHeld(claim, keyspace, page)) return;
         }

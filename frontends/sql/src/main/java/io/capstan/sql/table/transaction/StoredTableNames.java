@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 /// `sql.shop.table_16561` is `shop/public/carts`.
 public final class StoredTableNames {
     private static final Pattern KEYSPACE =
-            Pattern.compile("sql\\.([\\w-]+)\\.(?:table|range)_\\d+");
+            Pattern.compile("sql\\.([\\w-]+)\\.(?:table|range|directory)_\\d+");
 
     /// Of the tables that share a keyspace, this many are named and the others counted.
     private static final int MAX_NAMED = 3;

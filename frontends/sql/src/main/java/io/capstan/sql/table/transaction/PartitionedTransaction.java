@@ -1,0 +1,94 @@
+package io.capstan.sql.table.transaction;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.transaction.LockMode;
+import io.capstan.sql.store.KvPage;
+import io.capstan.sql.store.KvScan;
+import io.capstan.sql.store.KvTransaction;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// A transaction that takes the engine's keys, and stores those of directory tables as
+/// [PartitionedKeys].
+record PartitionedTransaction(KvTransaction store) implements KvTransaction {
+    private static List<Bytes> stored(String keyspace, List<Bytes> keys) {
+        return KeyspaceNames.isDirectory(keyspace)
+                ? keys.stream().map(key -> PartitionedKeys.stored(keyspace, key)).toList()
+                : keys;
+    }
+
+    @Override
+    public void beginStatement() {
+        store.beginStatement();
+    }
+
+    @Override
+    public @Nullable Bytes get(String keyspace, Bytes key) {
+        return store.get(keyspace, PartitionedKeys.stored(keyspace, key));
+    }
+
+    @Override
+    public List<@Nullable Bytes> getAll(String keyspace, List<Bytes> keys) {
+        return store.getAll(keyspace, stored(keyspace, keys));
+    }
+
+    @Override
+    public KvPage scan(KvScan scan) {
+        return PartitionedScan.read(scan, store::scan);
+    }
+
+    @Override
+    public KvPage scanVerified(KvScan scan) {
+        return PartitionedScan.read(scan, store::scanVerified);
+    }
+
+    @Override
+    public List<@Nullable Bytes> lockAll(String keyspace, List<Bytes> keys, LockMode mode) {
+        return store.lockAll(keyspace, stored(keyspace, keys), mode);
+    }
+
+    @Override
+    public @Nullable Bytes lockNoWait(String keyspace, Bytes key, LockMode mode) {
+        return store.lockNoWait(keyspace, PartitionedKeys.stored(keyspace, key), mode);
+    }
+
+    @Override
+    public void put(String keyspace, Bytes key, Bytes value) {
+        store.put(keyspace, PartitionedKeys.stored(keyspace, key), value);
+    }
+
+    @Override
+    public void delete(String keyspace, Bytes key) {
+        store.delete(keyspace, PartitionedKeys.stored(keyspace, key));
+    }
+
+    @Override
+    public void expect(String keyspace, Bytes key, @Nullable Bytes value) {
+        store.expect(keyspace, PartitionedKeys.stored(keyspace, key), value);
+    }
+
+    @Override
+    public long heapBytes() {
+        return store.heapBytes();
+    }
+
+    @Override
+    public int savepoint() {
+        return store.savepoint();
+    }
+
+    @Override
+    public void rollbackTo(int savepoint) {
+        store.rollbackTo(savepoint);
+    }
+
+    @Override
+    public void commit() {
+        store.commit();
+    }
+
+    @Override
+    public void rollback() {
+        store.rollback();
+    }
+}
