@@ -1,5 +1,6 @@
 package io.capstan.node.control;
 
+import io.capstan.core.policy.PlacementCheck;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.NodeEntry;
@@ -43,58 +44,13 @@ record Placements(Catalog catalog) {
 
     Optional<Outcome.Refused> refusal(TablePolicy policy, Placement placement) {
         if (placement.isNone()) return Optional.empty();
-        if (policy.quorum().isPresent() && !placement.leaderPreference().isNone())
-            return impossible(
-                    "a table with replication=quorum has no leaders; omit leader_preference");
-        if (policy.quorum().filter(QuorumPolicy::sloppy).isPresent())
-            return impossible(
-                    "with sloppy=on any node may store the table's writes; use either that or a placement");
-        return nodeRefusal(policy.replicas(), placement);
-    }
-
-    private Optional<Outcome.Refused> nodeRefusal(int replicas, Placement placement) {
         Localities localities = Localities.in(catalog.rows());
         List<NodeId> takers =
                 catalog.nodes().stream()
                         .map(NodeEntry::id)
                         .filter(node -> NodeStates.takesReplicas(catalog, node))
                         .toList();
-        List<Locality> all = takers.stream().map(localities::of).toList();
-        Optional<Locality> empty =
-                Stream.concat(placement.places().stream(), Stream.of(placement.leaderPreference()))
-                        .filter(place -> all.stream().noneMatch(place::contains))
-                        .findFirst();
-        if (empty.isPresent())
-            return lacksNodes(
-                    "no node that takes replicas is in "
-                            + empty.get()
-                            + "; start one with --locality "
-                            + empty.get()
-                            + ", or see capstan node list");
-        List<Locality> allowed =
-                takers.stream()
-                        .filter(node -> placement.allows(node, localities))
-                        .map(localities::of)
-                        .toList();
-        if (allowed.size() < replicas)
-            return lacksNodes(
-                    replicas
-                            + " replicas need as many nodes in "
-                            + placement.placesText()
-                            + ", which has "
-                            + allowed.size()
-                            + (placement.nodes().isEmpty()
-                                    ? "; add nodes there, widen the placement, or use replicas="
-                                            + allowed.size()
-                                    : "; name more nodes"));
-        if (allowed.stream().noneMatch(placement::prefersAsLeader))
-            return impossible(
-                    "leader_preference "
-                            + placement.leaderPreference()
-                            + " is outside the placement "
-                            + placement.placesText()
-                            + "; change one of them");
-        return Optional.empty();
+        return new PlacementCheck(localities, takers).refusal(policy, placement);
     }
 
     /// Why the table cannot get this policy with the placements that it and its partitions have.
