@@ -77,6 +77,12 @@ final class RestoreCommand implements Callable<Integer> {
     private boolean skipDamaged;
 
     @Option(
+            names = "--skip-placement",
+            description =
+                    "Create tables without their placements, leader preferences and directory entries.")
+    private boolean skipPlacement;
+
+    @Option(
             names = "--users",
             description = "Instead of tables, restore the users and roles that the cluster lacks.")
     private boolean users;
@@ -93,6 +99,7 @@ final class RestoreCommand implements Callable<Integer> {
                         || replicas.isPresent()
                         || shards.isPresent()
                         || replace
+                        || skipPlacement
                         || skipDamaged;
         if (users && hasTableOptions)
             throw server.usage("--users restores no tables; restore them with a second command");
@@ -149,7 +156,7 @@ final class RestoreCommand implements Callable<Integer> {
             throw new BackupException(
                     "nothing was restored; use another backup, choose other tables with --table, or"
                             + " restore the rest with --skip-damaged");
-        var options = new RestoreOptions(newNames, replicas, shards, replace);
+        var options = new RestoreOptions(newNames, replicas, shards, replace, skipPlacement);
         Progress progress = rate.progress(terminal);
         RestoreJob job =
                 RateOption.showing(

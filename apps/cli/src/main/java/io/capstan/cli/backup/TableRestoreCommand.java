@@ -64,6 +64,12 @@ public final class TableRestoreCommand implements Callable<Integer> {
             description = "Leave the table alone, and restore into a new one.")
     private Optional<String> newName = Optional.empty();
 
+    @Option(
+            names = "--skip-placement",
+            description =
+                    "Create tables without their placements, leader preferences and directory entries.")
+    private boolean skipPlacement;
+
     public TableRestoreCommand(Terminal terminal) {
         this.terminal = terminal;
     }
@@ -120,7 +126,8 @@ public final class TableRestoreCommand implements Callable<Integer> {
                 .printf(
                         "note: if interrupted, continue with: capstan backup restore %s %s%n",
                         folder,
-                        newName.map(other -> "--rename " + name + "=" + other).orElse("--replace"));
+                        newName.map(other -> "--rename " + name + "=" + other).orElse("--replace")
+                                + (skipPlacement ? " --skip-placement" : ""));
         var _ =
                 RateOption.showing(
                         progress,
@@ -133,7 +140,8 @@ public final class TableRestoreCommand implements Callable<Integer> {
                 Map.of(name, newName.orElse(name)),
                 Optional.empty(),
                 Optional.empty(),
-                newName.isEmpty());
+                newName.isEmpty(),
+                skipPlacement);
     }
 
     private void requireRestorable(CapstanClient client) {

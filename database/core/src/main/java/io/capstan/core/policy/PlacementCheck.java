@@ -1,17 +1,17 @@
 package io.capstan.core.policy;
 
-import io.capstan.core.request.ErrorCode;
 import io.capstan.core.Internal;
-import java.util.List;
+import io.capstan.core.consistency.QuorumPolicy;
+import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.id.NodeId;
 import io.capstan.core.locality.Localities;
 import io.capstan.core.locality.Locality;
-import io.capstan.core.id.NodeId;
-import java.util.Optional;
-import io.capstan.core.request.Outcome;
 import io.capstan.core.locality.Placement;
-import io.capstan.core.consistency.QuorumPolicy;
+import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Outcome;
+import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
-import io.capstan.core.consistency.TablePolicy;
 
 /// Tells whether a cluster can meet a [Placement].
 ///
@@ -68,7 +68,6 @@ public record PlacementCheck(Localities localities, List<NodeId> takers) {
                             + "; change one of them");
         return Optional.empty();
     }
-
 
     private static Optional<Outcome.Refused> impossible(String why) {
         return Optional.of(new Outcome.Refused(ErrorCode.IMPOSSIBLE_POLICY, why));

@@ -1,19 +1,17 @@
 package io.capstan.node.control;
 
-import io.capstan.core.policy.PlacementCheck;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.ParseResult;
-import io.capstan.core.consistency.QuorumPolicy;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.directory.Directory;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.locality.Localities;
-import io.capstan.core.locality.Locality;
 import io.capstan.core.locality.Placement;
+import io.capstan.core.policy.PlacementCheck;
 import io.capstan.core.policy.PolicyChange;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Condition;
@@ -29,7 +27,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /// Changes the [Placement] of a table, and refuses whatever would leave one that cannot be met. A
 /// node that is down still counts for a placement: it may return.

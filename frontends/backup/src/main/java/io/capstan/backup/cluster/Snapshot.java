@@ -1,7 +1,9 @@
 package io.capstan.backup.cluster;
 
 import io.capstan.backup.BackupException;
+import io.capstan.backup.format.SavedPlacement;
 import io.capstan.backup.row.RowCursor;
+import io.capstan.client.ReadOptions;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
 import io.capstan.client.net.HeldVersions;
@@ -11,8 +13,10 @@ import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.Durations;
+import io.capstan.core.directory.Directory;
 import io.capstan.core.format.Feature;
 import io.capstan.core.id.TableId;
+import io.capstan.core.locality.Placement;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.TransactionQuery;
@@ -28,6 +32,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /// Some tables of a cluster as of one timestamp. Quorum tables keep no old versions, so their
@@ -38,6 +44,7 @@ import java.util.stream.Collectors;
 public final class Snapshot {
     private final CapstanClient client;
     private final List<TableEntry> tables;
+    private final SortedMap<Bytes, Bytes> placementRows = new TreeMap<>();
     private final boolean hasTransactions;
     private final boolean isTimeChosen;
     private final HybridTime time;
@@ -47,7 +54,11 @@ public final class Snapshot {
     public Snapshot(CapstanClient client, TableSelection selection, Optional<Instant> at) {
         this.client = client;
         tables = selectedTables(client, selection);
-        hasTransactions = hasTransactions(client);
+        long version = clusterVersion(client);
+        hasTransactions = version >= Feature.TRANSACTIONS.since();
+        if (version >= Feature.REGIONS.since())
+            for (Bytes prefix : List.of(Placement.PREFIX, Directory.PREFIX))
+                placementRows.putAll(client.catalog(ReadOptions.DEFAULT).rows(prefix));
         isTimeChosen = at.isPresent();
         HybridTime now = hasTransactions ? newestTime() : clusterTime(client);
         time = at.map(chosen -> checked(chosen, now)).orElse(now);
@@ -73,11 +84,11 @@ public final class Snapshot {
 
     /// Asks the catalog, because nodes of the first release do not answer requests they do not
     /// know.
-    private static boolean hasTransactions(CapstanClient client) {
+    public static long clusterVersion(CapstanClient client) {
         return client.systemTable()
                 .get(CatalogKeys.CLUSTER_VERSION)
-                .filter(row -> row.value().longAt(0) >= Feature.TRANSACTIONS.since())
-                .isPresent();
+                .map(row -> row.value().longAt(0))
+                .orElse(0L);
     }
 
     private static HybridTime clusterTime(CapstanClient client) {
@@ -134,6 +145,11 @@ public final class Snapshot {
         return tables;
     }
 
+    /// As it was when the snapshot was taken, whatever its time.
+    public SavedPlacement placement(TableEntry table) {
+        return SavedPlacement.in(placementRows, table.id());
+    }
+
     /// Whether the table is read as of [#time].
     public boolean isPointInTime(TableEntry table) {
         return hasTransactions && !isQuorum(table);
@@ -141,7 +157,7 @@ public final class Snapshot {
 
     /// Why the rows read so far may have only a part of some transaction.
     public Optional<String> inconsistency() {
-        return hasTransactions || !hasTransactions(client)
+        return hasTransactions || clusterVersion(client) < Feature.TRANSACTIONS.since()
                 ? inconsistency
                 : Optional.of("the cluster's version was raised");
     }

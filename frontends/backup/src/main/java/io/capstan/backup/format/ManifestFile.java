@@ -5,8 +5,10 @@ import io.capstan.core.Bytes;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
+import io.capstan.sql.table.transaction.KeyspaceNames;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -15,9 +17,17 @@ import java.util.function.Supplier;
 
 /// The bytes of a manifest. In every format they begin with `MAGIC` and the format's number, and
 /// end with the SHA-256 of all before it. The number also applies to the data files.
+///
+/// Format 1 has no field for a table's placement, but all its readers keep only the last value of a
+/// repeated option. So the placement is a first value of `partitioning`, in hexadecimal.
 final class ManifestFile {
     private static final Bytes MAGIC = Bytes.utf8("capstan backup\n");
     private static final int FORMAT = 1;
+    private static final String PLACEMENT_CARRIER = "partitioning";
+
+    /// Earlier releases refuse to create a table with this option. Their SQL engine would not find
+    /// the rows of a directory table.
+    private static final String UNKNOWN_OPTION = "directory_table_of_a_later_release";
 
     private ManifestFile() {}
 
@@ -55,19 +65,37 @@ final class ManifestFile {
         out.text(table.name());
         writeList(
                 out,
-                table.options().entrySet(),
+                storedOptions(table),
                 option -> out.text(option.getKey()).text(option.getValue()));
         out.varint(table.rows());
         writeList(
                 out, table.layers(), layer -> writeList(out, layer, file -> writeFile(out, file)));
     }
 
+    private static List<Map.Entry<String, String>> storedOptions(SavedTable table) {
+        List<Map.Entry<String, String>> options = new ArrayList<>(table.options().entrySet());
+        if (!table.placement().equals(SavedPlacement.NONE))
+            options.addFirst(Map.entry(PLACEMENT_CARRIER, table.placement().encode().hex()));
+        if (KeyspaceNames.isDirectory(table.name())) options.add(Map.entry(UNKNOWN_OPTION, "on"));
+        return options;
+    }
+
     private static SavedTable readTable(WireReader in) {
         String name = in.text();
         Map<String, String> options = new TreeMap<>();
-        for (int left = in.count(); left > 0; left--) options.put(in.text(), in.text());
+        SavedPlacement placement = SavedPlacement.NONE;
+        for (int left = in.count(); left > 0; left--) {
+            String earlier = options.put(in.text(), in.text());
+            if (earlier != null)
+                placement = SavedPlacement.decode(Bytes.wrap(HexFormat.of().parseHex(earlier)));
+        }
+        options.remove(UNKNOWN_OPTION);
         return new SavedTable(
-                name, options, in.varint(), readList(in, () -> readList(in, () -> readFile(in))));
+                name,
+                options,
+                in.varint(),
+                readList(in, () -> readList(in, () -> readFile(in))),
+                placement);
     }
 
     private static void writeFile(WireWriter out, DataFile file) {

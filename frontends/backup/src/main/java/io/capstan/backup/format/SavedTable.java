@@ -16,7 +16,16 @@ import java.util.Map;
 /// @param layers oldest first. A layer is a sorted run of rows, and holds the differences from the
 ///   layers before it.
 public record SavedTable(
-        String name, Map<String, String> options, long rows, List<List<DataFile>> layers) {
+        String name,
+        Map<String, String> options,
+        long rows,
+        List<List<DataFile>> layers,
+        SavedPlacement placement) {
+    public SavedTable(
+            String name, Map<String, String> options, long rows, List<List<DataFile>> layers) {
+        this(name, options, rows, layers, SavedPlacement.NONE);
+    }
+
     public static SavedTable empty(String name, TablePolicy policy) {
         return new SavedTable(name, PolicyOptions.toOptions(policy), 0, List.of());
     }
@@ -30,14 +39,18 @@ public record SavedTable(
     }
 
     public SavedTable withLayers(List<List<DataFile>> others) {
-        return new SavedTable(name, options, rows, others);
+        return new SavedTable(name, options, rows, others, placement);
+    }
+
+    public SavedTable withPlacement(SavedPlacement other) {
+        return new SavedTable(name, options, rows, layers, other);
     }
 
     /// The table after these changes, which leave it with `rowsAfter` rows.
     public SavedTable withChanges(List<DataFile> layer, long rowsAfter) {
         List<List<DataFile>> all = new ArrayList<>(layers);
         if (!layer.isEmpty()) all.add(layer);
-        return new SavedTable(name, options, rowsAfter, all);
+        return new SavedTable(name, options, rowsAfter, all, placement);
     }
 
     public SavedTable without(DataFile file) {

@@ -115,7 +115,12 @@ public final class BackupJob {
                     "saving " + table.name() + ", table " + (i + 1) + " of " + tables.size(),
                     "rows");
             try {
-                saved.put(table.name(), save(base(table), snapshot.read(table), writer));
+                saved.put(
+                        table.name(),
+                        save(
+                                base(table).withPlacement(snapshot.placement(table)),
+                                snapshot.read(table),
+                                writer));
             } catch (DamagedFileException e) {
                 throw new BackupException(
                         "%s; create a full backup, without --since", e.getMessage());

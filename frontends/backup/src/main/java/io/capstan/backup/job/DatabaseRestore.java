@@ -3,20 +3,28 @@ package io.capstan.backup.job;
 import io.capstan.backup.BackupException;
 import io.capstan.backup.cluster.PartialCatalog;
 import io.capstan.backup.cluster.SqlDatabase;
+import io.capstan.backup.format.SavedPlacement;
 import io.capstan.backup.row.SavedRow;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.shard.PartitionLayout;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.schema.TablePartitions;
+import io.capstan.sql.table.transaction.KeyspaceNames;
+import io.capstan.sql.table.transaction.PartitionedKeys;
 import io.capstan.sql.table.transaction.StoredCatalog;
+import io.capstan.sql.table.transaction.StoredTableNames;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// The part of a [RestoreJob] that concerns one SQL database: its catalog before and after.
@@ -152,8 +160,32 @@ final class DatabaseRestore {
         if (live != null) live.reopen();
     }
 
-    void publish() {
-        live().publish(saved);
+    /// `change` may only edit the options of a table.
+    void publish(UnaryOperator<TableDefinition> change) {
+        SqlCatalog catalog = saved.catalog();
+        for (TableDefinition table : saved.catalog().tables())
+            catalog = catalog.with(change.apply(table));
+        live().publish(saved.with(catalog));
+    }
+
+    /// The name under which people know one of its key-value tables.
+    String shownName(String table) {
+        return StoredTableNames.of(KeyspaceNames.databaseOf(name).orElseThrow(), saved.catalog())
+                .getOrDefault(table, table);
+    }
+
+    /// An earlier release saves a directory table like a range table; its definition tells them
+    /// apart.
+    SavedPlacement withLayout(String table, SavedPlacement placement) {
+        Optional<PartitionLayout> layout =
+                saved.catalog().tables().stream()
+                        .filter(each ->
+                                each.storage().isDirectory()
+                                        && each.storage().keyspace().name().equals(table))
+                        .map(each -> PartitionedKeys.layout(new TablePartitions(each).format()))
+                        .findFirst();
+        return new SavedPlacement(
+                placement.ofTable(), placement.layout().or(() -> layout), placement.entries());
     }
 
     /// Counts the rows that the catalog before or after shows, whether or not they are stored.
@@ -161,7 +193,7 @@ final class DatabaseRestore {
         Set<Integer> before = rowStorage(present);
         Set<Integer> after = rowStorage(saved);
         return (current, wanted) -> {
-            Bytes key = partitioning.key(wanted.routingKey());
+            Bytes key = PartitionedKeys.original(partitioning.key(wanted.routingKey()));
             int storageId = key.length() < Integer.BYTES ? 0 : key.intAt(0);
             into.count(
                     !current.isDeleted() && before.contains(storageId),

@@ -6,6 +6,7 @@ import io.capstan.backup.cluster.SavedSqlCatalog;
 import io.capstan.backup.cluster.TableSelection;
 import io.capstan.backup.cluster.TableWriter;
 import io.capstan.backup.cluster.UndoPoint;
+import io.capstan.backup.format.SavedPlacement;
 import io.capstan.backup.format.SavedTable;
 import io.capstan.backup.row.RowCursor;
 import io.capstan.backup.row.SavedRow;
@@ -25,6 +26,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /// Makes tables of a cluster equal to saved ones. It writes only differences and keeps no state, so
 /// running it again continues an interrupted restore.
@@ -50,6 +52,7 @@ public final class RestoreJob {
     private final Map<String, TablePolicy> policies = new TreeMap<>();
     private final Map<String, DatabaseRestore> databases = new TreeMap<>();
 
+    private final PlacementRestore placements;
     private final RestoreChanges changes = new RestoreChanges();
     private long writtenRows;
     private boolean isIncomplete;
@@ -64,6 +67,7 @@ public final class RestoreJob {
         this.options = options;
         this.progress = progress;
         existing = existingTables();
+        placements = new PlacementRestore(client, options.skipPlacement());
     }
 
     public static RestoreJob prepare(
@@ -109,8 +113,17 @@ public final class RestoreJob {
     private void check(String name, SavedTable saved, int nodes) {
         TableEntry table = existing.get(name);
         policies.put(name, table == null ? options.newPolicy(saved, nodes) : table.policy());
-        if (table == null) return;
+        String shown = databaseOf(name).map(db -> db.shownName(name)).orElse(name);
+        SavedPlacement placement =
+                databaseOf(name)
+                        .map(db -> db.withLayout(name, saved.placement()))
+                        .orElse(saved.placement());
+        if (table == null) {
+            placements.planNew(name, shown, policyOf(name), placement);
+            return;
+        }
         requireSameKind(table, saved);
+        placements.planExisting(table, shown, placement);
         if (!options.replace()) requireNoOtherData(name, saved);
     }
 
@@ -160,7 +173,10 @@ public final class RestoreJob {
 
     /// What the backup cannot bring back.
     public List<String> warnings() {
-        return databases.values().stream().flatMap(each -> each.warnings().stream()).toList();
+        return Stream.concat(
+                        databases.values().stream().flatMap(each -> each.warnings().stream()),
+                        placements.warnings().stream())
+                .toList();
     }
 
     /// What [#run] would change now. It reads all rows, and writes none.
@@ -202,8 +218,9 @@ public final class RestoreJob {
         isIncomplete = true;
         databases.values().forEach(database -> database.live().beginOverwriting());
         createTables();
+        tables.keySet().forEach(name -> placements.addEntries(name, progress));
         tables.forEach(this::writeRows);
-        databases.values().forEach(DatabaseRestore::publish);
+        databases.values().forEach(database -> database.publish(placements::withPresentPlacement));
         isIncomplete = false;
         return writtenRows;
     }
@@ -248,7 +265,7 @@ public final class RestoreJob {
     }
 
     private void create(String name) {
-        client.createTable(name, Objects.requireNonNull(policies.get(name)));
+        placements.create(name, Objects.requireNonNull(policies.get(name)));
     }
 
     private void writeRows(String name, SavedTable saved) {

@@ -24,11 +24,21 @@ import java.util.TreeSet;
 /// @param replicas for the tables that the restore creates
 /// @param shards for the hash tables that it creates
 /// @param replace whether it may overwrite and delete rows
+/// @param skipPlacement whether it creates tables without their placements and directory entries
 public record RestoreOptions(
         Map<String, String> newNames,
         Optional<Integer> replicas,
         Optional<Integer> shards,
-        boolean replace) {
+        boolean replace,
+        boolean skipPlacement) {
+    public RestoreOptions(
+            Map<String, String> newNames,
+            Optional<Integer> replicas,
+            Optional<Integer> shards,
+            boolean replace) {
+        this(newNames, replicas, shards, replace, false);
+    }
+
     String newName(String table) {
         String selected = TableSelection.nameFor(table);
         return newNames.getOrDefault(selected, selected) + table.substring(selected.length());

@@ -8,6 +8,9 @@ import io.capstan.backup.row.SavedRow;
 import io.capstan.backup.store.BackupLocation;
 import io.capstan.backup.store.DirectoryLocation;
 import io.capstan.core.Bytes;
+import io.capstan.core.id.NodeId;
+import io.capstan.core.locality.Placement;
+import io.capstan.core.shard.PartitionLayout;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.time.HybridTime;
 import java.io.IOException;
@@ -21,7 +24,9 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Properties;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -94,6 +99,28 @@ class BackupFormatTest {
         List<String> damage = new ArrayList<>(backups.find(Backups.LATEST).damage());
         latest().files().forEach(file -> file.findDamage(target).ifPresent(damage::add));
         assertThat(damage).singleElement().asString().startsWith(name + " is damaged");
+    }
+
+    @Test
+    void aPlacementIsAnOptionThatEarlierReadersOverwrite() {
+        var placement =
+                new SavedPlacement(
+                        Placement.parse("placement=region=eu"),
+                        Optional.of(PartitionLayout.KEY_VALUE),
+                        Map.of(
+                                "acme",
+                                Placement.NONE.onNodes(
+                                        new TreeMap<>(Map.of(new NodeId(5), "n1")))));
+        var manifest = new Manifest("id", HybridTime.ZERO, List.of(EMPTY.withPlacement(placement)));
+        byte[] file = ManifestFile.encode(manifest);
+        assertThat(ManifestFile.decode("m", file)).isEqualTo(manifest);
+        // These bytes never change.
+        assertThat(Bytes.wrap(file).utf8())
+                .containsSubsequence(
+                        "backup\n\1",
+                        "partitioning",
+                        "13706c6163656d656e743d726567696f6e3d6575010000010461636d6500010000000000000005026e31",
+                        "partitioning\5range");
     }
 
     @Test

@@ -12,6 +12,7 @@ import io.capstan.sql.store.KvScan;
 import io.capstan.sql.table.transaction.KeyspaceNames;
 import io.capstan.sql.table.transaction.PartitionedKeys;
 import io.capstan.sql.table.transaction.StorageKeys;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -110,6 +111,7 @@ class DirectoryTableTest {
         db.execute(TABLE + DIRECTORY + "; insert into t values (7, 1, null)");
         db.execute("create index by_id on t (id); create index down on t (tenant desc)");
         db.execute("alter table t add constraint f foreign key (n) references p; reindex table t");
+        db.execute("vacuum");
         assertThat(warnings())
                 .map(text -> text.substring(0, text.indexOf(" does not begin with \"tenant\"")))
                 .containsExactly(

@@ -1,6 +1,7 @@
 package io.capstan.sql.table.transaction;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.locality.Placement;
 import io.capstan.core.wire.WireWriter;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
@@ -182,7 +183,7 @@ public final class StoredCatalog {
     }
 
     /// Whether `other` has no definition, setting or position of a sequence that these lack. The
-    /// numbers that every restore renews do not count.
+    /// numbers that every restore renews do not count, nor do placements, which it may leave out.
     public boolean includes(StoredCatalog other) {
         Bytes settings = other.row(StorageKeys.SETTINGS);
         if (settings != null && !Objects.equals(settings, row(StorageKeys.SETTINGS))) return false;
@@ -195,7 +196,10 @@ public final class StoredCatalog {
     }
 
     private List<Object> comparable(CatalogEntry entry) {
-        if (entry instanceof TableDefinition table) return List.of(table.withVersion(0));
+        if (entry instanceof TableDefinition table)
+            return List.of(
+                    table.withVersion(0)
+                            .withStorage(table.storage().withPlacement(Placement.NONE)));
         if (!(entry instanceof SequenceDefinition sequence)) return List.of(entry);
         return List.of(
                 sequence.restarted(0, 0), SequenceCounter.decode(sequence, counter(sequence)));
