@@ -62,7 +62,10 @@ public record SqlDirectoryTable(String name, TablePartitions partitions) {
                                 .collect(Collectors.joining(", ")));
     }
 
-    private static List<String> databases(CapstanClient client) {
+    /// Whether any of these key-value tables belongs to SQL.
+public static boolean mayExistAmong(List<String> tables) { return tables.stream().anyMatch(KeyspaceNames::belongsToSql); }
+
+private static List<String> databases(CapstanClient client) {
         return client.tables().stream()
                 .map(TableEntry::name)
                 .filter(KeyspaceNames::isDirectory)

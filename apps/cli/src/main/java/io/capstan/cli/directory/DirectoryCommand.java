@@ -34,8 +34,8 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         synopsisSubcommandLabel = "COMMAND")
 public final class DirectoryCommand implements Runnable {
-    private static final String TABLE = "A table with partitioning=directory.";
-    private static final String PARTITION = "The partition: its keys up to the first /, such as acme.";
+    private static final String TABLE = "A table with partitioning=directory; a SQL table as orders, shop.orders or shop/public/orders.";
+    private static final String PARTITION = "The partition: its keys up to the first /, such as acme; in SQL a value of the first key column.";
 
     /// `list --all` reads rows of each partition; it shows at most so many, and says if there are
     /// more.
@@ -63,7 +63,7 @@ public final class DirectoryCommand implements Runnable {
         return server.withCatalog(
                 terminal,
                 (client, catalog) -> {
-                    TableEntry table = catalog.table(name);
+                    TableEntry table = catalog.table(NamedDirectory.find(client, catalog.tables(), name, terminal).keyspace());
                     Directory directory = Directories.of(catalog, table);
                     List<Bytes> withRows = all ? prefixesWithRows(client.table(table.name()), directory) : List.of();
                     PartitionLine.format(new PartitionList(client, catalog, directory).lines(withRows), json).forEach(terminal.out()::println);
@@ -102,9 +102,9 @@ public final class DirectoryCommand implements Runnable {
                 terminal,
                 "see capstan job list",
                 client -> {
-                    TableId table = idOf(client, name);
+                    NamedDirectory table = NamedDirectory.find(client, client.tables(), name, terminal);
                     List<NodeId> ids = nodes.stream().map(node -> client.node(node).id()).toList();
-                    return waiting.run(client, terminal, new AdminOperation.MovePartition(table, partition, options, ids));
+                    return waiting.run(client, terminal, new AdminOperation.MovePartition(table.id(client), table.partition(partition), options, ids));
                 });
     }
 
@@ -121,10 +121,11 @@ public final class DirectoryCommand implements Runnable {
         return server.withClient(
                 terminal,
                 "see capstan job list",
-                client -> waiting.run(client, terminal, new AdminOperation.ResetPartition(idOf(client, name), partition)));
+                client -> {
+NamedDirectory table = NamedDirectory.find(client, client.tables(), name, terminal);
+return waiting.run(client, terminal, new AdminOperation.ResetPartition(table.id(client), table.partition(partition)));
+});
     }
 
-    private static TableId idOf(CapstanClient client, String name) {
-        return Directories.of(client.catalog(ReadOptions.DEFAULT), client.table(name).entry()).table();
-    }
+    
 }
