@@ -1,5 +1,9 @@
 package io.capstan.sqlsim;
 
+import java.util.ArrayList;
+import java.util.Optional;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sqlsim.program.Tenants;
 import io.capstan.backup.BackupException;
 import io.capstan.checker.history.OperationOutcome;
 import io.capstan.client.net.CapstanException;
@@ -41,7 +45,12 @@ final class SqlLoad implements ClientLoad {
     private static final int SESSIONS_PER_BURST = 3;
     private static final double BURSTS_WITH_MIGRATION = 0.6;
     private static final double BURSTS_WITH_AUDIT = 0.15;
-    private static final double RUNS_WITH_POLICIES = 0.3;
+    private static final double BURSTS_ON_TENANTS = 0.4;
+
+/// The other changes of shards are those of any table.
+private static final double CHANGES_OF_PARTITIONS = 0.7;
+
+private static final double RUNS_WITH_POLICIES = 0.3;
     private static final double SESSION_STALL_CHANCE = 0.002;
 
     /// How often an application tries a transaction that fails.
@@ -52,13 +61,8 @@ final class SqlLoad implements ClientLoad {
     private final SqlRun run;
     private final Randomness random;
     private final SqlNodes nodes;
-    private final List<Program> programs =
-            List.of(
-                    new Bank(),
-                    new ListAppend(),
-                    new MovingKeys(),
-                    new ParentsAndChildren(),
-                    new SequenceValues());
+    private final List<Program> programs = new ArrayList<>(List.of( new Bank(), new ListAppend(), new MovingKeys(), new ParentsAndChildren(), new SequenceValues()));
+private final Optional<Tenants> tenants;
     private final Restores restores;
     private final Splits splits;
     private final boolean changesPolicies;
@@ -73,14 +77,15 @@ final class SqlLoad implements ClientLoad {
     private boolean ready;
     private boolean stopped;
 
-    SqlLoad(ExternalWorkload.Run simulation, SqlRun run) {
-        this.simulation = simulation;
+    SqlLoad(ExternalWorkload.Run simulation, SqlRun run, boolean hasDirectories) { this.simulation = simulation;
         this.run = run;
         world = simulation.world();
         random = run.random();
         nodes = new SqlNodes(world, run, this::reportDefect);
         changesPolicies = random.chance(RUNS_WITH_POLICIES);
-        restores = new Restores(run, changesPolicies);
+        tenants = hasDirectories ? Optional.of(new Tenants()) : Optional.empty();
+tenants.ifPresent(programs::add);
+restores = new Restores(run, changesPolicies, hasDirectories);
         splits =
                 new Splits(
                         run,
@@ -120,7 +125,7 @@ final class SqlLoad implements ClientLoad {
                                         programs.stream()
                                                 .flatMap(program -> program.schema().stream())
                                                 .toList())
-                                && createSchema(process, Restores.DATABASE, restores.schema()),
+                                && createSchema(process, Restores.DATABASE, restores.schema()) && tenants.map(its -> its.locate(process)).orElse(true),
                 () -> ready = true);
     }
 
@@ -129,8 +134,9 @@ final class SqlLoad implements ClientLoad {
                 process,
                 database,
                 attempt -> {
-                    attempt.begin();
-                    attempt.execute("DROP SCHEMA public CASCADE");
+                    // A new cluster raises its version only after a while.
+if (tenants.isPresent()) attempt.allow(SqlState.FEATURE_NOT_SUPPORTED);
+attempt.begin(); attempt.execute("DROP SCHEMA public CASCADE");
                     attempt.execute("CREATE SCHEMA public");
                     statements.forEach(attempt::execute);
                 });
@@ -177,8 +183,7 @@ final class SqlLoad implements ClientLoad {
 
     @Override
     public void burst() {
-        Program program = random.pick(programs);
-        for (int i = 0; i < SESSIONS_PER_BURST; i++) startSession(false, program::run, () -> {});
+        Program program = tenants.isPresent() && random.chance(BURSTS_ON_TENANTS) ? tenants.get() : random.pick(programs); for (int i = 0; i < SESSIONS_PER_BURST; i++) startSession(false, program::run, () -> {});
         if (!isMigrating
                 && !program.migratedTables().isEmpty()
                 && random.chance(BURSTS_WITH_MIGRATION)) {
@@ -278,7 +283,12 @@ final class SqlLoad implements ClientLoad {
                                         done[0] ? then : () -> repeatUntilTrue(work, then)));
     }
 
-    private boolean isOver() {
+    @Override
+public Optional<HotKey> hotKey(Randomness chooser) {
+ return tenants.filter(_ -> chooser.chance(CHANGES_OF_PARTITIONS)).flatMap(its -> its.anyPartition(chooser));
+}
+
+private boolean isOver() {
         return stopped || started >= planned;
     }
 

@@ -1,5 +1,6 @@
 package io.capstan.sqlsim;
 
+import io.capstan.sqlsim.program.Tenants;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.trace.CoverageMark;
 import io.capstan.core.transaction.Isolation;
@@ -24,7 +25,8 @@ import java.util.stream.Stream;
 /// Makes the clients of a run use SQL. Without an isolation level, each seed chooses one.
 ///
 /// @param reshards whether the run splits and merges shards; the clients then split them too
-public record SqlPlan(Optional<Isolation> isolation, boolean reshards) implements ExternalWorkload {
+/// @param hasDirectories whether it also has a directory table, whose partitions move
+public record SqlPlan(Optional<Isolation> isolation, boolean reshards, boolean hasDirectories) implements ExternalWorkload {
     private static final String NAME = "sql";
 
     /// Like [CampaignOverrides#withTransactions], and also accepts `sql`, `nodes` and
@@ -39,7 +41,7 @@ public record SqlPlan(Optional<Isolation> isolation, boolean reshards) implement
                         level.isEmpty()
                                 ? Optional.empty()
                                 : Optional.of(TransactionPlan.parseIsolation(level)),
-                        overrides.reshard()));
+                        overrides.reshard(), overrides.hasDirectories()));
     }
 
     /// The two databases. In some runs, transactions outlast the old versions of the first.
@@ -66,8 +68,11 @@ public record SqlPlan(Optional<Isolation> isolation, boolean reshards) implement
     public List<CoverageMark> marks() {
         List<CoverageMark> marks = new ArrayList<>(List.of(SqlMark.values()));
         if (reshards) marks.addAll(List.of(Splits.Mark.values()));
-        return marks;
-    }
+        if (hasDirectories) marks.addAll(List.of(Tenants.Mark.values()));
+return marks; }
+
+@Override
+public boolean createsDirectories() { return hasDirectories; }
 
     @Override
     public ClientLoad newLoad(Run run) {
@@ -76,7 +81,7 @@ public record SqlPlan(Optional<Isolation> isolation, boolean reshards) implement
                 random.nextBoolean()
                         ? Isolation.READ_COMMITTED
                         : random.pick(List.of(Isolation.values()).reversed());
-        return new SqlLoad(run, new SqlRun(run, isolation.orElse(drawn), random, reshards));
+        return new SqlLoad(run, new SqlRun(run, isolation.orElse(drawn), random, reshards), hasDirectories);
     }
 
     @Override

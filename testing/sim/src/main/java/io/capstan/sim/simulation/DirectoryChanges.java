@@ -123,7 +123,9 @@ final class DirectoryChanges {
 
     private void checkLast(Job job) {
         PartitionChange change = PartitionChange.decode(job.data());
-        KeyRange span = PartitionLayout.KEY_VALUE.span(change.prefix());
+        Directory directory = Directory.in(catalog.rows(), change.table()).orElse(null);
+if (directory == null) return;
+KeyRange span = directory.layout().span(change.prefix());
         ShardDescriptor shard = catalog.shardAt(change.table(), span.from()).orElse(null);
         if (shard == null) return;
         List<NodeId> nodes = NodeStates.voters(shard);

@@ -81,12 +81,12 @@ private TableId ownTable = TableId.SYSTEM;
         random = new Randomness(run.config().seed()).stream("resharding");
     }
 
-    /// Makes the tables by range directory tables, and changes their directories too. Call it before
+    /// Changes the directories of tables too. Call it before
     /// nodes start.
     void addDirectories(DirectoryChanges changes) {
         directories = Optional.of(changes);
         world.setLocalities(DirectoryChanges::localityOf);
-        admin.createDirectories();
+        
         if (workload instanceof Workload plain) plain.usePartitionedKeys();
     }
 

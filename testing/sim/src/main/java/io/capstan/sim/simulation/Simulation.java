@@ -1,5 +1,6 @@
 package io.capstan.sim.simulation;
 
+import io.capstan.sim.swarm.WorkloadPlan;
 import io.capstan.client.ClientOptions;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.consistency.Consistency;
@@ -162,7 +163,8 @@ public final class Simulation {
                         ? Optional.of(
                                 new Resharding(run, admin, workload, faults.dataLoss(), counters))
                         : Optional.empty();
-        if (plan.overrides().hasDirectories()) resharding.orElseThrow().addDirectories(new DirectoryChanges(run, counters));
+        if (plan.overrides().hasDirectories() && plan.overrides().transactions().filter(WorkloadPlan::createsDirectories).isEmpty()) admin.createDirectories();
+if (plan.overrides().hasDirectories()) resharding.orElseThrow().addDirectories(new DirectoryChanges(run, counters));
 if (alterations.areWanted() && workload instanceof Workload plain)
             plain.useOnlyTableQuorums();
         observer.forwardTo(allowedAnomalies);

@@ -161,8 +161,8 @@ public record CampaignOverrides(
     /// Throws [IllegalArgumentException] if the options are not valid for this protocol, or if the
     /// seed must decide them.
     public void check(String protocol) {
- if (hasDirectories() && (!reshard || policy.size() > 1 || transactions.filter(plan -> !(plan instanceof TransactionPlan)).isPresent()))
- throw new IllegalArgumentException("partitioning=directory needs --reshard, no further option, and a workload of single requests or of transactions");
+ if (hasDirectories() && (!reshard || policy.size() > 1 || transactions.filter(plan -> !(plan instanceof TransactionPlan) && !plan.createsDirectories()).isPresent()))
+ throw new IllegalArgumentException("partitioning=directory needs --reshard, no further option, and a workload of single requests, transactions or SQL");
  SortedMap<String, String> options = hasDirectories() ? new TreeMap<>() : policy;
         for (String key : FIXED_OPTIONS)
             if (options.containsKey(key) || claim.containsKey(key))

@@ -19,4 +19,8 @@ public interface WorkloadPlan {
     default List<CoverageMark> marks() {
         return List.of();
     }
+
+
+/// Whether it creates directory tables itself, so that those of [#tables] stay as they are.
+default boolean createsDirectories() { return false; }
 }

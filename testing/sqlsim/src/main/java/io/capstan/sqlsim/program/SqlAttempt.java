@@ -106,7 +106,7 @@ public final class SqlAttempt {
                                                 : 5));
     }
 
-    void allow(SqlState failure) {
+    public void allow(SqlState failure) {
         allowedFailures.add(failure);
     }
 
