@@ -12,7 +12,6 @@ import io.capstan.core.shard.Member;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.placement.ring.HashRing;
-import io.capstan.placement.ring.RingNode;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.LongStream;
@@ -22,7 +21,7 @@ class TableLayoutTest {
     private static final HashRing RING =
             HashRing.of(
                     LongStream.rangeClosed(1, 5)
-                            .mapToObj(i -> RingNode.of(new NodeId(i)))
+                            .mapToObj(NodeId::new)
                             .toList());
 
     @Test

@@ -9,7 +9,6 @@ import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.policy.PolicyOptions;
 import io.capstan.placement.ring.HashRing;
-import io.capstan.placement.ring.RingNode;
 import io.capstan.recording.scenario.TranscriptStep;
 import io.capstan.server.RestartableNode.State;
 import java.util.ArrayList;
@@ -95,8 +94,8 @@ public final class ScenarioWriter {
     /// What the command `cluster` prints, such as `3 nodes, table kv on n1 n3 n2`: it lists the
     /// replicas in the order in which the ring chooses them.
     private static String clusterOutput(int count) {
-        List<RingNode> ring =
-                IntStream.rangeClosed(1, count).mapToObj(n -> RingNode.of(new NodeId(n))).toList();
+        List<NodeId> ring =
+                IntStream.rangeClosed(1, count).mapToObj(NodeId::new).toList();
         return (count == 1 ? "1 node" : count + " nodes")
                 + ", table kv on "
                 + HashRing.of(ring).owners(FIRST_TABLE_SHARD, count).stream()

@@ -9,7 +9,6 @@ import io.capstan.node.catalog.Catalog;
 import io.capstan.node.control.job.NodeStates;
 import io.capstan.placement.PlacementRule;
 import io.capstan.placement.ring.HashRing;
-import io.capstan.placement.ring.RingNode;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -29,7 +28,7 @@ record ReplicaPlacement(
                 catalog,
                 Localities.in(catalog.rows()),
                 places,
-                HashRing.of(places.stream().map(RingNode::of).toList()));
+                HashRing.of(places));
     }
 
     /// All nodes that can take a new replica.

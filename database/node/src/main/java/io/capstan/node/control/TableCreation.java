@@ -28,7 +28,6 @@ import io.capstan.node.catalog.SystemTableRequests;
 import io.capstan.placement.PlacementRule;
 import io.capstan.placement.TableLayout;
 import io.capstan.placement.ring.HashRing;
-import io.capstan.placement.ring.RingNode;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -93,7 +92,7 @@ public record TableCreation(TableEntry table, List<Condition> conditions, List<M
             Collection<NodeId> nodes) {
         TableId table = new TableId(next(catalog, CatalogKeys.NEXT_TABLE));
         ShardId first = new ShardId(next(catalog, CatalogKeys.NEXT_SHARD));
-        HashRing ring = HashRing.of(nodes.stream().map(RingNode::of).toList());
+        HashRing ring = HashRing.of(nodes);
         TableEntry entry = new TableEntry(table, name, policy);
         List<Mutation> mutations = new ArrayList<>();
         if (policy.commitWait())

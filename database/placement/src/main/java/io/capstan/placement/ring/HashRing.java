@@ -7,19 +7,18 @@ import io.capstan.core.id.ShardId;
 import io.capstan.core.shard.KeyHash;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeSet;
 
 /// A consistent-hashing ring of virtual nodes over the 64-bit hash space. An immutable value: the
 /// same nodes give the same ring, in whatever order they are given.
 ///
 /// Invariants
-/// 1. The owners of a point are the first distinct nodes clockwise from it. A node in a zone that
-///    already has an owner is skipped as long as there are unused zones.
+/// 1. The owners of a point are the first distinct nodes clockwise from it.
 /// 2. Adding or removing a node changes only the owners of the points that it gains or loses: about
 ///    one in n of them.
 ///
@@ -33,28 +32,25 @@ public final class HashRing {
     /// existing ones are found: the shard map records that.
     public static final int VIRTUAL_NODES = 128;
 
-    private final SortedMap<NodeId, RingNode> nodes;
+    private final SortedSet<NodeId> nodes;
     private final List<VirtualNode> places;
 
-    private record VirtualNode(long token, RingNode node) {}
+    private record VirtualNode(long token, NodeId node) {}
 
-    private HashRing(SortedMap<NodeId, RingNode> nodes) {
-        this.nodes = Collections.unmodifiableSortedMap(nodes);
+    private HashRing(SortedSet<NodeId> nodes) {
+        this.nodes = nodes;
         List<VirtualNode> all = new ArrayList<>(nodes.size() * VIRTUAL_NODES);
-        for (RingNode node : nodes.values())
+        for (NodeId node : nodes)
             for (int i = 0; i < VIRTUAL_NODES; i++)
-                all.add(new VirtualNode(token(node.node(), i), node));
+                all.add(new VirtualNode(token(node, i), node));
         all.sort(
                 Comparator.comparingLong((VirtualNode place) -> place.token() ^ Long.MIN_VALUE)
-                        .thenComparing(place -> place.node().node()));
+                        .thenComparing(VirtualNode::node));
         places = List.copyOf(all);
     }
 
-    /// A ring of these nodes. If two have the same id, the later one is used.
-    public static HashRing of(Collection<RingNode> nodes) {
-        SortedMap<NodeId, RingNode> byId = new TreeMap<>();
-        for (RingNode node : nodes) byId.put(node.node(), node);
-        return new HashRing(byId);
+    public static HashRing of(Collection<NodeId> nodes) {
+        return new HashRing(new TreeSet<>(nodes));
     }
 
     public int size() {
@@ -73,26 +69,15 @@ public final class HashRing {
         return owners(pointOf(shard), count);
     }
 
-    /// The first `count` nodes clockwise from `point`, in distinct zones as far as possible.
+    /// The first `count` nodes clockwise from `point`.
     public List<NodeId> owners(long point, int count) {
         Invariant.check(count > 0, "%s owners of point %s", count, point);
         int wanted = Math.min(count, nodes.size());
-        List<RingNode> chosen = new ArrayList<>(wanted);
-        List<RingNode> passedOver = new ArrayList<>();
-        TreeSet<NodeId> seen = new TreeSet<>();
-        TreeSet<String> zones = new TreeSet<>();
+        Set<NodeId> chosen = new LinkedHashSet<>();
         int first = firstAtOrAfter(point);
-        for (int i = 0; i < places.size() && chosen.size() < wanted; i++) {
-            RingNode node = places.get((first + i) % places.size()).node();
-            if (!seen.add(node.node())) continue;
-            if (node.zone().isEmpty() || zones.add(node.zone())) chosen.add(node);
-            else passedOver.add(node);
-        }
-        for (RingNode node : passedOver) {
-            if (chosen.size() == wanted) break;
-            chosen.add(node);
-        }
-        return chosen.stream().map(RingNode::node).toList();
+        for (int i = 0; chosen.size() < wanted; i++)
+            chosen.add(places.get((first + i) % places.size()).node());
+        return List.copyOf(chosen);
     }
 
     private int firstAtOrAfter(long point) {
@@ -112,6 +97,6 @@ public final class HashRing {
 
     @Override
     public String toString() {
-        return "ring of " + nodes.keySet();
+        return "ring of " + nodes;
     }
 }
