@@ -113,8 +113,7 @@ final class MovesOffNode {
                                                     + rule.placement().placesText()
                                             : "")));
         if (obstacles.size() > before || running + moves.size() >= MAX_MOVES) return;
-        if (needsSuccessor)
-            moveToOneOf(rule.bestSuccessors(NodeStates.voters(shard), node, free), shard);
+        if (needsSuccessor) moveToOneOf(free, shard, rule);
         else moves.add(MoveJob.of(catalog, shard, node, NodeId.NONE, true));
     }
 
@@ -128,10 +127,12 @@ final class MovesOffNode {
                 why -> new Obstacle(altered ? Obstacle.Cause.ALTERED : Obstacle.Cause.BUSY, why));
     }
 
-    private void moveToOneOf(List<NodeId> free, ShardDescriptor shard) {
+    /// A worse spread is better than a missing replica, so failed nodes are left out first.
+    private void moveToOneOf(List<NodeId> free, ShardDescriptor shard, PlacementRule rule) {
+        List<NodeId> working =
+                free.stream().filter(other -> !recentFailures.containsKey(other)).toList();
         Optional<NodeId> to =
-                free.stream()
-                        .filter(other -> !recentFailures.containsKey(other))
+                rule.bestSuccessors(NodeStates.voters(shard), node, working).stream()
                         .min(Comparator.comparing(replicaCounts::get));
         if (to.isPresent()) {
             moves.add(MoveJob.of(catalog, shard, node, to.get(), true));
