@@ -37,7 +37,7 @@ public final class TableOptions {
             paramLabel = "N",
             description =
                     "For tables with replication=quorum: how many replicas must answer a read or"
-                            + " store a write; one, majority, all or a number (default: the"
+                            + " store a write; one, local_majority, majority, all or a number (default: the"
                             + " table's).")
     void replies(String text) {
         replies =
@@ -45,7 +45,7 @@ public final class TableOptions {
                         .orElseThrow(() ->
                                 new ParameterException(
                                         mixee.commandLine(),
-                                        "--replies takes one, majority, all or a number, not '"
+                                        "--replies takes one, local_majority, majority, all or a number, not '"
                                                 + text
                                                 + "'"));
     }

@@ -50,7 +50,7 @@ public final class PolicyFlags {
                             "read_quorum",
                             "N",
                             "With replication=quorum: how many replicas must answer a read; one,"
-                                    + " majority, all or a number (default: majority)."),
+                                    + " local_majority, majority, all or a number (default: majority)."),
                     new Flag(
                             "write_quorum",
                             "N",

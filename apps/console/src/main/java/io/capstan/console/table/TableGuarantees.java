@@ -99,7 +99,9 @@ public record TableGuarantees(String card, List<Level> levels) {
                         ? new QuorumSizes(policy).readQuorum(level, ReplicaCount.AS_TABLE)
                         : level.equals(Consistency.LINEARIZABLE) ? policy.replicas() / 2 + 1 : 1;
         String side =
-                needed == 1
+                policy.quorum().filter(its -> its.readQuorum().isLocal()).isPresent()
+                        ? "Any side with a majority of its region's replicas answers"
+                        : needed == 1
                         ? "Any side with a replica answers"
                         : "Only a side with "
                                 + needed

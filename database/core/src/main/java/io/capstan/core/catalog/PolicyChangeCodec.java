@@ -1,5 +1,6 @@
 package io.capstan.core.catalog;
 
+import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.id.TableId;
 import io.capstan.core.policy.PolicyChange;
 import io.capstan.core.time.HybridTime;
@@ -9,27 +10,41 @@ import io.capstan.core.wire.TablePolicyCodec;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
 
-/// Encodes the value of a row `table_policy/<id>`.
+/// Encodes the value of a row `table_policy/<id>`. Older clients read it too, and allow no further
+/// bytes. So the marks of its two [stored policies][StoredPolicy] are high bits of the change's
+/// number, which they only compare.
 public enum PolicyChangeCodec implements Codec<PolicyChange> {
     INSTANCE;
 
+    private static final int FROM_SHIFT = 48;
+    private static final int TO_SHIFT = FROM_SHIFT + StoredPolicy.MARK_BITS;
+
     @Override
     public void write(PolicyChange value, WireWriter out) {
-        out.i64(value.table().value()).varint(value.number()).u8(value.stage().number());
-        TablePolicyCodec.INSTANCE.write(value.from(), out);
-        TablePolicyCodec.INSTANCE.write(value.to(), out);
+        StoredPolicy from = StoredPolicy.of(value.from());
+        StoredPolicy to = StoredPolicy.of(value.to());
+        long marks = ((long) from.marks() << FROM_SHIFT) | ((long) to.marks() << TO_SHIFT);
+        out.i64(value.table().value()).varint(value.number() | marks).u8(value.stage().number());
+        TablePolicyCodec.INSTANCE.write(from.base(), out);
+        TablePolicyCodec.INSTANCE.write(to.base(), out);
         out.i64(value.historySince().value());
     }
 
     @Override
     public PolicyChange read(WireReader in) {
+        TableId table = new TableId(in.i64());
+        long numberAndMarks = in.varint();
         return new PolicyChange(
-                new TableId(in.i64()),
-                in.varint(),
+                table,
+                numberAndMarks % (1L << FROM_SHIFT),
                 stage(in.u8()),
-                TablePolicyCodec.INSTANCE.read(in),
-                TablePolicyCodec.INSTANCE.read(in),
+                policy(in, (numberAndMarks % (1L << TO_SHIFT)) >> FROM_SHIFT),
+                policy(in, numberAndMarks >> TO_SHIFT),
                 new HybridTime(in.i64()));
+    }
+
+    private static TablePolicy policy(WireReader in, long marks) {
+        return new StoredPolicy(TablePolicyCodec.INSTANCE.read(in), (int) marks).policy();
     }
 
     private static PolicyChange.Stage stage(int number) {

@@ -54,8 +54,8 @@ public enum Feature {
     /// The reports in which nodes tell the sizes and loads of their shards.
     SHARD_STATISTICS(8),
 
-    /// The localities of nodes and the placements of tables. An older node would put replicas
-    /// anywhere.
+    /// The localities of nodes, the placements of tables, and `local_majority`. An older node would
+    /// put replicas anywhere.
     REGIONS(8),
 
     /// Tables with `partitioning=directory`. An older node would divide their partitions.

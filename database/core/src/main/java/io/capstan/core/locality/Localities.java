@@ -5,6 +5,7 @@ import io.capstan.core.Internal;
 import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.id.NodeId;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -37,6 +38,12 @@ public record Localities(SortedMap<NodeId, Locality> byNode) {
 
     public Locality of(NodeId node) {
         return byNode.getOrDefault(node, Locality.NONE);
+    }
+
+    /// The node's zone, then its region, then all others; no order if it has no locality.
+    public Comparator<NodeId> nearestTo(NodeId node) {
+        Locality own = of(node);
+        return Comparator.comparingInt(other -> own.isNone() ? 0 : own.distanceTo(of(other)));
     }
 
     public boolean isEmpty() {

@@ -1,6 +1,7 @@
 package io.capstan.core.policy;
 
 import io.capstan.core.consistency.Consistency;
+import io.capstan.core.consistency.QuorumPolicy;
 import io.capstan.core.consistency.TablePolicy;
 import java.util.Locale;
 import java.util.Optional;
@@ -20,14 +21,14 @@ public final class GuaranteeCard {
 
     /// The card as text, without a newline at the end.
     public static String format(String table, Guarantees guarantees) {
-        return guarantees
-                .policy()
-                .quorum()
-                .map(quorum ->
-                        new QuorumSizes(guarantees.policy()).supportsLinearizable()
-                                ? new LinearizableGuaranteeText(table, guarantees).text()
-                                : new QuorumGuaranteeText(table, guarantees, quorum).text())
-                .orElseGet(() -> new GuaranteeCard(table, guarantees).text());
+        QuorumPolicy quorum = guarantees.policy().quorum().orElse(null);
+        if (quorum == null) return new GuaranteeCard(table, guarantees).text();
+        QuorumSizes sizes = new QuorumSizes(guarantees.policy());
+        if (sizes.supportsLinearizable())
+            return new LinearizableGuaranteeText(table, guarantees).text();
+        return sizes.hasLocalQuorum()
+                ? new LocalGuaranteeText(table, guarantees, quorum).text()
+                : new QuorumGuaranteeText(table, guarantees, quorum).text();
     }
 
     /// The card of a table in a cluster whose system group has so many voters. It has a further
@@ -39,7 +40,12 @@ public final class GuaranteeCard {
     /// The further line, after a newline; empty if there is none.
     public static String systemGroupLine(Guarantees guarantees, int voters) {
         int tolerated = (voters - 1) / 2;
-        if (tolerated >= guarantees.writeFaultTolerance()) return "";
+        // How many failures a local majority survives depends on where they are.
+        int ofTable =
+                guarantees.policy().quorum().filter(its -> its.writeQuorum().isLocal()).isPresent()
+                        ? (guarantees.policy().replicas() - 1) / 2
+                        : guarantees.writeFaultTolerance();
+        if (tolerated >= ofTable) return "";
         String survives =
                 voters == 1
                         ? "has one voter and survives no failure of it"

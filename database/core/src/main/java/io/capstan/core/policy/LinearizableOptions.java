@@ -44,6 +44,12 @@ final class LinearizableOptions {
                             + " does not allow a ttl: clocks would decide the"
                             + " value of a row",
                     "ttl=none");
+        if (new QuorumSizes(policy).hasLocalQuorum())
+            throw new InvalidOptionException(
+                    requestedOption
+                            + " needs quorums that overlap, and the local_majority of one region"
+                            + " shares no replica with that of another",
+                    "read_quorum=majority write_quorum=majority");
         int write = quorum.writeQuorum().resolve(policy.replicas());
         int read = quorum.readQuorum().resolve(policy.replicas());
         int majority = policy.replicas() / 2 + 1;

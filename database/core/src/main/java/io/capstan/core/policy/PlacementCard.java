@@ -4,6 +4,7 @@ import io.capstan.core.Internal;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.directory.Directory;
 import io.capstan.core.id.TableId;
+import io.capstan.core.locality.LocalMajority;
 import io.capstan.core.locality.Localities;
 import io.capstan.core.locality.Locality;
 import io.capstan.core.locality.Placement;
@@ -59,7 +60,30 @@ public record PlacementCard(
         lines.add(
                 GuaranteeCard.line(
                         "regions", verdict("region", own.fatalRegions(), system.fatalRegions())));
+        if (!regionsWithoutLocalMajority().isEmpty())
+            lines.add(
+                    GuaranteeCard.line(
+                            "refuses",
+                            "local_majority through nodes in "
+                                    + oneOf(regionsWithoutLocalMajority())
+                                    + ", for shards without a replica there"));
         return "\n" + String.join("\n", lines);
+    }
+
+    private List<Locality> regionsWithoutLocalMajority() {
+        if (!new QuorumSizes(policy).hasLocalQuorum()) return List.of();
+        List<ShardDescriptor> shards = shardsOf(table);
+        return localities.byNode().values().stream()
+                .map(Locality::region)
+                .filter(region -> !region.isEmpty())
+                .distinct()
+                .sorted()
+                .filter(region ->
+                        shards.stream()
+                                .map(shard -> new LocalMajority(localities, region, shard))
+                                .anyMatch(local -> local.members().isEmpty()))
+                .map(region -> new Locality(region, ""))
+                .toList();
     }
 
     /// The same for programs.

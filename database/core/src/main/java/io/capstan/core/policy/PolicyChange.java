@@ -100,7 +100,17 @@ public record PolicyChange(
     public boolean isChangingQuorums() {
         return !isPublished()
                 && from.quorum().isPresent()
-                && (isResizing() || read(from) != read(to) || write(from) != write(to));
+                && (isResizing()
+                        || read(from) != read(to)
+                        || write(from) != write(to)
+                        || changesLocalQuorums());
+    }
+
+    private boolean changesLocalQuorums() {
+        QuorumPolicy before = from.quorum().orElseThrow();
+        QuorumPolicy after = to.quorum().orElseThrow();
+        return before.readQuorum().isLocal() != after.readQuorum().isLocal()
+                || before.writeQuorum().isLocal() != after.writeQuorum().isLocal();
     }
 
     /// Whether all reads and writes of a leaderless table use majorities under both policies.
@@ -114,6 +124,7 @@ public record PolicyChange(
     }
 
     /// The policy that replicas use: until the new one is published, the stricter of each setting.
+    /// Its quorums are numbers then; replicas add a `local_majority` of either policy themselves.
     public TablePolicy replicaPolicy() {
         if (isPublished()) return to;
         return new TablePolicy(

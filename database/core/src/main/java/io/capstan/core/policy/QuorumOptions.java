@@ -65,6 +65,11 @@ final class QuorumOptions {
                     "this release does not support ttl with conflict=siblings: expired values would"
                             + " remain beside the live ones",
                     "ttl=none, or conflict=lww");
+        if (policy.sloppy() && policy.writeQuorum().isLocal())
+            throw new InvalidOptionException(
+                    "write_quorum=local_majority counts the replicas of one region, and spares"
+                            + " cannot stand in for them",
+                    "sloppy=off");
         return policy;
     }
 
@@ -84,6 +89,7 @@ final class QuorumOptions {
         return switch (value) {
             case "one" -> ReplicaCount.ONE;
             case "majority" -> ReplicaCount.MAJORITY;
+            case "local_majority" -> ReplicaCount.LOCAL_MAJORITY;
             case "all" -> ReplicaCount.ALL;
             default -> number(key, value);
         };
@@ -92,7 +98,7 @@ final class QuorumOptions {
     private ReplicaCount number(String key, String value) {
         if (!value.matches("-?\\d{1,9}"))
             throw new InvalidOptionException(
-                    key + " must be one, majority, all or a number, not '" + value + "'",
+                    key + " must be one, local_majority, majority, all or a number, not '" + value + "'",
                     key + "=majority");
         int number = Integer.parseInt(value);
         if (number >= 1 && number <= replicas) return ReplicaCount.exactly(number);

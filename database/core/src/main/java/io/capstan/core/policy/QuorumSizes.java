@@ -12,6 +12,8 @@ import io.capstan.core.quorum.ReplicaCount;
 /// linearizable reads: a request may name more replicas, never fewer. A linearizable read asks as
 /// many replicas as a write, because as many must hold what it returns. Weaker reads ask one
 /// replica unless they name a number.
+///
+/// For `local_majority` the numbers are 1, and a majority of the region's replicas is needed besides.
 public record QuorumSizes(TablePolicy policy) {
     public boolean supportsLinearizable() {
         return policy.consistency() instanceof Consistency.Linearizable || isConditional();
@@ -50,6 +52,35 @@ public record QuorumSizes(TablePolicy policy) {
             return asked.resolve(replicas, ReplicaCount.ONE);
         int least = Math.max(timestampQuorum(), quorumPolicy().writeQuorum().resolve(replicas));
         return Math.max(least, asked.resolve(replicas, quorumPolicy().readQuorum()));
+    }
+
+    /// Whether a read that names this count needs a majority of its region's replicas.
+    public boolean readsLocally(ReplicaCount asked) {
+        return isLocal(asked, quorumPolicy().readQuorum());
+    }
+
+    public boolean writesLocally(ReplicaCount asked) {
+        return isLocal(asked, quorumPolicy().writeQuorum());
+    }
+
+    private static boolean isLocal(ReplicaCount asked, ReplicaCount usual) {
+        return (asked.kind() == ReplicaCount.Kind.AS_TABLE ? usual : asked).isLocal();
+    }
+
+    /// Whether the policy names `local_majority`; false for other protocols.
+    public boolean hasLocalQuorum() {
+        return policy.quorum()
+                .filter(its -> its.readQuorum().isLocal() || its.writeQuorum().isLocal())
+                .isPresent();
+    }
+
+    /// The fewest of so many replicas that suffice for a read, a write or a register's majority,
+    /// leaving aside `local_majority`.
+    public int smallestQuorum(int replicas) {
+        ReplicaCount reads = quorumPolicy().readQuorum();
+        int read = reads.isLocal() ? replicas : reads.resolve(replicas);
+        int write = quorumPolicy().writeQuorum().isLocal() ? replicas : guaranteedHolders();
+        return Math.min(replicas / 2 + 1, Math.min(read, write));
     }
 
     private QuorumPolicy quorumPolicy() {

@@ -3,6 +3,7 @@ package io.capstan.core.policy;
 import io.capstan.core.Internal;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.id.NodeId;
+import io.capstan.core.locality.LocalMajority;
 import io.capstan.core.locality.Localities;
 import io.capstan.core.locality.Locality;
 import io.capstan.core.quorum.ReplicaCount;
@@ -58,8 +59,23 @@ public record Survival(Localities localities, TablePolicy policy, List<ShardDesc
                 Math.max(
                         sizes.writeQuorum(ReplicaCount.AS_TABLE),
                         sizes.readQuorum(policy.consistency(), ReplicaCount.AS_TABLE));
-        return lost < sizes.guaranteedHolders()
+        boolean losesWrites =
+                sizes.writesLocally(ReplicaCount.AS_TABLE)
+                        ? LocalMajority.existsAmong(remains.negate(), localities, shard)
+                        : lost >= sizes.guaranteedHolders();
+        return !losesWrites
                 && policy.replicas() - lost >= needed
+                && (!sizes.hasLocalQuorum() || keepsLocalMajorities(shard, remains))
                 && (!sizes.isConditional() || shard.hasMajority(remains));
+    }
+
+    /// The clients of a region that is lost as a whole go to another one.
+    private boolean keepsLocalMajorities(ShardDescriptor shard, Predicate<NodeId> remains) {
+        return LocalMajority.ofAllRegions(localities, shard).stream()
+                .allMatch(local ->
+                        local.isMetByNodes(remains)
+                                || localities.byNode().keySet().stream()
+                                        .filter(local::includes)
+                                        .noneMatch(remains));
     }
 }

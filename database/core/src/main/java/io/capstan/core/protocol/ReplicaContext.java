@@ -4,14 +4,16 @@ import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.format.ClusterVersion;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
+import io.capstan.core.locality.Localities;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.HybridTime;
+import java.util.function.Supplier;
 
 /// Where a replica sits: its shard, its own id and node, its table's policy, its stream of chance
 /// and its settings. The descriptor is the one recovered. `version`: asked before a format is
 /// written that version 1 did not have. `appliedStamp`: that of the last entry in the recovered
-/// state.
+/// state. `localities`: as the node's catalog has them at the moment.
 public record ReplicaContext(
         ShardDescriptor descriptor,
         ReplicaId self,
@@ -20,8 +22,9 @@ public record ReplicaContext(
         Randomness random,
         ReplicationOptions options,
         ClusterVersion version,
-        HybridTime appliedStamp) {
-    /// In a cluster that stays at version 1.
+        HybridTime appliedStamp,
+        Supplier<Localities> localities) {
+    /// In a cluster that stays at version 1, and so has no localities.
     public ReplicaContext(
             ShardDescriptor descriptor,
             ReplicaId self,
@@ -37,6 +40,7 @@ public record ReplicaContext(
                 random,
                 options,
                 ClusterVersion.NEVER_RAISED,
-                HybridTime.ZERO);
+                HybridTime.ZERO,
+                () -> Localities.NONE);
     }
 }

@@ -1,5 +1,6 @@
 package io.capstan.core.quorum;
 
+import io.capstan.core.Internal;
 import io.capstan.core.Invariant;
 import java.util.Locale;
 import java.util.Optional;
@@ -16,7 +17,8 @@ public record ReplicaCount(Kind kind, int number) implements Replies {
         ONE,
         MAJORITY,
         ALL,
-        NUMBER
+        NUMBER,
+        LOCAL_MAJORITY
     }
 
     /// An upper bound; no row has more replicas.
@@ -27,6 +29,9 @@ public record ReplicaCount(Kind kind, int number) implements Replies {
     public static final ReplicaCount MAJORITY = new ReplicaCount(Kind.MAJORITY, 0);
     public static final ReplicaCount ALL = new ReplicaCount(Kind.ALL, 0);
 
+    /// A majority of the replicas in the region of the node that the client uses.
+    public static final ReplicaCount LOCAL_MAJORITY = new ReplicaCount(Kind.LOCAL_MAJORITY, 0);
+
     public ReplicaCount {
         Invariant.check(
                 kind == Kind.NUMBER ? number > 0 : number == 0, "%s replies as %s", number, kind);
@@ -36,11 +41,13 @@ public record ReplicaCount(Kind kind, int number) implements Replies {
         return new ReplicaCount(Kind.NUMBER, number);
     }
 
-    /// Parses `one`, `majority`, `all` or a number from 1 to [#MAX]; empty for anything else.
+    /// Parses `one`, `local_majority`, `majority`, `all` or a number from 1 to [#MAX]; empty for
+    /// anything else.
     public static Optional<ReplicaCount> parse(String word) {
         return switch (word.strip().toLowerCase(Locale.ROOT)) {
             case "one" -> Optional.of(ONE);
             case "majority" -> Optional.of(MAJORITY);
+            case "local_majority" -> Optional.of(LOCAL_MAJORITY);
             case "all" -> Optional.of(ALL);
             case String number when number.matches("[1-9]\\d{0,2}") ->
                     Optional.of(exactly(Integer.parseInt(number)));
@@ -49,11 +56,12 @@ public record ReplicaCount(Kind kind, int number) implements Replies {
     }
 
     /// The number of replicas out of `replicas`; `usual` is the number in the table's policy.
+    /// [#LOCAL_MAJORITY] gives 1, the fewest that it can be: a region may have only one replica.
     public int resolve(int replicas, ReplicaCount usual) {
         return switch (kind) {
             case AS_TABLE ->
                     usual.kind == Kind.AS_TABLE ? majority(replicas) : usual.resolve(replicas);
-            case ONE -> 1;
+            case ONE, LOCAL_MAJORITY -> 1;
             case MAJORITY -> majority(replicas);
             case ALL -> replicas;
             case NUMBER -> number;
@@ -63,6 +71,11 @@ public record ReplicaCount(Kind kind, int number) implements Replies {
     /// The number of replicas out of `replicas`, if the table has no default of its own.
     public int resolve(int replicas) {
         return resolve(replicas, MAJORITY);
+    }
+
+    @Internal
+    public boolean isLocal() {
+        return kind == Kind.LOCAL_MAJORITY;
     }
 
     @Override

@@ -11,6 +11,7 @@ public enum ReplicaCountCodec implements Codec<ReplicaCount> {
     private static final int MAJORITY = 2;
     private static final int ALL = 3;
     private static final int NUMBER = 4;
+    private static final int LOCAL_MAJORITY = 5;
 
     @Override
     public void write(ReplicaCount value, WireWriter out) {
@@ -27,6 +28,7 @@ public enum ReplicaCountCodec implements Codec<ReplicaCount> {
             case MAJORITY -> ReplicaCount.MAJORITY;
             case ALL -> ReplicaCount.ALL;
             case NUMBER -> number(in.varintAsInt());
+            case LOCAL_MAJORITY -> ReplicaCount.LOCAL_MAJORITY;
             default -> throw new MalformedDataException("unknown kind of replica count: " + kind);
         };
     }
@@ -38,6 +40,7 @@ public enum ReplicaCountCodec implements Codec<ReplicaCount> {
             case MAJORITY -> MAJORITY;
             case ALL -> ALL;
             case NUMBER -> NUMBER;
+            case LOCAL_MAJORITY -> LOCAL_MAJORITY;
         };
     }
 

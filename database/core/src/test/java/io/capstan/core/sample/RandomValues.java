@@ -14,6 +14,7 @@ import io.capstan.core.id.RequestId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.log.Entry;
+import io.capstan.core.policy.PolicyChange;
 import io.capstan.core.quorum.ReplicaCount;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.request.Expiry;
@@ -83,6 +84,7 @@ public final class RandomValues {
         generators.put(ShardDescriptor.class, RandomDescriptors::draw);
         generators.put(Entry.class, this::entry);
         generators.put(TablePolicy.class, this::policy);
+        generators.put(PolicyChange.class, this::policyChange);
         generators.put(Expiry.At.class, r -> new Expiry.At(new HybridTime(Math.max(1, number(r)))));
     }
 
@@ -204,6 +206,13 @@ public final class RandomValues {
             versions.put(version.dot(), version);
         }
         return new VersionedRow(bytes(r), List.copyOf(versions.values()));
+    }
+
+    /// The high bits of the number are not free in its row.
+    private Object policyChange(Randomness r) {
+        PolicyChange any = (PolicyChange) record(PolicyChange.class);
+        return new PolicyChange(
+                any.table(), any.number() % (1L << 48), any.stage(), any.from(), any.to(), any.historySince());
     }
 
     private static Object replies(Randomness r) {

@@ -249,7 +249,8 @@ public final class ClusterOperations implements CatalogActor {
     private Optional<Outcome.Refused> creationRefusal(AdminOperation.CreateTable create) {
         return TableCreation.refusal(
                         create.name(), create.policy(), protocols, placementTargets().size())
-                .or(() -> versionRefusal(create.policy()));
+                .or(() -> versionRefusal(create.policy()))
+                .or(() -> new Placements(catalog).localQuorumRefusal(create.policy()));
     }
 
     private Optional<Outcome.Refused> versionRefusal(TablePolicy policy) {

@@ -7,12 +7,14 @@ import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.directory.Directory;
+import io.capstan.core.format.Feature;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.locality.Localities;
 import io.capstan.core.locality.Placement;
 import io.capstan.core.policy.PlacementCheck;
 import io.capstan.core.policy.PolicyChange;
+import io.capstan.core.policy.QuorumSizes;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.ErrorCode;
@@ -37,6 +39,21 @@ record Placements(Catalog catalog) {
             case ParseResult.Invalid<Placement>(String why) -> impossible(why);
             case ParseResult.Value<Placement>(Placement placement) -> refusal(policy, placement);
         };
+    }
+
+    /// Why a table cannot have this policy's `local_majority`; empty if it can, or there is none.
+    Optional<Outcome.Refused> localQuorumRefusal(TablePolicy policy) {
+        if (!new QuorumSizes(policy).hasLocalQuorum()) return Optional.empty();
+        Optional<Outcome.Refused> tooEarly = catalog.versionRefusal(Feature.REGIONS, "local_majority");
+        if (tooEarly.isPresent()) return tooEarly;
+        Localities localities = Localities.in(catalog.rows());
+        for (NodeEntry node : catalog.nodes())
+            if (localities.of(node.id()).region().isEmpty())
+                return impossible(
+                        "local_majority needs every node to be in a region, and "
+                                + node.name()
+                                + " names none; start it with --locality region=NAME, or use majority");
+        return Optional.empty();
     }
 
     Optional<Outcome.Refused> refusal(TablePolicy policy, Placement placement) {

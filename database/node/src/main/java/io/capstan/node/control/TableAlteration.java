@@ -60,6 +60,7 @@ record TableAlteration(
         Optional<Outcome.Refused> refusal =
                 tableRefusal(table, last, alter)
                         .or(() -> nodeRefusal(catalog, alter.to(), nodes, alive))
+                        .or(() -> new Placements(catalog).localQuorumRefusal(alter.to()))
                         .or(() -> new Placements(catalog).refusalToAlter(table.id(), alter.to()));
         if (refusal.isPresent()) return refusing(conditions, refusal);
         Bytes value =

@@ -53,6 +53,7 @@ import io.capstan.node.replica.RequestTracer;
 import io.capstan.node.replica.SnapshotTransfers;
 import io.capstan.node.replica.StoreWriter;
 import io.capstan.node.replica.VersionGc;
+import io.capstan.node.router.CachedLocalities;
 import io.capstan.node.statistics.LocalStatistics;
 import io.capstan.node.statistics.StatisticsCollector;
 import io.capstan.node.version.ClusterVersionTracker;
@@ -180,7 +181,8 @@ final class HostWiring {
                                 tickets,
                                 timers,
                                 runQueue,
-                                versions),
+                                versions,
+                                new CachedLocalities(catalog)),
                         snapshots,
                         outdated,
                         observer);

@@ -11,6 +11,7 @@ import io.capstan.core.format.ClusterVersion;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.ShardId;
+import io.capstan.core.locality.Localities;
 import io.capstan.core.log.RecoveredState;
 import io.capstan.core.log.SnapshotChunk;
 import io.capstan.core.policy.PolicyChange;
@@ -29,6 +30,7 @@ import io.capstan.storage.log.NodeLog;
 import io.capstan.storage.recovery.ReplicaRecovery;
 import io.capstan.storage.shard.ShardStore;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /// Creates a replica from its log and its stored state.
 public final class ReplicaFactory {
@@ -40,6 +42,7 @@ public final class ReplicaFactory {
     private final Timers timers;
     private final RunQueue ready;
     private final ClusterVersion version;
+    private final Supplier<Localities> localities;
 
     public ReplicaFactory(
             NodeId self,
@@ -49,7 +52,8 @@ public final class ReplicaFactory {
             TicketSequence tickets,
             Timers timers,
             RunQueue ready,
-            ClusterVersion version) {
+            ClusterVersion version,
+            Supplier<Localities> localities) {
         this.self = self;
         this.log = log;
         this.random = random;
@@ -58,6 +62,7 @@ public final class ReplicaFactory {
         this.timers = timers;
         this.ready = ready;
         this.version = version;
+        this.localities = localities;
     }
 
     /// Whether the state is as a split leaves it. A snapshot can leave the same, but only in a
@@ -89,7 +94,8 @@ public final class ReplicaFactory {
                         random.stream(stream),
                         options,
                         version,
-                        store.appliedStamp());
+                        store.appliedStamp(),
+                        localities);
         Replica<M> actor = protocol.open(context, recovered);
         ActorSlot<M> slot =
                 new ActorSlot<>(

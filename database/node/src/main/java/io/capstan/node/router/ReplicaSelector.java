@@ -3,28 +3,75 @@ package io.capstan.node.router;
 import io.capstan.core.actor.Liveness;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.id.NodeId;
-import io.capstan.core.locality.Localities;
-import io.capstan.core.locality.Locality;
+import io.capstan.core.locality.LocalMajority;
+import io.capstan.core.policy.QuorumSizes;
+import io.capstan.core.request.Command;
+import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.Request;
 import io.capstan.core.shard.Member;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.node.catalog.Catalog;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 
-/// Selects the member of a shard that is asked next.
+/// Selects the member of a shard that is asked next. A request at `local_majority` goes only to
+/// members in this node's region, because the member that gets it counts its own region.
 final class ReplicaSelector {
     private final RouterContext context;
     private final LeaderCache leaders;
     private final Catalog catalog;
-    private Localities localities = Localities.NONE;
-    private long catalogChangesSeen = -1;
+    private final CachedLocalities localities;
 
     ReplicaSelector(RouterContext context, LeaderCache leaders, Catalog catalog) {
         this.catalog = catalog;
         this.context = context;
         this.leaders = leaders;
+        localities = new CachedLocalities(catalog);
+    }
+
+    /// Why no member may be asked; empty if one may.
+    Optional<Outcome.Refused> refusal(Request request, ShardDescriptor shard) {
+        if (!isLocal(request, shard)) return Optional.empty();
+        LocalMajority local = localMajority(shard);
+        if (!local.members().isEmpty()) return Optional.empty();
+        String node = catalog.nameOf(context.self());
+        String why =
+                local.region().isEmpty()
+                        ? node + " names no region; start it with --locality region=NAME"
+                        : "shard "
+                                + shard.shard()
+                                + " has no replica in region="
+                                + local.region()
+                                + ", where "
+                                + node
+                                + " is; use a node in another region";
+        return Optional.of(
+                new Outcome.Refused(
+                        ErrorCode.LEVEL_UNAVAILABLE,
+                        "local_majority counts the replicas in the region of the client's node, but "
+                                + why
+                                + ", or ask for majority"));
+    }
+
+    private boolean isLocal(Request request, ShardDescriptor shard) {
+        if (!catalog.isLeaderless(shard)) return false;
+        QuorumSizes sizes = new QuorumSizes(catalog.table(shard.table()).orElseThrow().policy());
+        return switch (request.operation()) {
+            case Query.Get _, Query.Scan _ -> sizes.readsLocally(request.replicaCount());
+            case Command.ConditionalWrite _ -> sizes.writesLocally(request.replicaCount());
+            default -> false;
+        };
+    }
+
+    private LocalMajority localMajority(ShardDescriptor shard) {
+        return LocalMajority.at(context.self(), localities.get(), shard);
+    }
+
+    private List<Member> candidates(Request request, ShardDescriptor shard) {
+        return isLocal(request, shard) ? localMajority(shard).members() : shard.holders();
     }
 
     /// The presumed leader for requests that only it can answer well; a local replica for a weak
@@ -33,7 +80,7 @@ final class ReplicaSelector {
     NodeId select(RoutedRequest each, ShardDescriptor shard) {
         if (each.request.operation() instanceof Query.Digest digest)
             return shard.nodeOf(digest.replica()).orElseThrow();
-        NodeId leader = leaders.of(shard.shard());
+        NodeId leader = presumedLeader(shard);
         boolean weak =
                 each.request.operation() instanceof Query
                         && !(each.request.level() instanceof Consistency.Linearizable);
@@ -45,33 +92,31 @@ final class ReplicaSelector {
         return nextUnasked(each, shard);
     }
 
+    /// Without a leader, that is the member which took the last write. One in another region would
+    /// keep all writes after a single failure here.
+    private NodeId presumedLeader(ShardDescriptor shard) {
+        NodeId leader = leaders.of(shard.shard());
+        if (leader.isNone() || localities.get().isEmpty() || !catalog.isLeaderless(shard)) return leader;
+        LocalMajority local = localMajority(shard);
+        return local.region().isEmpty() || local.includes(leader) ? leader : NodeId.NONE;
+    }
+
     private NodeId nextUnasked(RoutedRequest each, ShardDescriptor shard) {
         List<NodeId> alive = new ArrayList<>();
         List<NodeId> doubted = new ArrayList<>();
-        for (Member member : shard.holders())
+        for (Member member : candidates(each.request, shard))
             (context.liveness(member.node()) == Liveness.ALIVE ? alive : doubted)
                     .add(member.node());
-        sortByDistance(alive);
+        alive.sort(localities.get().nearestTo(context.self()));
         alive.addAll(doubted);
         for (NodeId node : alive) if (!each.askedNodes.contains(node)) return node;
         return alive.isEmpty() ? context.self() : alive.get(each.attempts % alive.size());
     }
 
-    /// This node's zone, then its region, then the others.
-    private void sortByDistance(List<NodeId> nodes) {
-        if (catalogChangesSeen != catalog.changes()) {
-            catalogChangesSeen = catalog.changes();
-            localities = Localities.in(catalog.rows());
-        }
-        Locality own = localities.of(context.self());
-        if (!own.isNone())
-            nodes.sort(Comparator.comparingInt(node -> own.distanceTo(localities.of(node))));
-    }
-
     /// Whether a member considered alive has not been asked yet.
     boolean hasUnaskedAlive(RoutedRequest asked) {
         return asked.shard != null
-                && asked.shard.holders().stream()
+                && candidates(asked.request, asked.shard).stream()
                         .map(Member::node)
                         .anyMatch(node ->
                                 !asked.askedNodes.contains(node)
@@ -84,10 +129,10 @@ final class ReplicaSelector {
     }
 
     /// Whether a member that could answer has not been asked yet.
-    static boolean hasUnasked(RoutedRequest asked) {
+    boolean hasUnasked(RoutedRequest asked) {
         return asked.shard != null
                 && !(asked.request.operation() instanceof Query.Digest)
-                && asked.shard.holders().stream()
+                && candidates(asked.request, asked.shard).stream()
                         .anyMatch(m -> !asked.askedNodes.contains(m.node()));
     }
 }

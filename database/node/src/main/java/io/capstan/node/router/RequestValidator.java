@@ -55,6 +55,11 @@ public final class RequestValidator {
                 catalog.table(request.table())
                         .flatMap(table -> replicaCountRefusal(table, request));
         if (miscounted.isPresent()) return miscounted;
+        if (request.replicaCount().isLocal()) {
+            Optional<Outcome.Refused> tooEarly =
+                    catalog.versionRefusal(Feature.REGIONS, "local_majority");
+            if (tooEarly.isPresent()) return tooEarly;
+        }
         if (request.operation() instanceof Command.ConditionalWrite operation)
             return catalog.table(request.table())
                     .flatMap(table -> contextRefusal(table, operation));

@@ -209,6 +209,11 @@ public final class Router implements HostPart {
     }
 
     private void ask(CurrentTime now, RoutedRequest each, ShardDescriptor shard) {
+        Optional<Outcome.Refused> refusal = selector.refusal(each.request, shard);
+        if (refusal.isPresent()) {
+            finish(each, RefusalRules.truthfulOutcome(each, refusal.get()));
+            return;
+        }
         each.moveTo(shard);
         if (each.scan == null && spansShards(each.request, shard))
             each.scan = new MultiShardScan((Query.Scan) each.request.operation());
@@ -303,7 +308,7 @@ public final class Router implements HostPart {
         if (asked.shard != null) leaders.invalidate(asked.shard.shard(), from);
         if (!RefusalRules.isRetriedElsewhere(refused.code()))
             finish(asked, RefusalRules.truthfulOutcome(asked, refused));
-        else if (RefusalRules.isReplicaBehind(refused.code()) && ReplicaSelector.hasUnasked(asked))
+        else if (RefusalRules.isReplicaBehind(refused.code()) && selector.hasUnasked(asked))
             route(now, asked);
         else if (refused.code() == ErrorCode.CONTEXT_AHEAD || isQuorumLost(asked, refused))
             finish(asked, RefusalRules.truthfulOutcome(asked, refused));

@@ -13,10 +13,12 @@ import io.capstan.core.locality.Localities;
 import io.capstan.core.locality.Locality;
 import io.capstan.core.locality.Placement;
 import io.capstan.core.policy.PlacementCard;
+import io.capstan.core.quorum.ReplicaCount;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.AdminOperation.CreatePlacedTable;
 import io.capstan.core.request.AdminOperation.PlaceTable;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Request;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.control.job.Jobs;
 import io.capstan.node.harness.TestClient;
@@ -121,6 +123,28 @@ class RegionsTest {
             }
     }
 
+    @Test
+    void quorumRequestsPreferTheirRegionAlsoAfterAFailureThere() {
+        TableId events = TestClient.tableOf(createIn("region=us,region=eu,zone=z1", "events", JobCluster.QUORUM));
+        cluster.world.run(Duration.ofSeconds(1));
+        for (int i = 0; i < 8; i++)
+            assertThat(answered(cluster.client.read(events, "k", Consistency.EVENTUAL), "n4"))
+                    .containsExactlyInAnyOrder(cluster.id("n4"), cluster.id("n5"));
+        cluster.world.isolate("n1", true);
+        assertThat(answered(writeAtOne(events), "n2")).doesNotContain(cluster.id("n1"));
+        cluster.world.isolate("n1", false);
+        cluster.world.run(Duration.ofSeconds(3));
+        assertThat(answered(writeAtOne(events), "n2")).containsExactly(cluster.id("n1"));
+    }
+
+    private Request writeAtOne(TableId table) {
+        return cluster.client.putRequest(table, "k", "v").withReplicaCount(ReplicaCount.ONE);
+    }
+
+    private List<NodeId> answered(Request request, String node) {
+        return ((Outcome.Done) cluster.client.ask(cluster.node(node), request)).evidence().answered();
+    }
+
     /// The region is cut off during the read, so asking another one would cost a timeout.
     private void assertReadsInRegion(TestNode node, TableId table, String key, Consistency level) {
         cluster.world.partition(
@@ -188,6 +212,16 @@ class RegionsTest {
 
         assertThat(regions(cluster.catalog(), "orders")).containsExactly("asia eu us");
         assertThat(cluster.catalog().row(Localities.key(removed))).isEmpty();
+    }
+
+    @Test
+    void aReplicaGoesToAnotherRegionIfItsOwnHasNoRoom() {
+        create("orders", JobCluster.RAFT + " shards=4");
+        cluster.node("n5").disk.setFreeBytes(8 << 20);
+        cluster.world.run(Duration.ofSeconds(2));
+        Job drain = cluster.start(new AdminOperation.DrainNode(cluster.id("n4")));
+        assertThat(cluster.awaitEnd(drain).state()).isEqualTo(Job.State.DONE);
+        assertThat(regions(cluster.catalog(), "orders")).anyMatch(all -> !all.contains("us"));
     }
 
     private void alter(TablePolicy from, TablePolicy to) {

@@ -115,7 +115,7 @@ final class QuorumReplica implements Replica<QuorumMessage> {
                         stabilityTracker,
                         registers,
                         antiEntropy);
-        reconfiguration = new Reconfiguration(state, log, merkleSync, this::membersChanged);
+        reconfiguration = new Reconfiguration(state, log, merkleSync, new LocalHandOver(state, stabilityTracker), this::membersChanged);
         policyTransition = new PolicyTransition(state, merkleSync);
     }
 
@@ -312,7 +312,8 @@ final class QuorumReplica implements Replica<QuorumMessage> {
             case Query.Digest digest -> digest(request, digest);
             case Query.Get get
                     when state.sizes.isConditional()
-                            && request.level() instanceof Consistency.Linearizable ->
+                            && request.level() instanceof Consistency.Linearizable
+                            && !state.localQuorums.applyTo(request) ->
                     registers.reads().read(request, get);
             case Query query -> reads.read(request, query);
             case AdminOperation.ChangeMembers change ->

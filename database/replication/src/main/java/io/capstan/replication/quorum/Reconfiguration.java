@@ -74,6 +74,7 @@ final class Reconfiguration {
     private final QuorumState state;
     private final MutationLog log;
     private final MerkleSync merkleSync;
+    private final LocalHandOver localHandOver;
     private final Runnable onMembersChanged;
     private final ClientId client;
     private long lastCall;
@@ -82,10 +83,15 @@ final class Reconfiguration {
 
     /// `onMembersChanged` tells the other parts that the members have changed.
     Reconfiguration(
-            QuorumState state, MutationLog log, MerkleSync merkleSync, Runnable onMembersChanged) {
+            QuorumState state,
+            MutationLog log,
+            MerkleSync merkleSync,
+            LocalHandOver localHandOver,
+            Runnable onMembersChanged) {
         this.state = state;
         this.log = log;
         this.merkleSync = merkleSync;
+        this.localHandOver = localHandOver;
         this.onMembersChanged = onMembersChanged;
         client = new ClientId(state.random.stream("members").nextLong());
     }
@@ -232,6 +238,7 @@ final class Reconfiguration {
     void advance() {
         if (hasSyncedWithAll() && state.epoch() > 1) recordDepartedReplicas();
         if (!state.isCatchingUp() || pendingChange != null || !hasCaughtUp()) return;
+        if (!localHandOver.isSafe(merkleSync.syncedMembers())) return;
         if (state.nanos() < nextAttemptNanos)
             state.scheduleTimeout(nextAttemptNanos - state.nanos());
         else
@@ -257,8 +264,7 @@ final class Reconfiguration {
     /// majority that a register had.
     private int membersToSyncWith() {
         int replicas = state.replicas();
-        int read = state.policy.readQuorum().resolve(replicas);
-        int least = Math.min(replicas / 2 + 1, Math.min(read, state.sizes.guaranteedHolders()));
+        int least = state.sizes.smallestQuorum(replicas);
         return replicas - least + 1;
     }
 }

@@ -8,6 +8,7 @@ import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.format.ClusterVersion;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.id.ShardId;
+import io.capstan.core.locality.Localities;
 import io.capstan.core.protocol.ReplicaContext;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.request.AdminOperation;
@@ -88,7 +89,8 @@ final class ShardChangeTest {
                         new Randomness(1),
                         TestGroup.OPTIONS,
                         ClusterVersion.NEVER_RAISED,
-                        splitAt);
+                        splitAt,
+                        () -> Localities.NONE);
         assertThat(new RaftState(context, fresh.disk.recovered(r(1))).log.lastStamp())
                 .isEqualTo(splitAt);
     }

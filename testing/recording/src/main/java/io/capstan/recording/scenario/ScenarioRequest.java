@@ -71,7 +71,7 @@ public record ScenarioRequest(
                         new IllegalArgumentException(
                                 "'from "
                                         + word
-                                        + "' is not valid; use one, majority, all or a number"));
+                                        + "' is not valid; use one, local_majority, majority, all or a number"));
     }
 
     private static Operation operationOf(

@@ -3,6 +3,8 @@ package io.capstan.node.control.job;
 import io.capstan.core.catalog.ClusterSettings;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
+import io.capstan.core.locality.LocalMajority;
+import io.capstan.core.locality.Localities;
 import io.capstan.core.policy.QuorumSizes;
 import io.capstan.core.quorum.ReplicaCount;
 import io.capstan.core.shard.Configuration;
@@ -19,6 +21,7 @@ import java.util.function.Predicate;
 /// | --- | --- | --- |
 /// | `raft`; `quorum` that is linearizable or conditional | safe | safe |
 /// | `quorum` with a quorum of one, or sloppy | not safe | must wait for it |
+/// | `quorum` with `local_majority` | not safe if the silent ones are a majority in a region | must wait for it then |
 /// | `quorum` with majorities | not safe, because a request may ask for `one` | safe |
 final class HandOver {
     private HandOver() {}
@@ -37,7 +40,10 @@ final class HandOver {
         if (!shard.holdsRowsOn(leaving)) return Optional.empty();
         QuorumSizes sizes = new QuorumSizes(catalog.table(shard.table()).orElseThrow().policy());
         long silent = silentHolders(shard, answers);
-        if (silent >= smallestQuorum(sizes))
+        // A new replica takes over only after it has met every read quorum, write quorum and majority.
+        if (silent >= sizes.smallestQuorum(sizes.policy().replicas())
+                || (sizes.hasLocalQuorum()
+                        && LocalMajority.existsAmong(answers.negate(), Localities.in(catalog.rows()), shard)))
             return Optional.of(
                     new Obstacle(
                             Obstacle.Cause.SMALL_QUORUM,
@@ -64,11 +70,5 @@ final class HandOver {
                 .flatMap(replica -> shard.nodeOf(replica).stream())
                 .filter(answers.negate())
                 .count();
-    }
-
-    /// A new replica takes over only after it has met every read quorum, write quorum and majority.
-    private static int smallestQuorum(QuorumSizes sizes) {
-        int majority = sizes.policy().replicas() / 2 + 1;
-        return Math.min(Math.min(sizes.guaranteedHolders(), sizes.timestampQuorum()), majority);
     }
 }

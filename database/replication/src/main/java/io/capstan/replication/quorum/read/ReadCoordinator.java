@@ -20,6 +20,7 @@ import io.capstan.replication.quorum.state.QuorumMark;
 import io.capstan.replication.quorum.state.QuorumState;
 import io.capstan.replication.quorum.state.StabilityTracker;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -33,6 +34,7 @@ import java.util.Set;
 /// later read of as many replicas never misses what this one returned ([ReadRepair]).
 ///
 /// If a replica is slow to answer, or to store what it lacks, another one is asked after a while.
+/// A read at `local_majority` asks another region only for the proof of its level.
 /// At most `maxPendingReads` reads are pending.
 ///
 /// DeCandia et al., "Dynamo" (2007), section 4.5; Cassandra's blocking read repair.
@@ -112,11 +114,24 @@ public final class ReadCoordinator {
         reading.speculateAtNanos = state.nanos() + latency.timeoutNanos();
         if (!reading.skipsDeletedRows) localReader.readOwn(reading);
         reading.asked.add(state.self);
-        for (Member member :
-                state.quorums().choose(reading.asked, state.membersByPreference(), reading.needed))
+        List<Member> preferred = state.membersByPreference();
+        if (isLocal(reading))
+            for (Member member : state.localQuorums.majority().choose(reading.asked, preferred))
+                ask(reading, member, true);
+        for (Member member : state.quorums().choose(reading.asked, preferred, reading.needed))
             ask(reading, member, true);
         if (reading.skipsDeletedRows) readOwnLiveRows(reading);
-        state.scheduleTimeout(reading.needed > 1 ? latency.timeoutNanos() : state.timeoutNanos());
+        boolean asksOthers = reading.needed > 1 || isLocal(reading);
+        state.scheduleTimeout(asksOthers ? latency.timeoutNanos() : state.timeoutNanos());
+    }
+
+    private boolean isLocal(PendingRead reading) {
+        return state.localQuorums.applyTo(reading.request);
+    }
+
+    private boolean isQuorum(PendingRead reading, Collection<ReplicaId> those) {
+        return state.quorums().isQuorum(those, reading.needed)
+                && (!isLocal(reading) || state.localQuorums.majority().isMetBy(those));
     }
 
     /// The members have changed: pending reads start again.
@@ -172,7 +187,7 @@ public final class ReadCoordinator {
         List<ReplicaId> answered = new ArrayList<>(reading.answers.keySet());
         answered.add(state.self);
         if (reading.query instanceof Query.Scan scan
-                && state.quorums().isQuorum(answered, reading.needed))
+                && isQuorum(reading, answered))
             localReader.readOwnLiveRows(reading, scan);
     }
 
@@ -276,7 +291,7 @@ public final class ReadCoordinator {
     /// others leave out what it holds.
     private boolean hasQuorum(PendingRead reading) {
         if (reading.skipsDeletedRows && !reading.answers.containsKey(state.self)) return false;
-        return state.quorums().isQuorum(reading.answers.keySet(), reading.needed);
+        return isQuorum(reading, reading.answers.keySet());
     }
 
     /// Also asks all members that were not asked yet. Earlier answers may still arrive.
@@ -344,7 +359,7 @@ public final class ReadCoordinator {
         }
         if (known.size() == reading.answers.size()) return false;
         return LevelVerifier.isNeeded(reading.request)
-                || !state.quorums().isQuorum(known, reading.needed);
+                || !isQuorum(reading, known);
     }
 
     private void reconcile(PendingRead reading) {
@@ -377,7 +392,7 @@ public final class ReadCoordinator {
     private void finishIfRepaired(PendingRead reading) {
         ReadPage whole = reading.merged;
         if (whole == null) return;
-        if (!state.quorums().isQuorum(reading.holders, reading.needed)) return;
+        if (!isQuorum(reading, reading.holders)) return;
         if (pendingReads.contains(reading)) finish(reading, whole);
     }
 
@@ -455,11 +470,17 @@ public final class ReadCoordinator {
         boolean repairs = reading.merged != null;
         if (!repairs && hasQuorum(reading) && reading.pagesAwaited.isEmpty()) return;
         for (Member member : state.membersByPreference()) {
-            if (reading.asked.contains(member.replica())) continue;
+            if (reading.asked.contains(member.replica()) || !counts(reading, member)) continue;
             state.mark(QuorumMark.READ_SPECULATED);
             ask(reading, member, false);
             return;
         }
+    }
+
+    private boolean counts(PendingRead reading, Member member) {
+        return reading.needed > 1
+                || !isLocal(reading)
+                || state.localQuorums.majority().includes(member.node());
     }
 
     private void giveUp(PendingRead reading) {

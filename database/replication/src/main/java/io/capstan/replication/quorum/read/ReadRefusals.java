@@ -39,7 +39,8 @@ final class ReadRefusals {
                             + state.replicas()
                             + "; ask for at most "
                             + state.replicas());
-        if (state.hasLiveQuorum(needed)) return Optional.empty();
+        Optional<Outcome.Refused> notLocal = state.localQuorums.refusal(request);
+        if (notLocal.isPresent() || state.hasLiveQuorum(needed)) return notLocal;
         state.mark(QuorumMark.REFUSED_TOO_FEW_ALIVE);
         return refused(
                 ErrorCode.NO_QUORUM,
@@ -92,10 +93,14 @@ final class ReadRefusals {
 
     /// Too few replicas answered, or agreed, before the deadline.
     Outcome.Refused expired(PendingRead reading) {
+        String needs =
+                state.localQuorums.applyTo(reading.request) && reading.needed == 1
+                        ? "shard " + state.shard() + " needs " + state.localQuorums.describe()
+                        : needs(reading.needed) + " replicas";
         return new Outcome.Refused(
                 ErrorCode.NO_QUORUM,
-                needs(reading.needed)
-                        + " replicas to answer and agree, and "
+                needs
+                        + " to answer and agree, and "
                         + reading.answers.size()
                         + " did: "
                         + state.describeLiveness()

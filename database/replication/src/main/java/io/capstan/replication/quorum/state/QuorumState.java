@@ -41,6 +41,7 @@ import io.capstan.replication.quorum.message.Watermark;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
@@ -63,6 +64,7 @@ public final class QuorumState {
     public final Randomness random;
     public final QuorumPolicy policy;
     public final QuorumSizes sizes;
+    public final LocalQuorums localQuorums;
 
     /// How old a write may be. After `version_age` was raised, it grows with the kept deletions.
     public long versionAgeMillis;
@@ -100,6 +102,7 @@ public final class QuorumState {
         random = replicaContext.random();
         policy = replicaContext.policy().quorum().orElseThrow();
         sizes = new QuorumSizes(replicaContext.policy());
+        localQuorums = new LocalQuorums(this, replicaContext.localities());
         versionAgeMillis = replicaContext.policy().versionAge().toMillis();
         ShardDescriptor newest = recovered.descriptor();
         for (Entry adopted : recovered.configurations())
@@ -137,6 +140,7 @@ public final class QuorumState {
     public void policyChanged(PolicyChange change) {
         historySinceMillis = change.historySince().millis();
         isChangingQuorums = change.isChangingQuorums();
+        localQuorums.policyChanged(change);
         resize = change.isResizing() ? change : null;
         useDescriptor(descriptor);
     }
@@ -243,8 +247,8 @@ public final class QuorumState {
         return livenessByNode.get(member.node()) == Liveness.DEAD;
     }
 
-    /// The other members: those believed alive first, and members that are catching up last. The
-    /// order within each group is random, so that load spreads.
+    /// The other members: those believed alive first, and members that are catching up last. Within
+    /// each group the nearest come first, and equally near ones at random, so that load spreads.
     public List<Member> membersByPreference() {
         List<Member> shuffled = new ArrayList<>(otherMembers);
         for (int i = shuffled.size() - 1; i > 0; i--) {
@@ -253,6 +257,7 @@ public final class QuorumState {
             shuffled.set(at, shuffled.get(i));
             shuffled.set(i, moved);
         }
+        shuffled.sort(Comparator.comparing(Member::node, localQuorums.localities().nearestTo(node)));
         List<Member> ordered = new ArrayList<>();
         for (Liveness wanted : Liveness.values())
             for (Member member : shuffled)

@@ -14,6 +14,9 @@ final class PendingWrite {
     final Command.Merge merge;
     final int needed;
 
+    /// Whether it also needs a majority of this region's replicas.
+    final boolean local;
+
     /// Whether spares count for it.
     final boolean sloppy;
 
@@ -33,6 +36,7 @@ final class PendingWrite {
             MutationHeader header,
             Command.Merge merge,
             int needed,
+            boolean local,
             boolean sloppy,
             long ticket,
             long deadlineNanos) {
@@ -40,6 +44,7 @@ final class PendingWrite {
         this.header = header;
         this.merge = merge;
         this.needed = needed;
+        this.local = local;
         this.sloppy = sloppy;
         this.ticket = ticket;
         this.deadlineNanos = deadlineNanos;

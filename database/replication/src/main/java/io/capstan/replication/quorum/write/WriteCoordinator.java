@@ -121,6 +121,7 @@ public final class WriteCoordinator {
                         name,
                         merge,
                         state.sizes.writeQuorum(request.replicaCount()),
+                        state.localQuorums.applyTo(request),
                         spareSelector.areAllowedFor(request),
                         log.append(merge),
                         state.nanos() + state.timeoutNanos());
@@ -218,6 +219,7 @@ public final class WriteCoordinator {
     }
 
     private boolean isHeldByEnough(PendingWrite writing) {
+        if (writing.local && !state.localQuorums.majority().isMetBy(writing.holders)) return false;
         if (state.quorums().isQuorum(writing.holders, writing.needed)) return true;
         boolean enough =
                 writing.sloppy && state.quorums().isSloppyQuorum(writing.holders, writing.needed);
@@ -247,13 +249,18 @@ public final class WriteCoordinator {
     }
 
     private String describeUnknown(PendingWrite writing) {
+        String held =
+                writing.local && !state.localQuorums.majority().isMetBy(writing.holders)
+                        ? " is not held by " + state.localQuorums.describe()
+                        : " is held by "
+                                + writing.holders.size()
+                                + " of the "
+                                + writing.needed
+                                + " replicas that it needs";
         return "the write to "
                 + state.shard()
-                + " is held by "
-                + writing.holders.size()
-                + " of the "
-                + writing.needed
-                + " replicas that it needs: "
+                + held
+                + ": "
                 + state.describeLiveness()
                 + ". It will reach the others, unless those that hold it are lost";
     }

@@ -45,6 +45,7 @@ final class WriteRefusals {
         return checkOperation(operation)
                 .or(() -> checkTime(operation.tag()))
                 .or(() -> checkNode(operation, waiting))
+                .or(() -> state.localQuorums.refusal(request))
                 .or(() -> checkReplicas(request));
     }
 

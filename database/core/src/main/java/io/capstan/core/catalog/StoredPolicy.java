@@ -1,0 +1,57 @@
+package io.capstan.core.catalog;
+
+import io.capstan.core.consistency.QuorumPolicy;
+import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.quorum.ReplicaCount;
+import io.capstan.core.wire.MalformedDataException;
+import java.util.Optional;
+
+/// A policy as catalog rows store it. Older clients decode those rows and do not know
+/// `local_majority`. So `base` says `one` instead, which promises them nothing false, and `marks`
+/// has a bit for each quorum that is local. The rows keep the bits where older clients do not look
+/// (decision 28).
+record StoredPolicy(TablePolicy base, int marks) {
+    static final int MARK_BITS = 2;
+
+    private static final int LOCAL_READS = 1;
+    private static final int LOCAL_WRITES = 2;
+
+    static StoredPolicy of(TablePolicy policy) {
+        QuorumPolicy quorum = policy.quorum().orElse(null);
+        if (quorum == null) return new StoredPolicy(policy, 0);
+        boolean reads = quorum.readQuorum().isLocal();
+        boolean writes = quorum.writeQuorum().isLocal();
+        int marks = (reads ? LOCAL_READS : 0) | (writes ? LOCAL_WRITES : 0);
+        return new StoredPolicy(withMarked(policy, marks, ReplicaCount.ONE), marks);
+    }
+
+    /// Throws [MalformedDataException] unless [#of] could have made this.
+    TablePolicy policy() {
+        TablePolicy policy = withMarked(base, marks, ReplicaCount.LOCAL_MAJORITY);
+        if (!of(policy).equals(this))
+            throw new MalformedDataException("the marks " + marks + " do not fit " + base);
+        return policy;
+    }
+
+    private static TablePolicy withMarked(TablePolicy policy, int marks, ReplicaCount count) {
+        QuorumPolicy quorum = policy.quorum().orElse(null);
+        if (quorum == null || marks == 0) return policy;
+        return new TablePolicy(
+                policy.replication(),
+                policy.replicas(),
+                policy.shards(),
+                policy.partitioning(),
+                policy.versionAge(),
+                policy.consistency(),
+                policy.floor(),
+                Optional.of(
+                        new QuorumPolicy(
+                                (marks & LOCAL_READS) == 0 ? quorum.readQuorum() : count,
+                                (marks & LOCAL_WRITES) == 0 ? quorum.writeQuorum() : count,
+                                quorum.conflict(),
+                                quorum.ttl(),
+                                quorum.conditional(),
+                                quorum.sloppy())),
+                policy.commitWait());
+    }
+}
