@@ -7,6 +7,7 @@ import io.capstan.core.transaction.Isolation;
 import io.capstan.sim.simulation.ExternalWorkload;
 import io.capstan.sim.simulation.HealingPlan;
 import io.capstan.sim.simulation.NodesPlan;
+import io.capstan.sim.simulation.RegionsPlan;
 import io.capstan.sim.swarm.CampaignOverrides;
 import io.capstan.sim.swarm.SimulationConfig;
 import io.capstan.sim.swarm.TableSpec;
@@ -29,12 +30,13 @@ import java.util.stream.Stream;
 public record SqlPlan(Optional<Isolation> isolation, boolean reshards, boolean hasDirectories) implements ExternalWorkload {
     private static final String NAME = "sql";
 
-    /// Like [CampaignOverrides#withTransactions], and also accepts `sql`, `nodes` and
-    /// `nodes-healing`.
+    /// Like [CampaignOverrides#withTransactions], and also accepts `sql`, `nodes`,
+    /// `nodes-healing` and `regions`.
     public static CampaignOverrides withWorkload(
             CampaignOverrides overrides, String workload, String level) {
         if (workload.equals(NodesPlan.NAME)) return overrides.withWorkload(new NodesPlan());
         if (workload.equals(HealingPlan.NAME)) return overrides.withWorkload(new HealingPlan());
+        if (workload.equals(RegionsPlan.NAME)) return overrides.withWorkload(new RegionsPlan());
         if (!workload.equals(NAME)) return overrides.withTransactions(workload, level);
         return overrides.withWorkload(
                 new SqlPlan(

@@ -90,7 +90,8 @@ final class SimOptions {
                     "Run transactions instead of single requests: list-append, bank, rw-register,"
                             + " phantom, locked-append, or 'transactions' for all of them; 'sql' for SQL"
                             + " sessions with migrations and restores; 'nodes' for a cluster that shrinks and grows;"
-                            + " 'nodes-healing' for one whose nodes are drained and healed.")
+                            + " 'nodes-healing' for one whose nodes are drained and healed;"
+                            + " 'regions' for requests at local_majority.")
     private String workload = "";
 
     @Option(

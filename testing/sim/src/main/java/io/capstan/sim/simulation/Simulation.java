@@ -138,6 +138,7 @@ public final class Simulation {
                                     what -> observer.eventOccurred(0, what));
                     case ExternalWorkload external -> external.newLoad(run);
                     case HealingPlan _ -> new HealingLoad(run, admin, clients);
+                    case RegionsPlan _ -> new RegionsLoad(run, admin);
                     case NodesPlan _ -> new CatalogLoad(run, admin, clients);
                     case null, default ->
                             new Workload(
@@ -326,7 +327,8 @@ if (alterations.areWanted() && workload instanceof Workload plain)
                         && awaitReplacements()
                         && awaitAlterations()
                         && awaitResharding();
-        if (answered && config.protocol().equals("quorum")) answered = awaitQuiescence(rest);
+        boolean leaderless = config.protocol().equals("quorum") || workload instanceof RegionsLoad;
+        if (answered && leaderless) answered = awaitQuiescence(rest);
         if (answered) answered = readAllKeys() && learnTablesOfWorkload();
         if (answered) {
             faults.dataLoss().replaceLateReplicas();
