@@ -10,7 +10,7 @@
 #     --shards N           shards of Capstan's table (1: one Raft group, as the others have)
 #     --connections N      sessions of Capstan's client (1)
 #     --contact leader|any whom Capstan's client asks: the node that leads the table's first shard, or one
-#                          that it draws, which may have to pass everything on (leader)
+#                          that it draws, which names the leaders to it (leader)
 #     --profile DIR        a recording (JFR) of Capstan's leader there for each operation, of a round of its own
 #     --jraft DIR          runner of SOFAJRaft: DIR/ClosedLoop.java, DIR/jraft/JraftKv.java and pom.xml
 #

@@ -10,6 +10,7 @@
 #
 # Values have 256 bytes, fsync is on. Four runs, one after the other, of a minute each with the defaults.
 set -eu
+export CAPSTAN_DIRECT=off # the requests must take their way through the node that is asked
 
 here=$(cd -P "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 in_flight=64 before=10 away=15 after=15 keys=10000

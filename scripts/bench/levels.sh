@@ -12,6 +12,7 @@
 # all else costs it the way to others. Values have 256 bytes, fsync is on. Twenty cells for each delay, a
 # quarter of a minute each: some ten minutes with both.
 set -eu
+export CAPSTAN_DIRECT=off # the requests must take their way through the node that is asked
 
 here=$(cd -P "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 delays=0,20 in_flight=64 warm=2 count=5 keys=10000

@@ -6,6 +6,7 @@ import io.capstan.core.format.ClusterVersion;
 import io.capstan.core.format.SupportedVersions;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.port.Disk;
+import io.capstan.core.wire.NodeIdentity;
 import io.capstan.node.actor.HostObserver;
 import io.capstan.node.catalog.JoinCheck;
 import io.capstan.node.catalog.RemovedNodeNotice;
@@ -184,6 +185,7 @@ public final class NodeRunner implements AutoCloseable {
                             program,
                             new StartOptions(joinList(), folder.isCopy(), trustData));
 
+            sockets.setIdentity(new NodeIdentity(host.cluster(), host.id()));
             register(telemetry.keepLogIn(settings.data()));
             security.ifPresent(secure -> host.restrictClients(secure.access()));
             admin =

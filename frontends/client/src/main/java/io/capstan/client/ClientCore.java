@@ -31,6 +31,7 @@ public final class ClientCore {
     public static final int MAX_REQUEST_BYTES = 4 << 20;
 
     private final Contacts contacts;
+    private final DirectRoutes routes;
     private final FramePacker frames;
     private final Session session = new Session();
     private final PendingRequests requests;
@@ -45,13 +46,27 @@ public final class ClientCore {
             List<NodeId> contacts,
             Randomness random,
             ClientOptions options) {
+        this(endpoint, id, contacts, random, options, false);
+    }
+
+    /// If it `isDirect`, the session also asks the leaders of shards ([DirectRoutes]), and its
+    /// caller must carry out [#drainLinkChanges].
+    public ClientCore(
+            NodeId endpoint,
+            ClientId id,
+            List<NodeId> contacts,
+            Randomness random,
+            ClientOptions options,
+            boolean isDirect) {
         Invariant.check(endpoint.isClient(), "%s is no client's endpoint", endpoint);
         this.contacts = new Contacts(contacts, random);
+        this.routes = new DirectRoutes(isDirect, random);
         InFlightWindow window = new InFlightWindow(endpoint, id, options);
         this.frames = new FramePacker(endpoint);
         this.requests =
                 new PendingRequests(
                         this.contacts,
+                        routes,
                         frames,
                         window,
                         new RetrySchedule(options, random),
@@ -161,11 +176,12 @@ public final class ClientCore {
         return pending;
     }
 
-    /// A frame has arrived from a contact.
+    /// A frame has arrived from a contact, or over a link.
     public void received(NodeId from, Bytes frame, long monotonicNanos) {
         FramePacker.ReceivedFrame delivery = frames.unpack(frame);
         delivery.refusal().ifPresent(why -> requests.connectionRefused(from, why));
         contacts.nodeIdLearned(delivery.node(), from);
+        routes.received(delivery, contacts.contains(from) ? from : NodeId.NONE, monotonicNanos);
         clock.observe(delivery.hybrid(), monotonicNanos);
         requests.received(from, delivery.lamport(), delivery.answers(), monotonicNanos);
     }
@@ -186,6 +202,23 @@ public final class ClientCore {
         requests.connectionRefused(contact, why);
         if (isFinal) requests.refuseUnsent(contact, why, monotonicNanos);
         else requests.notConnected(contact, monotonicNanos);
+    }
+
+    /// The links to open and close since the last call, in that order.
+    public List<LinkChange> drainLinkChanges() {
+        return routes.drainLinkChanges();
+    }
+
+    /// The expected node is at the other end of the link, and has accepted the login.
+    public void linkOpened(NodeId link) {
+        routes.linkOpened(link);
+        frames.introduce(link);
+    }
+
+    /// The link could not be opened, or has ended: its waiting requests go to the contact.
+    public void linkFailed(NodeId link, boolean isLoginRefused, long monotonicNanos) {
+        if (isLoginRefused) routes.loginRefused(link);
+        requests.connectionLost(link, monotonicNanos);
     }
 
     /// Time has passed: repeats requests that are due and ends those past their deadline.

@@ -33,6 +33,10 @@ final class Contacts {
         if (current().equals(contact)) current = (current + 1) % nodes.size();
     }
 
+    boolean contains(NodeId contact) {
+        return nodes.contains(contact);
+    }
+
     void nodeIdLearned(NodeId node, NodeId contact) {
         if (nodes.contains(contact)) contactOfNode.put(node, contact);
     }

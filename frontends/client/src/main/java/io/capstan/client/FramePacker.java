@@ -13,6 +13,8 @@ import io.capstan.core.trace.TraceContext;
 import io.capstan.core.wire.Envelope;
 import io.capstan.core.wire.Frame;
 import io.capstan.core.wire.FrameCodec;
+import io.capstan.core.wire.LeaderHint;
+import io.capstan.core.wire.LeaderHintCodec;
 import io.capstan.core.wire.MalformedDataException;
 import io.capstan.core.wire.OutcomeCodec;
 import io.capstan.core.wire.RequestIdCodec;
@@ -39,13 +41,14 @@ final class FramePacker {
     /// The answer to the request `id`.
     record RequestOutcome(RequestId id, Outcome outcome) {}
 
-    /// The sender and time of a frame, the newest time the sender knew, and the answers in it; or
-    /// why the node refuses this session.
+    /// The sender and time of a frame, the newest time the sender knew, and the answers and hints in
+    /// it; or why the node refuses this session.
     record ReceivedFrame(
             NodeId node,
             long lamport,
             HybridTime hybrid,
             List<RequestOutcome> answers,
+            List<LeaderHint> hints,
             Optional<Outcome.Refused> refusal) {}
 
     private final NodeId endpoint;
@@ -58,18 +61,23 @@ final class FramePacker {
         this.endpoint = endpoint;
     }
 
-    void add(NodeId to, Bytes request, TraceContext trace, long remainingMillis) {
+    void add(NodeId to, Bytes request, TraceContext trace, long remainingMillis, long hintTag) {
         Envelope envelope =
                 new Envelope(
                         Envelope.REQUEST,
                         ShardId.NONE,
                         ReplicaId.NONE,
                         ReplicaId.NONE,
-                        0,
+                        hintTag,
                         trace,
                         Math.max(1, remainingMillis),
                         request);
         batches.computeIfAbsent(to, unused -> new ArrayList<>()).add(envelope);
+    }
+
+    /// Sends a frame there, even without requests. A node closes a connection that brings none.
+    void introduce(NodeId to) {
+        batches.putIfAbsent(to, new ArrayList<>());
     }
 
     /// All requests added since the last call.
@@ -119,6 +127,7 @@ final class FramePacker {
                     header.lamport(),
                     header.hybrid(),
                     answers(frame.envelopes()),
+                    hints(frame.envelopes()),
                     Optional.empty());
         } catch (MalformedDataException e) {
             return droppedFrame();
@@ -146,7 +155,11 @@ final class FramePacker {
 
     private ReceivedFrame droppedFrame() {
         dropped++;
-        return new ReceivedFrame(NodeId.NONE, 0, HybridTime.ZERO, List.of(), Optional.empty());
+        return withoutSender(Optional.empty());
+    }
+
+    private static ReceivedFrame withoutSender(Optional<Outcome.Refused> refusal) {
+        return new ReceivedFrame(NodeId.NONE, 0, HybridTime.ZERO, List.of(), List.of(), refusal);
     }
 
     private static ReceivedFrame refusal(Frame frame) {
@@ -157,7 +170,20 @@ final class FramePacker {
                         .filter(Outcome.Refused.class::isInstance)
                         .map(Outcome.Refused.class::cast)
                         .findFirst();
-        return new ReceivedFrame(NodeId.NONE, 0, HybridTime.ZERO, List.of(), why);
+        return withoutSender(why);
+    }
+
+    private static List<LeaderHint> hints(List<Envelope> envelopes) {
+        List<LeaderHint> hints = new ArrayList<>();
+        for (Envelope envelope : envelopes) {
+            if (envelope.kind() != Envelope.LEADER_HINT) continue;
+            try {
+                hints.add(LeaderHintCodec.INSTANCE.decode(envelope.body()));
+            } catch (MalformedDataException e) {
+                // A newer node may know another partitioning. The answers do not depend on it.
+            }
+        }
+        return hints;
     }
 
     private static List<RequestOutcome> answers(List<Envelope> envelopes) {

@@ -91,7 +91,7 @@ final class OutcomeRules {
 
     /// Whether the shard no longer knows if it carried the command out: a copy of the frame, made
     /// by the network, may have been applied before.
-    private static boolean isResultForgotten(ErrorCode code) {
+    static boolean isResultForgotten(ErrorCode code) {
         return code == ErrorCode.EXPIRED || code == ErrorCode.FORGOTTEN;
     }
 }

@@ -8,7 +8,9 @@ import io.capstan.core.id.NodeId;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.time.HybridTime;
+import io.capstan.core.wire.LeaderHint;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// One request of the session that is not finished yet, and its progress.
 ///
@@ -66,6 +68,15 @@ final class PendingRequest {
     boolean awaiting;
 
     NodeId contact = NodeId.NONE;
+
+    /// Where the first attempt under its number went past the contact ([DirectRoutes]); none if it
+    /// did not.
+    NodeId directTo = NodeId.NONE;
+
+    /// The hint that the session had for its key at the last attempt.
+    @Nullable LeaderHint hint;
+
+    boolean wantsHint;
 
     /// The session's Lamport time when the open attempt was sent; its answer has a later one.
     private long attemptLamport;
@@ -154,6 +165,20 @@ final class PendingRequest {
         attemptLamport = lamport;
     }
 
+    long attemptLamport() {
+        return attemptLamport;
+    }
+
+    /// Whether its last attempt went straight to a leader.
+    boolean isDirect() {
+        return levelAttempts == 1 && !directTo.isNone();
+    }
+
+    long hintTag() {
+        if (hint != null) return hint.tag();
+        return wantsHint ? LeaderHint.NONE_KNOWN : LeaderHint.NOT_WANTED;
+    }
+
     /// Whether an answer belongs to the open attempt, not to an earlier one, and is not a copy of
     /// an answer that was already received.
     boolean isCurrentAnswer(NodeId from, long lamport) {
@@ -203,6 +228,7 @@ final class PendingRequest {
         number = 0;
         encoded = Bytes.EMPTY;
         levelAttempts = 0;
+        directTo = NodeId.NONE;
         redirects = 0;
         pauses = 0;
         awaiting = false;

@@ -30,6 +30,7 @@ final class PendingRequests {
     private static final long RETURN_TIME_NANOS = 250_000_000;
 
     private final Contacts contacts;
+    private final DirectRoutes routes;
     private final FramePacker frames;
     private final InFlightWindow window;
     private final RetrySchedule schedule;
@@ -41,12 +42,14 @@ final class PendingRequests {
 
     PendingRequests(
             Contacts contacts,
+            DirectRoutes routes,
             FramePacker frames,
             InFlightWindow window,
             RetrySchedule schedule,
             Session session,
             ClusterClock clock) {
         this.contacts = contacts;
+        this.routes = routes;
         this.frames = frames;
         this.window = window;
         this.schedule = schedule;
@@ -99,9 +102,10 @@ final class PendingRequests {
             pending.lastRefusal = Optional.of(why);
     }
 
-    /// The connection to a contact was lost: its waiting requests are sent elsewhere.
+    /// The connection to a contact, or a link, was lost: its waiting requests are sent elsewhere.
     void connectionLost(NodeId contact, long now) {
         contacts.failed(contact);
+        routes.failed(contact, now);
         for (PendingRequest pending : window.awaiting(contact)) {
             pending.outcomeUnknown();
             pause(pending, now);
@@ -111,6 +115,7 @@ final class PendingRequests {
     /// No connection to a contact could be made: its waiting requests never left.
     void notConnected(NodeId contact, long now) {
         contacts.failed(contact);
+        routes.failed(contact, now);
         for (PendingRequest pending : window.awaiting(contact)) {
             pending.failedCleanly();
             pause(pending, now);
@@ -156,6 +161,11 @@ final class PendingRequests {
             correctStartTime(pending);
             return;
         }
+        if (isLeftToContact(pending, from, current, refused.code())) {
+            pending.lastRefusal = Optional.of(refused);
+            if (current) attempt(pending, contacts.current(), now);
+            return;
+        }
         if (isLevelUnavailable(pending, current, refused.code())) {
             pending.lastRefusal = Optional.of(refused);
             fallBack(pending);
@@ -169,6 +179,14 @@ final class PendingRequests {
         if (!current) return;
         contacts.failed(from);
         pause(pending, now);
+    }
+
+    /// Whether the refusal is that of a direct attempt, and so not the last word: its node may be
+    /// cut off or have an old catalog. One that leaves the outcome unknown must not be replaced.
+    private static boolean isLeftToContact(
+            PendingRequest pending, NodeId from, boolean current, ErrorCode code) {
+        if (!from.equals(pending.directTo)) return false;
+        return !OutcomeRules.isResultForgotten(code) && (pending.isDirect() || !current);
     }
 
     /// Whether the request was refused for a time that only the client's clock had, and no attempt
@@ -250,6 +268,9 @@ final class PendingRequests {
     }
 
     private void handleDue(PendingRequest pending, long now) {
+        boolean isSilent = pending.awaiting && routes.timedOut(pending, now);
+        if (isSilent && pending.isDirect()) connectionLost(pending.contact, now);
+
         if (now >= pending.deadlineNanos) {
             finish(pending, OutcomeRules.atDeadline(pending), NodeId.NONE, now);
             return;
@@ -277,9 +298,10 @@ final class PendingRequests {
     private void attempt(PendingRequest pending, NodeId contact, long now) {
         long left = pending.deadlineNanos - now;
         long use = left - Math.min(left / 16, RETURN_TIME_NANOS);
-        frames.add(contact, pending.encoded, pending.request.trace(), use / 1_000_000);
-        schedule.scheduleTimeout(pending, now);
-        pending.attemptStarted(contact, frames.lamport());
+        NodeId to = routes.select(pending, contact, frames.cluster(), now);
+        frames.add(to, pending.encoded, pending.request.trace(), use / 1_000_000, pending.hintTag());
+        schedule.scheduleTimeout(pending, !to.equals(contact), now);
+        pending.attemptStarted(to, frames.lamport());
     }
 
     private void pause(PendingRequest pending, long now) {
@@ -291,6 +313,7 @@ final class PendingRequests {
     /// Ends the requests that wait for a contact which none of them has reached.
     void refuseUnsent(NodeId contact, Outcome.Refused why, long now) {
         contacts.failed(contact);
+        routes.failed(contact, now);
         for (PendingRequest pending : window.awaiting(contact)) {
             pending.failedCleanly();
             finish(pending, OutcomeRules.afterRefusal(pending, why), NodeId.NONE, now);

@@ -59,8 +59,8 @@ final class RetrySchedule {
 
     /// An attempt was sent. Each further one may take longer. At a fallback level an attempt gets
     /// at most half of the remaining time, so that another contact can still be asked if this one
-    /// is silent.
-    void scheduleTimeout(PendingRequest pending, long now) {
+    /// is silent. Likewise a direct attempt leaves half of its level's time to the contact.
+    void scheduleTimeout(PendingRequest pending, boolean isDirect, long now) {
         long timeoutNanos =
                 backOff(
                         options.attemptTimeout(),
@@ -73,7 +73,8 @@ final class RetrySchedule {
                             Math.max(
                                     options.backOff().toNanos(),
                                     (pending.deadlineNanos - now) / 2));
-        schedule(pending, now + jittered(timeoutNanos));
+        long most = isDirect ? (pending.levelDeadlineNanos - now) / 2 : Long.MAX_VALUE;
+        schedule(pending, now + Math.min(most, jittered(timeoutNanos)));
     }
 
     /// The attempt failed; the request is sent again after a pause.

@@ -17,11 +17,15 @@ import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.Result;
+import io.capstan.core.shard.KeyRange;
+import io.capstan.core.shard.Partitioning;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.trace.TraceContext;
 import io.capstan.core.wire.Envelope;
 import io.capstan.core.wire.Frame;
 import io.capstan.core.wire.FrameCodec;
+import io.capstan.core.wire.LeaderHint;
+import io.capstan.core.wire.LeaderHintCodec;
 import io.capstan.core.wire.OutcomeCodec;
 import io.capstan.core.wire.RequestCodec;
 import io.capstan.core.wire.RequestIdCodec;
@@ -48,7 +52,7 @@ final class FakeNode {
                     HybridTime.ofMillis(5));
 
     /// A request and the contact that it was sent to.
-    record SentRequest(NodeId to, Request request, long remainingMillis) {}
+    record SentRequest(NodeId to, Request request, long remainingMillis, long hintTag) {}
 
     final NodeId endpoint = NodeId.client(5);
     final ClientCore session;
@@ -63,9 +67,31 @@ final class FakeNode {
     private int puts;
 
     FakeNode(ClientOptions options, NodeId... contacts) {
+        this(options, false, List.of(contacts));
+    }
+
+    private FakeNode(ClientOptions options, boolean isDirect, List<NodeId> contacts) {
         session =
                 new ClientCore(
-                        endpoint, new ClientId(42), List.of(contacts), new Randomness(3), options);
+                        endpoint, new ClientId(42), contacts, new Randomness(3), options, isDirect);
+    }
+
+    /// A session that follows hints, and has found this node behind its only contact.
+    static FakeNode direct(NodeId contact, NodeId behind) {
+        FakeNode node = new FakeNode(ClientOptions.DEFAULT, true, List.of(contact));
+        node.session.received(contact, node.frame(behind, CLUSTER, List.of()), node.now);
+        return node;
+    }
+
+    static LeaderHint hint(String from, String until, NodeId leader) {
+        var range = new KeyRange(Bytes.utf8(from), Bytes.utf8(until));
+        long tag = LeaderHint.MIN_TAG + leader.value();
+        return new LeaderHint(TABLE, Partitioning.RANGE, range, leader, leader + ":1", tag);
+    }
+
+    void sendHint(NodeId connection, NodeId node, LeaderHint hint) {
+        var envelope = Envelope.ofNode(Envelope.LEADER_HINT, LeaderHintCodec.INSTANCE.encode(hint));
+        session.received(connection, frame(node, CLUSTER, List.of(envelope)), now);
     }
 
     /// A session that has heard of the cluster before.
@@ -124,7 +150,8 @@ final class FakeNode {
                         new SentRequest(
                                 outgoing.to(),
                                 RequestCodec.INSTANCE.read(new WireReader(envelope.body())),
-                                envelope.remainingMillis()));
+                                envelope.remainingMillis(),
+                                envelope.epoch()));
         }
         return sent;
     }

@@ -58,6 +58,8 @@ public final class ServerOptions {
     /// Names the cluster for all commands of a shell.
     private static final String VARIABLE = "CAPSTAN_SERVER";
 
+    private static final String DIRECT_VARIABLE = "CAPSTAN_DIRECT";
+
     private static final int PROBE_MILLIS = 200;
     private static final String START_HINT =
             "; start a cluster with ./capstan demo, or name a node with --server";
@@ -84,6 +86,14 @@ public final class ServerOptions {
                     "How long the command may take, in seconds or as 250ms (default:"
                             + " ${DEFAULT-VALUE}); where it goes over many rows, each request.")
     private String deadline = "10";
+
+    @Option(
+            names = "--direct",
+            paramLabel = "on|off",
+            description =
+                    "Whether requests may go past these nodes, straight to a shard's leader"
+                            + " (default: CAPSTAN_DIRECT, else on).")
+    private String direct = LoginOptions.variable(DIRECT_VARIABLE).orElse("on");
 
     @Mixin private LoginOptions login = new LoginOptions();
 
@@ -178,7 +188,12 @@ public final class ServerOptions {
         ClientBuilder builder =
                 CapstanClient.builder().contacts(contacts).deadline(requestTimeout());
         credentials().ifPresent(builder::credentials);
-        return builder;
+        return builder.direct(isDirect());
+    }
+
+    private boolean isDirect() {
+        if (direct.equals("on") || direct.equals("off")) return direct.equals("on");
+        throw usage("--direct and " + DIRECT_VARIABLE + " take on or off, not " + direct);
     }
 
     /// The deadline of a command that does one thing holds for all that it needs: first contact,

@@ -87,7 +87,9 @@ public final class ClusterAccess implements AutoCloseable {
     }
 
     private CapstanClient connectAs(Caller caller, String address, Duration deadline) {
-        ClientBuilder builder = CapstanClient.builder().contact(address).deadline(deadline);
+        // The fault lab shows what a client of this one node experiences.
+        ClientBuilder builder =
+                CapstanClient.builder().contact(address).direct(false).deadline(deadline);
         tls().ifPresent(own -> builder.credentials(Credentials.ofNode(own, caller.user())));
         return builder.build();
     }

@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /// Knows the user of each client of the node, and has every request checked and audited. A client
 /// that is not registered here can do nothing.
@@ -47,7 +48,10 @@ public final class ClientAccess implements AccessControl {
 
     private final RoleCache roles;
     private final AuditLog audit;
-    private final Map<NodeId, Session> sessions = new ConcurrentHashMap<>();
+
+    /// A client may have reached this node under several addresses; its newest login counts.
+    private final Map<NodeId, List<Session>> sessions = new ConcurrentHashMap<>();
+
     private final LinkedHashMap<RequestId, Change> openChanges = new LinkedHashMap<>();
 
     private volatile Consumer<List<String>> onRolesDropped = _ -> {};
@@ -65,8 +69,20 @@ public final class ClientAccess implements AccessControl {
     /// Holds until the channel closes.
     void register(Caller caller, SessionSecret secret, Channel channel) {
         Session session = new Session(caller, Optional.of(secret.clientId()), channel);
-        sessions.put(secret.endpoint(), session);
-        channel.closeFuture().addListener(_ -> sessions.remove(secret.endpoint(), session));
+        sessions.merge(
+                secret.endpoint(),
+                List.of(session),
+                (open, added) -> Stream.concat(open.stream(), added.stream()).toList());
+        channel.closeFuture().addListener(_ -> unregister(secret.endpoint(), session));
+    }
+
+    private void unregister(NodeId client, Session ended) {
+        sessions.computeIfPresent(
+                client,
+                (_, open) -> {
+                    List<Session> left = open.stream().filter(each -> !each.equals(ended)).toList();
+                    return left.isEmpty() ? null : left;
+                });
     }
 
     /// The same node, for clients in this process that act as `caller`.
@@ -84,7 +100,7 @@ public final class ClientAccess implements AccessControl {
 
             @Override
             public void connect(NodeId client, Consumer<Bytes> answers) {
-                sessions.put(client, new Session(caller, Optional.empty(), this));
+                sessions.put(client, List.of(new Session(caller, Optional.empty(), this)));
                 node.connect(client, answers);
             }
 
@@ -113,11 +129,12 @@ public final class ClientAccess implements AccessControl {
 
     @Override
     public Optional<Outcome.Refused> refusal(Request request, Catalog catalog) {
-        Session session = sessions.get(request.origin());
-        if (session == null)
+        List<Session> logins = sessions.get(request.origin());
+        if (logins == null)
             return Optional.of(
                     new Outcome.Refused(
                             ErrorCode.NOT_READY, "the request's connection has ended; retry"));
+        Session session = logins.getLast();
         Optional<Outcome.Refused> refusal = decide(session, request, catalog);
         if (refusal.isPresent()) {
             if (refusal.get().code() == ErrorCode.PERMISSION_DENIED)

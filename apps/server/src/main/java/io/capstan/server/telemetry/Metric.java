@@ -73,6 +73,13 @@ enum Metric {
             "capstan_request_rejected_total",
             "refused client requests, by error name (overloaded, no_leader, ..)",
             "reason"),
+    REQUEST_ROUTED(
+            Kind.COUNTER,
+            "capstan.request.routed",
+            "capstan_request_routed_total",
+            "client requests carried out by a replica on this node (direct) or on another one"
+                    + " (forwarded); without the reads and commits of transactions",
+            "route"),
     REQUEST_ACTIVE(
             Kind.GAUGE,
             "capstan.request.active",

@@ -292,6 +292,10 @@ public final class NodeMetrics implements AutoCloseable {
                 .register(registry);
     }
 
+    void served(boolean wasForwarded) {
+        requestMetrics.served(wasForwarded);
+    }
+
     void leaderChanged() {
         leaderChanges.increment();
     }

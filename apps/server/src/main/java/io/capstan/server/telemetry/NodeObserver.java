@@ -256,6 +256,11 @@ final class NodeObserver implements HostObserver {
     }
 
     @Override
+    public void requestServed(boolean wasForwarded) {
+        metrics.served(wasForwarded);
+    }
+
+    @Override
     public void requestAnswered(Request request, Outcome outcome, long begunNanos) {
         long took = clock.monotonicNanos() - begunNanos;
         metrics.answered(request, outcome, took);

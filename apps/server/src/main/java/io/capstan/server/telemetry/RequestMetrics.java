@@ -54,11 +54,26 @@ final class RequestMetrics {
     private final MeterRegistry registry;
     private final Map<OperationKind, @Nullable Timer[]> timers = new EnumMap<>(OperationKind.class);
     private final Map<ErrorCode, Counter> rejected = new EnumMap<>(ErrorCode.class);
+    private final Counter direct;
+    private final Counter forwarded;
 
     RequestMetrics(MeterRegistry registry) {
         this.registry = registry;
+        direct = routed("direct");
+        forwarded = routed("forwarded");
         for (OperationKind kind : OperationKind.values())
             timers.put(kind, new @Nullable Timer[LEVELS.length * OUTCOMES.length]);
+    }
+
+    private Counter routed(String route) {
+        return Counter.builder(Metric.REQUEST_ROUTED.key())
+                .description(Metric.REQUEST_ROUTED.doc())
+                .tag("route", route)
+                .register(registry);
+    }
+
+    void served(boolean wasForwarded) {
+        (wasForwarded ? forwarded : direct).increment();
     }
 
     void answered(Request request, Outcome outcome, long tookNanos) {

@@ -20,11 +20,15 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -59,7 +63,11 @@ class MetricsIT {
 
     /// The sum over all nodes of the series with this name and this text in their labels.
     private double sum(LocalCluster cluster, String name, String label) {
-        return cluster.entries().stream()
+        return sum(cluster.entries(), name, label);
+    }
+
+    private double sum(List<NodeEntry> nodes, String name, String label) {
+        return nodes.stream()
                 .flatMap(node -> page(node).lines())
                 .filter(line -> line.startsWith(name) && line.contains(label))
                 .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
@@ -140,7 +148,61 @@ class MetricsIT {
             assertThat(exported)
                     .containsAll(Arrays.stream(Metric.values()).map(Metric::exposed).toList());
             assertThat(exported).containsAll(List.of("jvm_memory_used_bytes", "process_cpu_usage"));
+
+            requestsStopBeingForwardedAndSurviveTheLeadersDeath(cluster);
         }
+    }
+
+    /// Each client is given one node. Ends a node of the cluster.
+    private void requestsStopBeingForwardedAndSurviveTheLeadersDeath(LocalCluster cluster) {
+        List<NodeEntry> alive = new ArrayList<>(cluster.entries());
+        List<CapstanClient> clients = alive.stream().map(node -> clientOf(node, true)).toList();
+        List<Table> tables = new ArrayList<>(clients.stream().map(c -> c.table("t")).toList());
+        until("nothing is forwarded", () -> forwardedOfAllKeys(alive, tables) == 0);
+        try (CapstanClient one = clientOf(alive.get(0), false);
+                CapstanClient other = clientOf(alive.get(1), false)) {
+            assertThat(forwardedOfAllKeys(alive, List.of(one.table("t"), other.table("t"))))
+                    .isPositive();
+        }
+
+        Bytes key = Bytes.ofLong(0);
+        Address leader = tables.getFirst().withReceipts().put(key, key).receipt().contact();
+        int dying = alive.stream().map(NodeEntry::address).toList().indexOf(leader.toString());
+        tables.remove(dying);
+        List<CompletableFuture<Boolean>> steps = new ArrayList<>();
+        for (int i = 0; i < 50; i++)
+            steps.add(
+                    tables.getFirst()
+                            .compareAndSetAsync(
+                                    key, Optional.of(Bytes.ofLong(i)), Bytes.ofLong(i + 1))
+                            .toCompletableFuture());
+        steps.get(2).join();
+        cluster.stop(alive.remove(dying));
+
+        assertThat(steps).as("each once, in order").allMatch(CompletableFuture::join);
+        until("nothing is forwarded again", () -> forwardedOfAllKeys(alive, tables) == 0);
+        clients.forEach(CapstanClient::close);
+    }
+
+    private static CapstanClient clientOf(NodeEntry node, boolean isDirect) {
+        return CapstanClient.builder()
+                .contact(node.address())
+                .direct(isDirect)
+                .deadline(Duration.ofSeconds(60))
+                .build();
+    }
+
+    /// How many requests the nodes forward when each client writes and reads keys of many shards.
+    private double forwardedOfAllKeys(List<NodeEntry> nodes, List<Table> tables) {
+        double before = sum(nodes, "capstan_request_routed_total", "forwarded");
+        List<CompletionStage<?>> requests = new ArrayList<>();
+        for (Table table : tables)
+            for (int i = 0; i < 20; i++) {
+                requests.add(table.putAsync(Bytes.ofLong(i), Bytes.utf8("v")));
+                requests.add(table.getAsync(Bytes.ofLong(i)));
+            }
+        requests.forEach(request -> request.toCompletableFuture().join());
+        return sum(nodes, "capstan_request_routed_total", "forwarded") - before;
     }
 
     @Test

@@ -51,6 +51,9 @@ public enum Feature {
     /// earlier catalog than the node has confirmed.
     CATALOG_CHANGE_LOG(8),
 
+    /// Hints that send clients to a shard's leader. An older leader could not confirm its identity.
+    LEADER_HINTS(8),
+
     /// The reports in which nodes tell the sizes and loads of their shards.
     SHARD_STATISTICS(8),
 

@@ -10,7 +10,8 @@ import io.capstan.core.time.HybridTime;
 import java.util.List;
 import java.util.Optional;
 
-/// The frames that concern a connection itself: refusals and logins. They have no sender.
+/// The frames that concern a connection itself: refusals, logins, and the check of a node's
+/// identity. Only the confirmation of an identity has a sender.
 public final class ConnectionFrames {
     private ConnectionFrames() {}
 
@@ -36,16 +37,36 @@ public final class ConnectionFrames {
         return body(Envelope.LOGIN, frame);
     }
 
+    public static Bytes identityQuestion(NodeIdentity expected) {
+        WireWriter out = new WireWriter();
+        out.i64(expected.cluster().value()).i64(expected.node().value());
+        return frame(Envelope.IDENTITY, out.take());
+    }
+
+    /// Empty for any other frame.
+    public static Optional<NodeIdentity> identityQuestionIn(Bytes frame) {
+        return body(Envelope.IDENTITY, frame).map(ConnectionFrames::identity);
+    }
+
+    private static NodeIdentity identity(Bytes body) {
+        WireReader in = new WireReader(body);
+        var identity = new NodeIdentity(new ClusterId(in.i64()), new NodeId(in.i64()));
+        in.requireEnd();
+        return identity;
+    }
+
+    /// The answer of the expected node. Any other node refuses the connection.
+    public static Bytes identityConfirmation(NodeIdentity own) {
+        return frame(own.cluster(), own.node(), List.of());
+    }
+
     private static Bytes frame(int kind, Bytes body) {
-        var header =
-                new Frame.Header(
-                        Network.Priority.DATA,
-                        ClusterId.UNKNOWN,
-                        NodeId.NONE,
-                        1,
-                        HybridTime.ZERO,
-                        1);
-        return FrameCodec.encode(new Frame(header, List.of(Envelope.ofNode(kind, body))));
+        return frame(ClusterId.UNKNOWN, NodeId.NONE, List.of(Envelope.ofNode(kind, body)));
+    }
+
+    private static Bytes frame(ClusterId cluster, NodeId from, List<Envelope> envelopes) {
+        var header = new Frame.Header(Network.Priority.DATA, cluster, from, 1, HybridTime.ZERO, 1);
+        return FrameCodec.encode(new Frame(header, envelopes));
     }
 
     private static Optional<Bytes> body(int kind, Bytes frame) {

@@ -32,7 +32,8 @@ public record Envelope(
     /// A message between replicas of one shard, encoded by the codec of the shard's protocol.
     public static final int REPLICATION = 1;
 
-    /// A [io.capstan.core.request.Request].
+    /// A [io.capstan.core.request.Request]. A client states in `epoch` the tag of its [LeaderHint]
+    /// for the request; older nodes ignore that.
     public static final int REQUEST = 2;
 
     /// A [io.capstan.core.id.RequestId] and its [io.capstan.core.request.Outcome].
@@ -77,6 +78,13 @@ public record Envelope(
 
     /// A node asks another for the sizes and loads of its replicas, or answers that.
     public static final int STATISTICS = 14;
+
+    /// A [LeaderHint], for a client that has asked for it.
+    public static final int LEADER_HINT = 15;
+
+    /// A client asks whether it has reached this [NodeIdentity]. It is alone in the first frame of
+    /// a connection, and never reaches the host.
+    public static final int IDENTITY = 16;
 
     /// A message that concerns no shard and no request.
     public static Envelope ofNode(int kind, Bytes body) {

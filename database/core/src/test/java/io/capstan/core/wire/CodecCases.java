@@ -69,6 +69,7 @@ final class CodecCases {
                     new CodecCase<>(Entry.class, EntryCodec.INSTANCE),
                     new CodecCase<>(SnapshotChunk.class, SnapshotChunkCodec.INSTANCE),
                     new CodecCase<>(Envelope.class, EnvelopeCodec.INSTANCE),
+                    new CodecCase<>(LeaderHint.class, LeaderHintCodec.INSTANCE),
                     new CodecCase<>(Frame.class, new FrameCodecAdapter()),
                     new CodecCase<>(TableEntry.class, TableEntryCodec.INSTANCE),
                     new CodecCase<>(NodeEntry.class, NodeEntryCodec.INSTANCE),

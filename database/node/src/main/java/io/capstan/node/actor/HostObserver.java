@@ -77,6 +77,10 @@ public interface HostObserver {
     /// monotonic scale.
     default void requestAnswered(Request request, Outcome outcome, long begunNanos) {}
 
+    /// A replica has carried out a request that this node's router had from a client: one on
+    /// another node if it `wasForwarded`.
+    default void requestServed(boolean wasForwarded) {}
+
     /// A frame from `from` was refused: garbage, another cluster, an old incarnation, or a time too
     /// far ahead.
     default void frameRefused(NodeId from, String why) {}

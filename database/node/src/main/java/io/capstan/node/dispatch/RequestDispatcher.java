@@ -13,8 +13,10 @@ import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Request;
 import io.capstan.core.shard.Member;
+import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.CurrentTime;
 import io.capstan.core.wire.Envelope;
+import io.capstan.core.wire.LeaderHint;
 import io.capstan.node.actor.ActorOutbox;
 import io.capstan.node.actor.ActorSlot;
 import io.capstan.node.actor.HostObserver;
@@ -59,6 +61,7 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
     private final HostObserver observer;
     private final RequestTracer tracer;
     private final Router router;
+    private final LeaderHints hints;
     private final StatisticsCollector statistics;
     private final Participants participants;
     private final Map<RequestId, ActorSlot<?>> callers = new LinkedHashMap<>();
@@ -95,6 +98,7 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
         this.statistics = statistics;
         this.now = now;
         router = new Router(this, catalog, random);
+        hints = new LeaderHints(self, catalog);
         participants =
                 new Participants(
                         this,
@@ -133,8 +137,9 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
 
     // ---- requests ---------------------------------------------------------------------------
 
-    /// A request arrived in a frame: from a client, or relayed by another node's router.
-    void requestReceived(Request request, long remainingMillis) {
+    /// A request arrived in a frame: from a client, or relayed by another node's router. Only a
+    /// client's `hintTag` has a meaning.
+    void requestReceived(Request request, long remainingMillis, long hintTag) {
         Optional<Outcome.Refused> denied = admissionRefusal(request);
         if (denied.isPresent()) {
             refuse(request, denied.get());
@@ -150,16 +155,16 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
             if (refused.isPresent()) refuse(request, refused.get());
             else if (TransactionCoordinator.coordinates(request))
                 toCoordinator(request, tracer::requestRouted);
-            else route(request, remainingMillis);
+            else route(request, remainingMillis, hintTag);
         } else {
             toReplica(request);
         }
     }
 
-    private void route(Request request, long remainingMillis) {
+    private void route(Request request, long remainingMillis, long hintTag) {
         Optional<Outcome> fromCopy = catalogCopy.answer(request);
         if (fromCopy.isPresent()) answer(request, fromCopy.get());
-        else router.requested(now, tracer.requestRouted(request), remainingMillis);
+        else router.requested(now, tracer.requestRouted(request), remainingMillis, hintTag);
     }
 
     private Optional<Outcome.Refused> admissionRefusal(Request request) {
@@ -309,6 +314,14 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
         }
         if (relay.equals(self)) router.answered(now, self, id, outcome);
         else messages.sendOutcome(relay, id, outcome);
+    }
+
+    @Override
+    public void served(Request request, long hintTag, ShardDescriptor shard, NodeId node) {
+        if (!request.origin().isClient()) return;
+        observer.requestServed(!node.equals(self));
+        Optional<LeaderHint> hint = hints.after(hintTag, shard, node);
+        if (hint.isPresent()) messages.sendHint(request.origin(), hint.get());
     }
 
     /// Returns the router's outcome to the origin.

@@ -2,6 +2,7 @@ package io.capstan.node.host;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.format.ClusterVersion;
+import io.capstan.core.id.ClusterId;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.statistics.NodeStatistics;
 import io.capstan.core.time.CurrentTime;
@@ -34,6 +35,7 @@ public final class Host {
     public static final int MAX_FRAMES = IncomingFrames.MAX_FRAMES;
 
     private final NodeId id;
+    private final ClusterId cluster;
     private final ClusterVersion clusterVersion;
     private final Lifecycle lifecycle;
     private final HostInputs inputs;
@@ -79,6 +81,7 @@ public final class Host {
         HostWiring wiring =
                 new HostWiring(options, initialCluster, ports, observer, program, start);
         id = wiring.id();
+        cluster = wiring.cluster();
         clusterVersion = wiring.clusterVersion();
         lifecycle = wiring.lifecycle();
         inputs = wiring.inputs();
@@ -186,6 +189,10 @@ public final class Host {
 
     public NodeId id() {
         return id;
+    }
+
+    public ClusterId cluster() {
+        return cluster;
     }
 
     /// What whoever writes a new format asks first; from any thread.

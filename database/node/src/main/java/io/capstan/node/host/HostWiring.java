@@ -5,6 +5,7 @@ import io.capstan.core.actor.Liveness;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.format.ClusterVersion;
 import io.capstan.core.id.ClientId;
+import io.capstan.core.id.ClusterId;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.random.Randomness;
 import io.capstan.membership.liveness.LivenessActor;
@@ -463,6 +464,10 @@ final class HostWiring {
 
     Catalog catalog() {
         return catalog;
+    }
+
+    ClusterId cluster() {
+        return identity.cluster();
     }
 
     NodeId id() {

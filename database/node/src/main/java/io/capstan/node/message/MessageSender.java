@@ -13,6 +13,8 @@ import io.capstan.core.request.Request;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.trace.TraceContext;
 import io.capstan.core.wire.Envelope;
+import io.capstan.core.wire.LeaderHint;
+import io.capstan.core.wire.LeaderHintCodec;
 import io.capstan.core.wire.OutcomeCodec;
 import io.capstan.core.wire.RequestCodec;
 import io.capstan.core.wire.RequestIdCodec;
@@ -61,6 +63,11 @@ public final class MessageSender {
         RequestIdCodec.INSTANCE.write(id, scratch);
         OutcomeCodec.INSTANCE.write(outcome, scratch);
         send(to, Envelope.OUTCOME, ShardId.NONE, 0, TraceContext.NONE, 0, scratch.bytes());
+    }
+
+    public void sendHint(NodeId client, LeaderHint hint) {
+        Bytes body = LeaderHintCodec.INSTANCE.encode(hint);
+        outgoing.add(client, Priority.DATA, Envelope.ofNode(Envelope.LEADER_HINT, body));
     }
 
     /// Tells a replica that it will receive an entry of a traced request.

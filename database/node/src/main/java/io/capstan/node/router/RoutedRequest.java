@@ -41,6 +41,7 @@ final class RoutedRequest {
     boolean mayHaveWritten;
     int attempts;
     int redirects;
+    long hintTag;
 
     /// When to look at the request again: to repeat it, or to give it up.
     long nextCheckNanos;

@@ -14,6 +14,7 @@ import io.capstan.core.request.Result;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.CurrentTime;
+import io.capstan.core.wire.LeaderHint;
 import io.capstan.node.actor.HostPart;
 import io.capstan.node.catalog.Catalog;
 import java.util.ArrayList;
@@ -98,6 +99,11 @@ public final class Router implements HostPart {
     /// A request of a client, or a call from within the node. `remainingMillis`: how long its
     /// answer is useful; 0: until its expiry.
     public void requested(CurrentTime now, Request request, long remainingMillis) {
+        requested(now, request, remainingMillis, LeaderHint.NOT_WANTED);
+    }
+
+    /// The same with the tag of the client's [LeaderHint].
+    public void requested(CurrentTime now, Request request, long remainingMillis, long hintTag) {
         RoutedRequest known = pending.get(request.id());
         if (known != null) {
             addOrigin(known, request.origin());
@@ -118,6 +124,7 @@ public final class Router implements HostPart {
         } else {
             long begun = now.monotonicNanos();
             RoutedRequest fresh = new RoutedRequest(request, begun, begun + millis * MILLI);
+            fresh.hintTag = hintTag;
             pending.put(request.id(), fresh);
             pendingBytes += fresh.bytes;
             route(now, fresh);
@@ -237,6 +244,7 @@ public final class Router implements HostPart {
         Outcome.Done done = answer.withEvidence(answer.evidence().withAsked(asked.askedNodes));
         if (asked.changesState()) leaders.put(done.shard(), from);
         ShardDescriptor shard = asked.shard;
+        if (shard != null) context.served(asked.request, asked.hintTag, shard, from);
         if (shard == null
                 || !(asked.request.operation() instanceof Query.Scan)
                 || !(done.result() instanceof Result.Rows page)) {

@@ -6,6 +6,7 @@ import io.capstan.core.id.RequestId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Request;
+import io.capstan.core.shard.ShardDescriptor;
 
 /// What the router needs from its node. Every call only buffers.
 public interface RouterContext {
@@ -22,6 +23,9 @@ public interface RouterContext {
 
     /// Has the node's transaction coordinator carry out and answer a client's request.
     void coordinate(Request request);
+
+    /// The replica on `node` has carried out the request, which came with this tag of a hint.
+    void served(Request request, long hintTag, ShardDescriptor shard, NodeId node);
 
     /// Delivers a request's outcome to one of its origins.
     void deliver(NodeId origin, RequestId id, Outcome outcome);

@@ -112,6 +112,10 @@ class RouterTest {
                         }
 
                         @Override
+                        public void served(
+                                Request request, long tag, ShardDescriptor shard, NodeId node) {}
+
+                        @Override
                         public void catalogIsStale() {}
                     },
                     catalog,

@@ -81,7 +81,7 @@ public final class CapstanClient implements AutoCloseable {
 
     public CapstanClient(List<Address> contacts, ClientOptions options, Duration deadline) {
         this(
-                new ClientEventLoop(contacts, options, Optional.empty(), Optional.empty()),
+                new ClientEventLoop(contacts, options, Optional.empty(), Optional.empty(), true),
                 deadline,
                 Optional.empty());
     }

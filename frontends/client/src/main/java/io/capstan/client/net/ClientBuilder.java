@@ -26,11 +26,12 @@ public final class ClientBuilder {
     private Optional<Consistency> level = Optional.empty();
     private Optional<Duration> total = Optional.empty();
     private Optional<Credentials> credentials = Optional.empty();
+    private boolean isDirect = true;
 
     ClientBuilder() {}
 
-    /// Adds one of the cluster's nodes, `HOST:PORT`. The client only connects to the nodes added
-    /// here; with several, it continues as long as one of them is available.
+    /// Adds one of the cluster's nodes, `HOST:PORT`. With several, the client continues as long as
+    /// one of them is available.
     public ClientBuilder contact(String address) {
         contacts.add(Address.parse(address));
         return this;
@@ -38,6 +39,13 @@ public final class ClientBuilder {
 
     public ClientBuilder contacts(List<Address> addresses) {
         contacts.addAll(addresses);
+        return this;
+    }
+
+    /// Whether writes and linearizable gets go straight to the leader of their shard, where the
+    /// client can reach it. Default true. With false it connects only to its contacts.
+    public ClientBuilder direct(boolean isOn) {
+        isDirect = isOn;
         return this;
     }
 
@@ -117,6 +125,6 @@ public final class ClientBuilder {
             throw new IllegalArgumentException(
                     "no contacts; name at least one node, as in contact(\"127.0.0.1:7400\")");
         return new CapstanClient(
-                new ClientEventLoop(contacts, options, total, credentials), deadline, level);
+                new ClientEventLoop(contacts, options, total, credentials, isDirect), deadline, level);
     }
 }

@@ -3,10 +3,10 @@ package io.capstan.client.net;
 import io.capstan.client.ClientCore;
 import io.capstan.client.ClientOptions;
 import io.capstan.client.ClientRequest;
+import io.capstan.client.LinkChange;
 import io.capstan.client.OutboundFrame;
 import io.capstan.client.RequestResult;
 import io.capstan.client.SessionTokenText;
-import io.capstan.client.net.security.ClientLogin;
 import io.capstan.client.net.security.Credentials;
 import io.capstan.client.net.security.SessionSecret;
 import io.capstan.client.net.security.SessionTransactionIds;
@@ -53,11 +53,11 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /// Runs a session ([ClientCore]) on an event loop of its own, with a [connection][NodeConnection]
-/// to each contact. The client of a [LocalNode] runs on that node's loop instead.
+/// to each contact, and [links][LinkConnections] to leaders. The client of a [LocalNode] runs on that node's loop instead.
 ///
 /// Requests that several threads submit at the same time leave in one frame: the loop sends once it
 /// has taken all waiting ones.
-final class ClientEventLoop implements NodeConnection.Listener, AutoCloseable {
+final class ClientEventLoop implements NodeConnection.Listener, LinkConnections.Listener, AutoCloseable {
     /// Temporary ids of the contacts, used until a node sends its own; far from the ids of real
     /// nodes.
     private static final long FIRST_CONTACT = 1L << 60;
@@ -85,6 +85,7 @@ final class ClientEventLoop implements NodeConnection.Listener, AutoCloseable {
     // Used only on the loop:
     private final ClientCore core;
     private final TreeMap<NodeId, ContactConnection> connections = new TreeMap<>();
+    private final Optional<LinkConnections> links;
     private final Map<Long, CompletableFuture<RequestResult>> pending = new HashMap<>();
     private final Set<NodeId> failedContacts = new TreeSet<>();
     private final ArrayDeque<RequestResult> finished = new ArrayDeque<>();
@@ -99,7 +100,8 @@ final class ClientEventLoop implements NodeConnection.Listener, AutoCloseable {
             List<Address> contacts,
             ClientOptions options,
             Optional<Duration> total,
-            Optional<Credentials> credentials) {
+            Optional<Credentials> credentials,
+            boolean isDirect) {
         this.contacts = List.copyOf(contacts);
         endNanos = total.map(Duration::toNanos).orElse(Long.MAX_VALUE);
         boolean epoll = NativeAccess.isAllowedFor(Epoll.class) && Epoll.isAvailable();
@@ -121,16 +123,14 @@ final class ClientEventLoop implements NodeConnection.Listener, AutoCloseable {
                         .option(ChannelOption.TCP_NODELAY, true)
                         .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, 2_000);
         SessionSecret secret = SessionSecret.random();
+        NodeDialer dialer = new NodeDialer(common, loop, secret, credentials);
         List<NodeId> ids = new ArrayList<>();
         for (Address address : contacts) {
             NodeId id = new NodeId(FIRST_CONTACT + ids.size());
             ids.add(id);
-            Supplier<Optional<ClientLogin>> logins =
-                    () ->
-                            credentials.map(given ->
-                                    new ClientLogin(given, secret, address.host(), address.port()));
-            connections.put(id, new NodeConnection(id, common, loop, address, this, logins));
+            connections.put(id, dialer.toContact(id, address, this));
         }
+        links = isDirect ? Optional.of(new LinkConnections(dialer, this)) : Optional.empty();
         core = newCore(secret, ids, options);
         transactionIds =
                 credentials.isPresent()
@@ -156,6 +156,7 @@ final class ClientEventLoop implements NodeConnection.Listener, AutoCloseable {
                                 .concat(Bytes.ofLong(runtime.randomLong())));
         NodeId sender = secret.endpoint();
         NodeId contact = new NodeId(FIRST_CONTACT);
+        links = Optional.empty();
         core = newCore(secret, List.of(contact), options);
         transactionIds = countedIds();
         connections.put(contact, new LocalConnection(node, sender));
@@ -178,7 +179,8 @@ final class ClientEventLoop implements NodeConnection.Listener, AutoCloseable {
                 secret.clientId(),
                 ids,
                 new Randomness(runtime.randomLong()),
-                options);
+                options,
+                links.isPresent());
     }
 
     private static Class<? extends Channel> channel(boolean epoll) {
@@ -269,9 +271,10 @@ final class ClientEventLoop implements NodeConnection.Listener, AutoCloseable {
         return new RequestResult(0, outcome, attempts, Consistency.EVENTUAL, NodeId.NONE, 0);
     }
 
-    /// The address of a contact that sent an answer.
+    /// The address of a contact or link that brought an answer.
     Address address(NodeId contact) {
-        return contacts.get((int) (contact.value() - FIRST_CONTACT));
+        return links.flatMap(all -> all.address(contact))
+                .orElseGet(() -> contacts.get((int) (contact.value() - FIRST_CONTACT)));
     }
 
     /// From any thread.
@@ -348,6 +351,18 @@ final class ClientEventLoop implements NodeConnection.Listener, AutoCloseable {
         drainSoon();
     }
 
+    @Override
+    public void linkOpened(NodeId link) {
+        core.linkOpened(link);
+        drainSoon();
+    }
+
+    @Override
+    public void linkFailed(NodeId link, boolean isLoginRefused) {
+        core.linkFailed(link, isLoginRefused, now());
+        drainSoon();
+    }
+
     private void drainSoon() {
         if (drainScheduled) return;
         drainScheduled = true;
@@ -364,8 +379,13 @@ final class ClientEventLoop implements NodeConnection.Listener, AutoCloseable {
 
     private void sendFrames() {
         unsentReads = 0;
-        for (OutboundFrame outgoing : core.drainFrames())
-            connection(outgoing.to()).send(outgoing.frame());
+        for (OutboundFrame outgoing : core.drainFrames()) {
+            ContactConnection contact = connections.get(outgoing.to());
+            if (contact != null) contact.send(outgoing.frame());
+            else links.orElseThrow().send(outgoing.to(), outgoing.frame());
+        }
+        for (LinkChange change : core.drainLinkChanges())
+            if (!closed) links.orElseThrow().apply(change);
     }
 
     /// Stops after `maxReads`, so that the reads which their callbacks start leave at once.
@@ -392,12 +412,6 @@ final class ClientEventLoop implements NodeConnection.Listener, AutoCloseable {
 
     private String addresses() {
         return contacts.stream().map(Address::toString).collect(Collectors.joining(", "));
-    }
-
-    private ContactConnection connection(NodeId contact) {
-        ContactConnection connection = connections.get(contact);
-        if (connection == null) throw new IllegalStateException("no contact " + contact);
-        return connection;
     }
 
     /// Keeps one timer at the earliest requested time; when it fires, it is set again as needed.
@@ -436,6 +450,7 @@ final class ClientEventLoop implements NodeConnection.Listener, AutoCloseable {
                 core.close(now());
                 completeFinished(Integer.MAX_VALUE);
                 connections.values().forEach(ContactConnection::close);
+                links.ifPresent(LinkConnections::closeAll);
             });
         } catch (RejectedExecutionException e) {
             return; // Another thread closes it, too.

@@ -9,6 +9,7 @@ import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.wire.ConnectionFrames;
 import io.capstan.core.wire.FrameCodec;
+import io.capstan.core.wire.NodeIdentity;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -25,10 +26,11 @@ import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
-/// The connection to one contact, opened when there is something to send. Used only on the client's
-/// event loop.
+/// The connection to one contact, opened when there is something to send, or to a learned address
+/// ([LinkConnections]). Used only on the client's event loop.
 ///
 /// While it is being opened, frames wait: at most [#MAX_WAITING] for at most [#CONNECT_WAIT].
 /// Beyond that, and if no connection can be made, frames are dropped, and the session sends them
@@ -40,7 +42,7 @@ final class NodeConnection implements ContactConnection {
     /// nothing has reached it, and need not treat the attempt as unknown.
     static final Duration CONNECT_WAIT = Duration.ofMillis(400);
 
-    /// A connection is closed if TLS handshake and login take longer.
+    /// A connection is closed if TLS handshake, check of identity and login take longer.
     private static final Duration LOGIN_TIMEOUT = Duration.ofSeconds(10);
 
     /// For this long a failed login is not tried again, and frames get the same refusal.
@@ -50,6 +52,9 @@ final class NodeConnection implements ContactConnection {
 
     /// Receives incoming frames, and is told when the connection ends.
     interface Listener {
+        /// The connection carries requests from now on.
+        default void connected(NodeId contact) {}
+
         void received(NodeId contact, Bytes frame);
 
         /// The connection has ended.
@@ -74,14 +79,16 @@ final class NodeConnection implements ContactConnection {
     private boolean connecting;
     private boolean closed;
 
-    /// `logins`: gives the login for each new connection; none in an insecure cluster.
+    /// `logins`: gives the login for each new connection; none in an insecure cluster. If a node is
+    /// `expected`, the other side gets neither the login nor a frame before it has confirmed that.
     NodeConnection(
             NodeId contact,
             Bootstrap common,
             EventLoop loop,
             Address address,
             Listener listener,
-            Supplier<Optional<ClientLogin>> logins) {
+            Supplier<Optional<ClientLogin>> logins,
+            @Nullable NodeIdentity expected) {
         this.address = address;
         this.contact = contact;
         this.loop = loop;
@@ -96,7 +103,7 @@ final class NodeConnection implements ContactConnection {
                                         made.pipeline()
                                                 .addLast(
                                                         frameDecoder(),
-                                                        new Receiver(logins.get().orElse(null)));
+                                                        new Receiver(expected, logins.get().orElse(null)));
                                     }
                                 });
     }
@@ -124,18 +131,22 @@ final class NodeConnection implements ContactConnection {
             return;
         }
         if (waiting.size() < MAX_WAITING) waiting.addLast(frame);
-        if (!connecting) {
-            connecting = true;
-            bootstrap
-                    .connect()
-                    .addListener(done -> {
-                        if (!done.isSuccess()) connectFailed();
-                    });
-        }
+        open();
         if (waiting.size() == 1)
             waitTimer =
                     loop.schedule(
                             this::dropWaiting, CONNECT_WAIT.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    /// Begins to connect, unless that is under way.
+    void open() {
+        if (connecting) return;
+        connecting = true;
+        bootstrap
+                .connect()
+                .addListener(done -> {
+                    if (!done.isSuccess()) connectFailed();
+                });
     }
 
     /// Drops the frames that wait for the connection. Connecting continues, for later frames.
@@ -162,6 +173,7 @@ final class NodeConnection implements ContactConnection {
         if (closed) close();
         else waiting.forEach(frame -> write(open, frame));
         clearWaiting();
+        if (!closed) listener.connected(contact);
     }
 
     private void connectFailed() {
@@ -199,36 +211,53 @@ final class NodeConnection implements ContactConnection {
     }
 
     private final class Receiver extends SimpleChannelInboundHandler<ByteBuf> {
+        /// Null once the other side has confirmed it.
+        private @Nullable NodeIdentity expected;
+
         /// Null once the connection carries requests.
         private @Nullable ClientLogin login;
 
         private boolean isRefused;
 
-        Receiver(@Nullable ClientLogin login) {
+        Receiver(@Nullable NodeIdentity expected, @Nullable ClientLogin login) {
+            this.expected = expected;
             this.login = login;
         }
 
-        @Override
-        public void channelActive(ChannelHandlerContext context) {
-            if (login == null) connected(context.channel());
-            else startLogin(context.channel(), login);
+        private boolean isOpening() {
+            return expected != null || login != null;
         }
 
-        private void startLogin(Channel open, ClientLogin started) {
+        @Override
+        public void channelActive(ChannelHandlerContext context) throws SSLException {
+            if (isOpening()) limitOpening(context.channel());
+            if (login == null) continueOpening(context.channel());
+            else startTls(context.channel(), login);
+        }
+
+        private void continueOpening(Channel open) throws SSLException {
+            if (expected != null) write(open, ConnectionFrames.identityQuestion(expected));
+            else if (login != null) write(open, ConnectionFrames.login(login.firstMessage()));
+            else connected(open);
+        }
+
+        private void startTls(Channel open, ClientLogin started) {
             SslHandler tls = new SslHandler(started.engine());
             open.pipeline().addFirst(tls);
             tls.handshakeFuture()
                     .addListener(done -> {
                         try {
-                            if (done.isSuccess())
-                                write(open, ConnectionFrames.login(started.firstMessage()));
+                            if (done.isSuccess()) continueOpening(open);
                         } catch (CredentialsException unusable) {
                             open.pipeline().fireExceptionCaught(unusable);
                         }
                     });
+        }
+
+        private void limitOpening(Channel open) {
             Runnable giveUp =
                     () -> {
-                        if (login != null) {
+                        if (isOpening()) {
                             var unused = open.close();
                         }
                     };
@@ -236,16 +265,17 @@ final class NodeConnection implements ContactConnection {
         }
 
         @Override
-        protected void channelRead0(ChannelHandlerContext context, ByteBuf frame) {
+        protected void channelRead0(ChannelHandlerContext context, ByteBuf frame) throws SSLException {
             byte[] bytes = new byte[frame.readableBytes()];
             frame.readBytes(bytes);
             if (!isRefused) received(context.channel(), Bytes.wrap(bytes));
         }
 
-        private void received(Channel open, Bytes frame) {
+        private void received(Channel open, Bytes frame) throws SSLException {
             Outcome.Refused why = ConnectionFrames.refusalIn(frame).orElse(null);
-            if (why != null && (login != null || why.code() == ErrorCode.TLS_FAILED))
+            if (why != null && (isOpening() || why.code() == ErrorCode.TLS_FAILED))
                 refuse(open, why.code(), why.message());
+            else if (expected != null) checkIdentity(open, expected, frame);
             else if (login == null) listener.received(contact, frame);
             else
                 login.reply(ConnectionFrames.loginIn(frame).orElseThrow())
@@ -255,6 +285,16 @@ final class NodeConnection implements ContactConnection {
                                     login = null;
                                     connected(open);
                                 });
+        }
+
+        private void checkIdentity(Channel open, NodeIdentity asked, Bytes answer)
+                throws SSLException {
+            if (!answer.equals(ConnectionFrames.identityConfirmation(asked))) {
+                refuse(open, ErrorCode.NOT_OF_THIS_CLUSTER, "this is not node " + asked.node());
+                return;
+            }
+            expected = null;
+            continueOpening(open);
         }
 
         private void refuse(Channel open, ErrorCode code, String message) {
@@ -267,7 +307,7 @@ final class NodeConnection implements ContactConnection {
         public void channelInactive(ChannelHandlerContext context) {
             if (isRefused) return;
             channel = null;
-            if (login != null) connectFailed();
+            if (isOpening()) connectFailed();
             else if (!closed) listener.connectionLost(contact);
         }
 

@@ -32,7 +32,8 @@ import java.util.Optional;
 ///   was acknowledged longer than this before the replicas were asked. Empty if no bound is proven.
 /// - `attempts`: how often the request was sent, at all levels together; `took`: the time from
 ///   request to answer, as this process measured it.
-/// - `contact`: the node that sent the answer. It may have come from another one.
+/// - `contact`: the node that sent the answer, a given contact or a leader that the client has
+///   reached directly. It may have come from another one.
 public record Receipt(
         Optional<Consistency> asked,
         Optional<Consistency> held,

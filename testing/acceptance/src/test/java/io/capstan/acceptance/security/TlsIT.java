@@ -8,15 +8,26 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.capstan.cli.common.ExitCode;
 import io.capstan.cli.status.AdminClient;
+import io.capstan.client.ClientCore;
+import io.capstan.client.ClientOptions;
+import io.capstan.client.Requests;
+import io.capstan.client.net.Address;
+import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.security.CertificateFiles;
 import io.capstan.client.net.security.Credentials;
 import io.capstan.client.net.security.SessionSecret;
 import io.capstan.client.net.security.TlsContext;
 import io.capstan.console.access.ClusterAccess;
 import io.capstan.core.Bytes;
+import io.capstan.core.access.Grant;
+import io.capstan.core.access.Privilege;
+import io.capstan.core.consistency.Consistency;
 import io.capstan.core.id.ClusterId;
 import io.capstan.core.id.NodeId;
+import io.capstan.core.id.TableId;
 import io.capstan.core.port.Network;
+import io.capstan.core.random.Randomness;
+import io.capstan.core.request.Outcome;
 import io.capstan.core.request.RequestLimits;
 import io.capstan.core.request.Row;
 import io.capstan.core.time.HybridTime;
@@ -38,9 +49,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
@@ -82,6 +97,66 @@ class TlsIT {
                                         "select current_user, repeat('x', 100000)")
                                 .text())
                 .contains("root", "(1 row)");
+    }
+
+    @Test
+    void clientsOfAllNodesLogInAtTheLeader() {
+        Credentials user = cluster.user("writer", Grant.on(Privilege.WRITE, "orders"));
+        List<CapstanClient> clients =
+                Stream.of(0, 1, 2).map(node -> cluster.client(user, node)).toList();
+        Bytes key = Bytes.utf8("direct");
+        eventually(() -> {
+            Set<Address> answering = new HashSet<>();
+            for (CapstanClient client : clients)
+                answering.add(client.table("orders").withReceipts().put(key, key).receipt().contact());
+            assertThat(answering).hasSize(1);
+        });
+        clients.forEach(CapstanClient::close);
+    }
+
+    @Test
+    void aClientStaysLoggedInWhenItsSecondConnectionEnds() throws IOException {
+        SessionSecret secret = SessionSecret.random();
+        try (SSLSocket first = logIn(secret)) {
+            try (SSLSocket second = logIn(secret)) {
+                second.shutdownOutput();
+                second.getInputStream().readAllBytes();
+            }
+            NodeId contact = new NodeId(1);
+            var session =
+                    new ClientCore(
+                            secret.endpoint(),
+                            secret.clientId(),
+                            List.of(contact),
+                            new Randomness(1),
+                            ClientOptions.DEFAULT);
+            session.submit(
+                    0,
+                    System.currentTimeMillis(),
+                    TableId.SYSTEM,
+                    Consistency.EVENTUAL,
+                    Requests.get(Bytes.utf8("none")),
+                    Duration.ofMinutes(1));
+            first.getOutputStream().write(session.drainFrames().getFirst().frame().toArray());
+            session.received(contact, nextFrame(first), 0);
+
+            assertThat(session.drainResults())
+                    .singleElement()
+                    .matches(result -> result.outcome() instanceof Outcome.Done);
+        }
+    }
+
+    private static SSLSocket logIn(SessionSecret secret) throws IOException {
+        SSLSocket socket = cluster.connect(rootTls(), cluster.address());
+        socket.getOutputStream().write(ConnectionFrames.login(secret.value()).toArray());
+        assertThat(ConnectionFrames.loginIn(nextFrame(socket))).isPresent();
+        return socket;
+    }
+
+    private static Bytes nextFrame(SSLSocket from) throws IOException {
+        Bytes head = Bytes.wrap(from.getInputStream().readNBytes(FrameCodec.LENGTH_AT + 4));
+        int rest = head.intAt(FrameCodec.LENGTH_AT) - head.length();
+        return head.concat(Bytes.wrap(from.getInputStream().readNBytes(rest)));
     }
 
     @Test

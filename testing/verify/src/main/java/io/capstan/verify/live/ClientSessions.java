@@ -28,10 +28,17 @@ final class ClientSessions implements AutoCloseable {
     private int currentClient;
 
     /// `stations`: address lists, used in turn for successive operations; within one list the
-    /// session chooses the node.
+    /// session chooses the node. It asks no others, so that a fault hits the clients that it is
+    /// meant for.
     ClientSessions(List<List<Address>> stations) {
         for (List<Address> contacts : stations)
-            clients.add(new CapstanClient(contacts, OPTIONS, DEADLINE));
+            clients.add(
+                    CapstanClient.builder()
+                            .contacts(contacts)
+                            .direct(false)
+                            .options(OPTIONS)
+                            .deadline(DEADLINE)
+                            .build());
     }
 
     /// The connection for the next operation.

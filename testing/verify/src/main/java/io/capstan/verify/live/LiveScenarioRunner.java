@@ -1,6 +1,5 @@
 package io.capstan.verify.live;
 
-import io.capstan.client.ClientOptions;
 import io.capstan.client.RequestResult;
 import io.capstan.client.net.Address;
 import io.capstan.client.net.CapstanClient;
@@ -166,7 +165,7 @@ final class LiveScenarioRunner implements AutoCloseable {
     private CapstanClient session(String at, Duration patience) {
         return sessions.computeIfAbsent(
                 at + " " + patience,
-                _ -> new CapstanClient(contacts(at), ClientOptions.DEFAULT, patience));
+                _ -> CapstanClient.builder().contacts(contacts(at)).direct(false).deadline(patience).build());
     }
 
     private List<Address> contacts(String at) {

@@ -1,6 +1,5 @@
 package io.capstan.verify.tour;
 
-import io.capstan.client.ClientOptions;
 import io.capstan.client.RequestResult;
 import io.capstan.client.net.Address;
 import io.capstan.client.net.CapstanClient;
@@ -34,7 +33,7 @@ final class TourClient implements AutoCloseable {
     TourClient(int node, Address address, TourTable table) {
         this.node = node;
         this.table = table;
-        session = new CapstanClient(List.of(address), ClientOptions.DEFAULT, DEADLINE);
+        session = CapstanClient.builder().contacts(List.of(address)).direct(false).deadline(DEADLINE).build();
         process = table.recorder().newProcess();
     }
 

@@ -2,8 +2,10 @@ package io.capstan.server.port.network;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.id.NodeId;
+import io.capstan.core.wire.ConnectionFrames;
 import io.capstan.core.wire.FrameCodec;
 import io.capstan.core.wire.MalformedDataException;
+import io.capstan.core.wire.NodeIdentity;
 import io.capstan.server.port.network.InboundConnections.State;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
@@ -42,6 +44,7 @@ final class InboundConnection extends ByteToMessageDecoder
     private final PortSecurity.FrameGuard guard;
     private final AtomicInteger unsentAnswers = new AtomicInteger();
     private volatile NodeId sender = NodeId.NONE;
+    private boolean isFirstFrame = true;
     private boolean inboxFull;
     private final long connectedNanos = System.nanoTime();
     private long lastNoticeNanos = connectedNanos - NOTICE_INTERVAL_NANOS;
@@ -55,6 +58,7 @@ final class InboundConnection extends ByteToMessageDecoder
     private volatile long partialFrameBytes;
     private volatile long partialSinceNanos;
     private volatile long lastProgressNanos = connectedNanos;
+    private volatile boolean isSuperseded;
 
     InboundConnection(
             NettyNetwork network,
@@ -103,6 +107,7 @@ final class InboundConnection extends ByteToMessageDecoder
         if (length == 0 || in.readableBytes() < length) return;
         Bytes frame = FrameDecoder.copyOf(in.readSlice(length));
         lastFrameNanos = System.nanoTime();
+        if (isFirstFrame && confirmsIdentity(frame)) return;
         if (!guard.admits(frame)) return;
         NodeId from = FrameCodec.sender(frame);
         if (state == State.UNIDENTIFIED) identify(from);
@@ -114,7 +119,28 @@ final class InboundConnection extends ByteToMessageDecoder
             AtomicLong heard = network.lastHeardNanos(from);
             if (heard != null) heard.setRelease(lastFrameNanos);
         }
+        if (isSuperseded) {
+            isSuperseded = false;
+            network.senderIdentified(from, this);
+        }
         network.received(this, from, frame);
+    }
+
+    /// Answers a client that asks, before its login, whether this is the node that it was sent to.
+    /// The answer contains nothing that the question did not.
+    private boolean confirmsIdentity(Bytes frame) {
+        isFirstFrame = false;
+        NodeIdentity expected = ConnectionFrames.identityQuestionIn(frame).orElse(null);
+        if (expected == null) return false;
+        network.requireIdentity(expected);
+        Bytes answer = ConnectionFrames.identityConfirmation(expected);
+        var _ = channel.writeAndFlush(FrameDecoder.toBuffer(answer));
+        return true;
+    }
+
+    /// The client's answers take another connection, until this one brings a frame. From any thread.
+    void superseded() {
+        isSuperseded = true;
     }
 
     private void identify(NodeId from) {

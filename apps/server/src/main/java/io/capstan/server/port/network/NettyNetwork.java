@@ -8,6 +8,7 @@ import io.capstan.core.port.Network.Priority;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.wire.FrameCodec;
 import io.capstan.core.wire.MalformedDataException;
+import io.capstan.core.wire.NodeIdentity;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
@@ -73,6 +74,7 @@ public final class NettyNetwork implements FrameInbox.Reader, AutoCloseable {
     private @Nullable FrameInbox inbox;
     private @Nullable Channel listener;
     private volatile @Nullable LocalClients localClients;
+    private volatile @Nullable NodeIdentity identity;
 
     /// `refusals` is notified of refused connections.
     public NettyNetwork(EventLoops loops, ConnectionLimits bounds, RefusalListener refusals) {
@@ -123,6 +125,24 @@ public final class NettyNetwork implements FrameInbox.Reader, AutoCloseable {
         LocalClients clients = new LocalClients(address, loops.hostLoop(), into);
         localClients = clients;
         return clients;
+    }
+
+    /// From now on clients can have this identity confirmed.
+    public void setIdentity(NodeIdentity own) {
+        identity = own;
+    }
+
+    void requireIdentity(NodeIdentity expected) {
+        if (identity == null)
+            throw new ConnectionRefused(RefusalReason.STARTING, "the node is starting; retry");
+        if (!expected.equals(identity))
+            throw new ConnectionRefused(
+                    RefusalReason.MISDIRECTED,
+                    "a client expects node "
+                            + expected.node()
+                            + " of cluster "
+                            + expected.cluster()
+                            + " at this address; check that node's setting advertise");
     }
 
     private void accept(SocketChannel made) {
@@ -219,8 +239,11 @@ public final class NettyNetwork implements FrameInbox.Reader, AutoCloseable {
         if (connection == null || !connection.sendAnswer(frame)) dropped.incrementAndGet();
     }
 
+    /// A client may have reached this node under two addresses. Its answers take the connection
+    /// that it used last, so that neither depends on the other staying open.
     void senderIdentified(NodeId caller, InboundConnection connection) {
-        connectionsBySender.put(caller, connection);
+        InboundConnection before = connectionsBySender.put(caller, connection);
+        if (caller.isClient() && before != null && !before.equals(connection)) before.superseded();
     }
 
     /// The host refused a frame of this sender: notifies the sender, if it is connected.

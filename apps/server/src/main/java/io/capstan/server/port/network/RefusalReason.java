@@ -26,7 +26,9 @@ public enum RefusalReason {
     TLS(ErrorCode.TLS_FAILED),
     /// It has not proved who it is, or acts as somebody else.
     LOGIN(ErrorCode.LOGIN_FAILED),
-    /// It wants to log in before the node knows the users.
+    /// It expects another node at this address.
+    MISDIRECTED(ErrorCode.NOT_OF_THIS_CLUSTER),
+    /// It wants to log in before the node knows the users, or asks before it has an identity.
     STARTING(ErrorCode.NOT_READY);
 
     private final ErrorCode code;

@@ -4,9 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.id.ClusterId;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.port.Network.Priority;
+import io.capstan.core.request.ErrorCode;
+import io.capstan.core.wire.ConnectionFrames;
 import io.capstan.core.wire.FrameCodec;
+import io.capstan.core.wire.NodeIdentity;
 import io.capstan.server.port.PortFailure;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -162,6 +166,55 @@ class NettyNetworkTest {
             two.send(CLIENT, Priority.DATA, answer);
             assertThat(client.getInputStream().readNBytes(answer.length()))
                     .isEqualTo(answer.toArray());
+        }
+    }
+
+    @Test
+    void aClientWithTwoConnectionsIsAnsweredOverTheOneItUsedLast() throws Exception {
+        RecordingInbox kept = new RecordingInbox();
+        int port = portOf(two, kept);
+        Bytes answer = TestFrames.frame(N2, 7);
+        try (Socket first = new Socket(HERE, port);
+                Socket second = new Socket(HERE, port)) {
+            for (Socket client : List.of(first, second, first)) {
+                client.setSoTimeout(20_000);
+                client.getOutputStream().write(TestFrames.frame(CLIENT, 5).toArray());
+                assertThat(FrameCodec.sender(kept.next())).isEqualTo(CLIENT);
+                two.send(CLIENT, Priority.DATA, answer);
+                assertThat(client.getInputStream().readNBytes(answer.length()))
+                        .isEqualTo(answer.toArray());
+            }
+        }
+    }
+
+    @Test
+    void aNodeConfirmsOnlyItsOwnIdentity() throws IOException {
+        int port = portOf(two, new RecordingInbox());
+        var own = new NodeIdentity(new ClusterId(3), N2);
+        assertThat(refusalOf(port, own)).isEqualTo(ErrorCode.NOT_READY);
+
+        two.setIdentity(own);
+        for (var other :
+                List.of(new NodeIdentity(own.cluster(), N1), new NodeIdentity(new ClusterId(4), N2)))
+            assertThat(refusalOf(port, other)).isEqualTo(ErrorCode.NOT_OF_THIS_CLUSTER);
+        Bytes confirmation = ConnectionFrames.identityConfirmation(own);
+        try (Socket client = askFor(port, own)) {
+            assertThat(client.getInputStream().readNBytes(confirmation.length()))
+                    .isEqualTo(confirmation.toArray());
+        }
+    }
+
+    private static Socket askFor(int port, NodeIdentity expected) throws IOException {
+        Socket client = new Socket(HERE, port);
+        client.setSoTimeout(20_000);
+        client.getOutputStream().write(ConnectionFrames.identityQuestion(expected).toArray());
+        return client;
+    }
+
+    private static ErrorCode refusalOf(int port, NodeIdentity expected) throws IOException {
+        try (Socket client = askFor(port, expected)) {
+            Bytes answer = Bytes.wrap(client.getInputStream().readAllBytes());
+            return ConnectionFrames.refusalIn(answer).orElseThrow().code();
         }
     }
 
