@@ -21,6 +21,7 @@ nodes         4 1000 raft --ops 400 --workload nodes
 nodes         2   40 raft --ops 400 --workload nodes-healing
 reshard       3   70 raft --ops 300 --reshard
 reshard       2   40 raft --ops 400 --reshard --workload transactions
+reshard       3   30 raft --ops 300 --reshard --direct
 alter         3   40 raft --ops 400 --alter replicas=5,commit_wait=on
 alter         3   40 quorum --ops 400 --alter replicas=5 --policy conditional=on
 alter         3   40 quorum --ops 400 --alter replicas=5 --policy consistency=linearizable

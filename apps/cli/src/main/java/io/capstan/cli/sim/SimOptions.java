@@ -116,6 +116,9 @@ final class SimOptions {
                     "Split, merge and move shards at random, and check scans and batches beside the workload.")
     private boolean reshard;
 
+    @Option(names = "--direct", description = "Clients go straight to the leaders of shards.")
+    private boolean direct;
+
     @Option(
             names = "--claim",
             paramLabel = "KEY=VALUE,...",
@@ -187,7 +190,8 @@ final class SimOptions {
                             CampaignOverrides.of(policy, level)
                                     .withClaim(claim)
                                     .withAlter(alter)
-                                    .withReshard(reshard),
+                                    .withReshard(reshard)
+                                    .withDirect(direct),
                             workload,
                             isolation);
             terms.check(protocol);

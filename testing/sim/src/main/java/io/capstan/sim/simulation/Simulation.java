@@ -209,7 +209,8 @@ if (alterations.areWanted() && workload instanceof Workload plain)
                 index + 1L,
                 contacts,
                 random.stream("client" + index),
-                ClientOptions.DEFAULT);
+                ClientOptions.DEFAULT,
+                plan.overrides().direct());
     }
 
     /// Runs the plan.
@@ -269,6 +270,7 @@ if (alterations.areWanted() && workload instanceof Workload plain)
         if (plan.seed() % 2 == 0
                 || alterations.areWanted()
                 || resharding.isPresent()
+                || plan.overrides().direct()
                 || plan.overrides().transactions().isPresent()
                 || config.faultKinds().contains(FaultKind.RESTORE)) world.useNewestVersion();
         for (int place = 1; place <= config.nodes(); place++) world.startNode(place, "n" + place);

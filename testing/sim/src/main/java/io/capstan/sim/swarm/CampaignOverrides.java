@@ -28,13 +28,15 @@ import java.util.stream.Collectors;
 /// - `alter`: options that every table gets and loses again, in turns, during the run. The checks
 ///   keep the original guarantees, so the altered table must have them too.
 /// - `reshard`: whether shards are split, merged and moved during the run.
+/// - `direct`: whether clients follow the nodes' hints to the leaders.
 public record CampaignOverrides(
         SortedMap<String, String> policy,
         Optional<Consistency> level,
         SortedMap<String, String> claim,
         Optional<WorkloadPlan> transactions,
         SortedMap<String, String> alter,
-        boolean reshard) {
+        boolean reshard,
+        boolean direct) {
     /// Overrides nothing.
     public static final CampaignOverrides NONE =
             new CampaignOverrides(
@@ -43,6 +45,7 @@ public record CampaignOverrides(
                     new TreeMap<>(),
                     Optional.empty(),
                     new TreeMap<>(),
+                    false,
                     false);
 
     /// Every policy that quorum tables can get, as options.
@@ -67,6 +70,7 @@ public record CampaignOverrides(
                 new TreeMap<>(),
                 Optional.empty(),
                 new TreeMap<>(),
+                false,
                 false);
     }
 
@@ -80,23 +84,28 @@ public record CampaignOverrides(
     /// The same overrides, with the claim that tables have these options.
     public CampaignOverrides withClaim(String options) {
         return new CampaignOverrides(
-                policy, level, parseOptions(options), transactions, alter, reshard);
+                policy, level, parseOptions(options), transactions, alter, reshard, direct);
     }
 
     /// The same overrides, with tables that are altered to these options and back.
     public CampaignOverrides withAlter(String options) {
         return new CampaignOverrides(
-                policy, level, claim, transactions, parseOptions(options), reshard);
+                policy, level, claim, transactions, parseOptions(options), reshard, direct);
     }
 
     /// The same overrides, with or without splits and merges.
     public CampaignOverrides withReshard(boolean isOn) {
-        return new CampaignOverrides(policy, level, claim, transactions, alter, isOn);
+        return new CampaignOverrides(policy, level, claim, transactions, alter, isOn, direct);
+    }
+
+    /// The same overrides, with or without clients that go straight to leaders.
+    public CampaignOverrides withDirect(boolean isOn) {
+        return new CampaignOverrides(policy, level, claim, transactions, alter, reshard, isOn);
     }
 
     /// The same overrides, with every read at this level.
     public CampaignOverrides withLevel(Consistency all) {
-        return new CampaignOverrides(policy, Optional.of(all), claim, transactions, alter, reshard);
+        return new CampaignOverrides(policy, Optional.of(all), claim, transactions, alter, reshard, direct);
     }
 
     /// The same overrides with a workload of transactions; an empty name changes nothing.
@@ -108,7 +117,7 @@ public record CampaignOverrides(
 
     /// The same overrides with this workload.
     public CampaignOverrides withWorkload(WorkloadPlan workload) {
-        return new CampaignOverrides(policy, level, claim, Optional.of(workload), alter, reshard);
+        return new CampaignOverrides(policy, level, claim, Optional.of(workload), alter, reshard, direct);
     }
 
     /// Whether the policy is `partitioning=directory`: all tables with a log are directory tables, and
@@ -230,6 +239,7 @@ SimulationConfig with = policy.isEmpty() || hasDirectories() ? drawn : drawn.wit
         if (!claim.isEmpty()) words.add("--claim '" + text(claim) + "'");
         if (!alter.isEmpty()) words.add("--alter '" + text(alter) + "'");
         if (reshard) words.add("--reshard");
+        if (direct) words.add("--direct");
         return String.join(" ", words);
     }
 

@@ -3,6 +3,7 @@ package io.capstan.sim.workload;
 import io.capstan.client.ClientCore;
 import io.capstan.client.ClientOptions;
 import io.capstan.client.ClientRequest;
+import io.capstan.client.LinkChange;
 import io.capstan.client.OutboundFrame;
 import io.capstan.client.RequestResult;
 import io.capstan.core.Bytes;
@@ -47,11 +48,23 @@ public final class SimClient implements Endpoint {
             List<NodeId> contacts,
             Randomness random,
             ClientOptions options) {
+        this(world, place, number, contacts, random, options, false);
+    }
+
+    /// If it `isDirect`, it also asks leaders. Its links open at once; faults make them silent.
+    public SimClient(
+            World world,
+            int place,
+            long number,
+            List<NodeId> contacts,
+            Randomness random,
+            ClientOptions options,
+            boolean isDirect) {
         this.world = world;
         this.place = place;
         this.endpoint = NodeId.client(number);
         this.contacts = List.copyOf(contacts);
-        this.core = new ClientCore(endpoint, new ClientId(number), contacts, random, options);
+        this.core = new ClientCore(endpoint, new ClientId(number), contacts, random, options, isDirect);
         long error = world.options().clockErrorMillis();
         this.clock = new SimClock(world.scheduler(), random.below(1L << 50), error);
         clock.setOffset(random.between(-error, error));
@@ -127,6 +140,8 @@ public final class SimClient implements Endpoint {
             done.forEach(this::finish);
             done = core.drainResults();
         }
+        for (LinkChange change : core.drainLinkChanges())
+            if (change instanceof LinkChange.Open open) core.linkOpened(open.expected().node());
         for (OutboundFrame out : core.drainFrames())
             world.network().send(place, endpoint, world.nodeAt(out.to()), out.frame());
         draining = false;
