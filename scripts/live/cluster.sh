@@ -12,7 +12,7 @@
 #   fail TEXT...                 the last line of a failed test
 #   sql_url N...                 the postgresql:// URL of these nodes
 #   skip TEXT...                 ends a test that cannot run here; in CI, as a failure
-#   on N COMMAND...              a command put to node N
+#   on N COMMAND...              a command put to node N alone
 
 root=$(cd -P "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 . "$root/scripts/rows.sh"
@@ -52,7 +52,7 @@ fail() {
 on() {
     local node=$1
     shift
-    "$capstan" "$@" --server "127.0.0.1:${native[$node]}"
+    CAPSTAN_DIRECT=off "$capstan" "$@" --server "127.0.0.1:${native[$node]}"
 }
 
 skip() {
