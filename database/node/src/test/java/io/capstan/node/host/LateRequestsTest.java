@@ -14,6 +14,7 @@ import io.capstan.node.harness.TestCluster;
 import io.capstan.node.harness.TestNode;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -57,6 +58,7 @@ class LateRequestsTest {
 
     @Test
     void aLateChangeOfUsersDoesNotUndoALaterOne() {
+        for (TestNode node : world.nodes()) node.host().restrictClients((_, _) -> Optional.empty());
         AdminOperation create = change(new RoleChange.Create("ann", true));
         Request first = request(create);
         assertThat(client.ask(n1, first)).isInstanceOf(Outcome.Done.class);
