@@ -161,7 +161,7 @@ public final class Capstan {
                 "shard",
                 () -> ShardCommand.with(terminal).addSubcommand(new ShardMoveCommand(terminal)));
         verbs.put("directory", () -> new DirectoryCommand(terminal));
-verbs.put("balance", () -> BalanceCommand.with(terminal));
+        verbs.put("balance", () -> BalanceCommand.with(terminal));
         verbs.put("node", () -> NodeCommand.with(terminal));
         verbs.put("job", () -> new JobCommand(terminal));
         verbs.put("cluster", () -> SettingsCommands.addTo(ClusterCommand.with(terminal), terminal));

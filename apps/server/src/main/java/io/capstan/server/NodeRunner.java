@@ -223,8 +223,8 @@ public final class NodeRunner implements AutoCloseable {
         }
     }
 
-    /// Waits until the node serves and, if it is new, has joined. Throws [NodeExcluded] if it must not, and a
-    /// [java.util.concurrent.CompletionException] if its loop has failed.
+    /// Waits until the node serves and, if it is new, has joined. Throws [NodeExcluded] if it must
+    /// not, and a [java.util.concurrent.CompletionException] if its loop has failed.
     public void awaitReady() {
         long logAtNanos = System.nanoTime() + LOG_INTERVAL_NANOS;
         for (Optional<String> what = waitsFor(); what.isPresent(); what = waitsFor()) {
@@ -258,7 +258,8 @@ public final class NodeRunner implements AutoCloseable {
 
     private Optional<String> waitsFor() {
         try {
-            Optional<String> what = loop.query(host, its -> its.waitsUntilReadyFor(System.nanoTime())).join();
+            Optional<String> what =
+                    loop.query(host, its -> its.waitsUntilReadyFor(System.nanoTime())).join();
             String stopped = status().join().stopped();
             if (excluded().isDone()) throw excluded().join();
             if (!stopped.isEmpty()) throw new PortFailure(stopped);

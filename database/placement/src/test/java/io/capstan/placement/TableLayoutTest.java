@@ -19,10 +19,7 @@ import org.junit.jupiter.api.Test;
 
 class TableLayoutTest {
     private static final HashRing RING =
-            HashRing.of(
-                    LongStream.rangeClosed(1, 5)
-                            .mapToObj(NodeId::new)
-                            .toList());
+            HashRing.of(LongStream.rangeClosed(1, 5).mapToObj(NodeId::new).toList());
 
     @Test
     void aNewLayoutHasEpochOneAndReplicasOnDistinctNodes() {

@@ -41,8 +41,8 @@ final class FramePacker {
     /// The answer to the request `id`.
     record RequestOutcome(RequestId id, Outcome outcome) {}
 
-    /// The sender and time of a frame, the newest time the sender knew, and the answers and hints in
-    /// it; or why the node refuses this session.
+    /// The sender and time of a frame, the newest time the sender knew, and the answers and hints
+    /// in it; or why the node refuses this session.
     record ReceivedFrame(
             NodeId node,
             long lamport,

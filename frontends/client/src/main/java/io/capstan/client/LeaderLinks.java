@@ -52,7 +52,8 @@ final class LeaderLinks {
         this.random = random;
     }
 
-    /// The contact or open link that leads to the hint's leader; [NodeId#NONE] if there is none yet.
+    /// The contact or open link that leads to the hint's leader; [NodeId#NONE] if there is none
+    /// yet.
     NodeId connectionTo(LeaderHint hint, ClusterId cluster, long now) {
         Peer peer = peer(hint.leader(), now);
         if (peer == null) return NodeId.NONE;

@@ -299,7 +299,8 @@ final class PendingRequests {
         long left = pending.deadlineNanos - now;
         long use = left - Math.min(left / 16, RETURN_TIME_NANOS);
         NodeId to = routes.select(pending, contact, frames.cluster(), now);
-        frames.add(to, pending.encoded, pending.request.trace(), use / 1_000_000, pending.hintTag());
+        frames.add(
+                to, pending.encoded, pending.request.trace(), use / 1_000_000, pending.hintTag());
         schedule.scheduleTimeout(pending, !to.equals(contact), now);
         pending.attemptStarted(to, frames.lamport());
     }

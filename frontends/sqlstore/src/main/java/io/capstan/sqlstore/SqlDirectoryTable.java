@@ -63,9 +63,11 @@ public record SqlDirectoryTable(String name, TablePartitions partitions) {
     }
 
     /// Whether any of these key-value tables belongs to SQL.
-public static boolean mayExistAmong(List<String> tables) { return tables.stream().anyMatch(KeyspaceNames::belongsToSql); }
+    public static boolean mayExistAmong(List<String> tables) {
+        return tables.stream().anyMatch(KeyspaceNames::belongsToSql);
+    }
 
-private static List<String> databases(CapstanClient client) {
+    private static List<String> databases(CapstanClient client) {
         return client.tables().stream()
                 .map(TableEntry::name)
                 .filter(KeyspaceNames::isDirectory)

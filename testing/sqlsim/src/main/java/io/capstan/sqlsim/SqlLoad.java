@@ -1,9 +1,5 @@
 package io.capstan.sqlsim;
 
-import java.util.ArrayList;
-import java.util.Optional;
-import io.capstan.sql.error.SqlState;
-import io.capstan.sqlsim.program.Tenants;
 import io.capstan.backup.BackupException;
 import io.capstan.checker.history.OperationOutcome;
 import io.capstan.client.net.CapstanException;
@@ -17,6 +13,7 @@ import io.capstan.sim.transaction.TransactionLoad;
 import io.capstan.sim.workload.ClientLoad;
 import io.capstan.sim.world.World;
 import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
 import io.capstan.sqlsim.process.SqlConnection;
 import io.capstan.sqlsim.process.SqlProcess;
 import io.capstan.sqlsim.program.Bank;
@@ -31,7 +28,10 @@ import io.capstan.sqlsim.program.Splits;
 import io.capstan.sqlsim.program.SqlAttempt;
 import io.capstan.sqlsim.program.SqlAudit;
 import io.capstan.sqlsim.program.SqlRun;
+import io.capstan.sqlsim.program.Tenants;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -47,10 +47,10 @@ final class SqlLoad implements ClientLoad {
     private static final double BURSTS_WITH_AUDIT = 0.15;
     private static final double BURSTS_ON_TENANTS = 0.4;
 
-/// The other changes of shards are those of any table.
-private static final double CHANGES_OF_PARTITIONS = 0.7;
+    /// The other changes of shards are those of any table.
+    private static final double CHANGES_OF_PARTITIONS = 0.7;
 
-private static final double RUNS_WITH_POLICIES = 0.3;
+    private static final double RUNS_WITH_POLICIES = 0.3;
     private static final double SESSION_STALL_CHANCE = 0.002;
 
     /// How often an application tries a transaction that fails.
@@ -61,8 +61,15 @@ private static final double RUNS_WITH_POLICIES = 0.3;
     private final SqlRun run;
     private final Randomness random;
     private final SqlNodes nodes;
-    private final List<Program> programs = new ArrayList<>(List.of( new Bank(), new ListAppend(), new MovingKeys(), new ParentsAndChildren(), new SequenceValues()));
-private final Optional<Tenants> tenants;
+    private final List<Program> programs =
+            new ArrayList<>(
+                    List.of(
+                            new Bank(),
+                            new ListAppend(),
+                            new MovingKeys(),
+                            new ParentsAndChildren(),
+                            new SequenceValues()));
+    private final Optional<Tenants> tenants;
     private final Restores restores;
     private final Splits splits;
     private final boolean changesPolicies;
@@ -77,15 +84,16 @@ private final Optional<Tenants> tenants;
     private boolean ready;
     private boolean stopped;
 
-    SqlLoad(ExternalWorkload.Run simulation, SqlRun run, boolean hasDirectories) { this.simulation = simulation;
+    SqlLoad(ExternalWorkload.Run simulation, SqlRun run, boolean hasDirectories) {
+        this.simulation = simulation;
         this.run = run;
         world = simulation.world();
         random = run.random();
         nodes = new SqlNodes(world, run, this::reportDefect);
         changesPolicies = random.chance(RUNS_WITH_POLICIES);
         tenants = hasDirectories ? Optional.of(new Tenants()) : Optional.empty();
-tenants.ifPresent(programs::add);
-restores = new Restores(run, changesPolicies, hasDirectories);
+        tenants.ifPresent(programs::add);
+        restores = new Restores(run, changesPolicies, hasDirectories);
         splits =
                 new Splits(
                         run,
@@ -125,7 +133,8 @@ restores = new Restores(run, changesPolicies, hasDirectories);
                                         programs.stream()
                                                 .flatMap(program -> program.schema().stream())
                                                 .toList())
-                                && createSchema(process, Restores.DATABASE, restores.schema()) && tenants.map(its -> its.locate(process)).orElse(true),
+                                && createSchema(process, Restores.DATABASE, restores.schema())
+                                && tenants.map(its -> its.locate(process)).orElse(true),
                 () -> ready = true);
     }
 
@@ -135,8 +144,9 @@ restores = new Restores(run, changesPolicies, hasDirectories);
                 database,
                 attempt -> {
                     // A new cluster raises its version only after a while.
-if (tenants.isPresent()) attempt.allow(SqlState.FEATURE_NOT_SUPPORTED);
-attempt.begin(); attempt.execute("DROP SCHEMA public CASCADE");
+                    if (tenants.isPresent()) attempt.allow(SqlState.FEATURE_NOT_SUPPORTED);
+                    attempt.begin();
+                    attempt.execute("DROP SCHEMA public CASCADE");
                     attempt.execute("CREATE SCHEMA public");
                     statements.forEach(attempt::execute);
                 });
@@ -183,7 +193,11 @@ attempt.begin(); attempt.execute("DROP SCHEMA public CASCADE");
 
     @Override
     public void burst() {
-        Program program = tenants.isPresent() && random.chance(BURSTS_ON_TENANTS) ? tenants.get() : random.pick(programs); for (int i = 0; i < SESSIONS_PER_BURST; i++) startSession(false, program::run, () -> {});
+        Program program =
+                tenants.isPresent() && random.chance(BURSTS_ON_TENANTS)
+                        ? tenants.get()
+                        : random.pick(programs);
+        for (int i = 0; i < SESSIONS_PER_BURST; i++) startSession(false, program::run, () -> {});
         if (!isMigrating
                 && !program.migratedTables().isEmpty()
                 && random.chance(BURSTS_WITH_MIGRATION)) {
@@ -284,11 +298,12 @@ attempt.begin(); attempt.execute("DROP SCHEMA public CASCADE");
     }
 
     @Override
-public Optional<HotKey> hotKey(Randomness chooser) {
- return tenants.filter(_ -> chooser.chance(CHANGES_OF_PARTITIONS)).flatMap(its -> its.anyPartition(chooser));
-}
+    public Optional<HotKey> hotKey(Randomness chooser) {
+        return tenants.filter(_ -> chooser.chance(CHANGES_OF_PARTITIONS))
+                .flatMap(its -> its.anyPartition(chooser));
+    }
 
-private boolean isOver() {
+    private boolean isOver() {
         return stopped || started >= planned;
     }
 

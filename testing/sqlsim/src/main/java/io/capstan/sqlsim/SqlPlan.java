@@ -1,6 +1,5 @@
 package io.capstan.sqlsim;
 
-import io.capstan.sqlsim.program.Tenants;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.trace.CoverageMark;
 import io.capstan.core.transaction.Isolation;
@@ -18,6 +17,7 @@ import io.capstan.sqlsim.program.Restores;
 import io.capstan.sqlsim.program.Splits;
 import io.capstan.sqlsim.program.SqlMark;
 import io.capstan.sqlsim.program.SqlRun;
+import io.capstan.sqlsim.program.Tenants;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -27,11 +27,12 @@ import java.util.stream.Stream;
 ///
 /// @param reshards whether the run splits and merges shards; the clients then split them too
 /// @param hasDirectories whether it also has a directory table, whose partitions move
-public record SqlPlan(Optional<Isolation> isolation, boolean reshards, boolean hasDirectories) implements ExternalWorkload {
+public record SqlPlan(Optional<Isolation> isolation, boolean reshards, boolean hasDirectories)
+        implements ExternalWorkload {
     private static final String NAME = "sql";
 
-    /// Like [CampaignOverrides#withTransactions], and also accepts `sql`, `nodes`,
-    /// `nodes-healing` and `regions`.
+    /// Like [CampaignOverrides#withTransactions], and also accepts `sql`, `nodes`, `nodes-healing`
+    /// and `regions`.
     public static CampaignOverrides withWorkload(
             CampaignOverrides overrides, String workload, String level) {
         if (workload.equals(NodesPlan.NAME)) return overrides.withWorkload(new NodesPlan());
@@ -43,7 +44,8 @@ public record SqlPlan(Optional<Isolation> isolation, boolean reshards, boolean h
                         level.isEmpty()
                                 ? Optional.empty()
                                 : Optional.of(TransactionPlan.parseIsolation(level)),
-                        overrides.reshard(), overrides.hasDirectories()));
+                        overrides.reshard(),
+                        overrides.hasDirectories()));
     }
 
     /// The two databases. In some runs, transactions outlast the old versions of the first.
@@ -71,10 +73,13 @@ public record SqlPlan(Optional<Isolation> isolation, boolean reshards, boolean h
         List<CoverageMark> marks = new ArrayList<>(List.of(SqlMark.values()));
         if (reshards) marks.addAll(List.of(Splits.Mark.values()));
         if (hasDirectories) marks.addAll(List.of(Tenants.Mark.values()));
-return marks; }
+        return marks;
+    }
 
-@Override
-public boolean createsDirectories() { return hasDirectories; }
+    @Override
+    public boolean createsDirectories() {
+        return hasDirectories;
+    }
 
     @Override
     public ClientLoad newLoad(Run run) {
@@ -83,7 +88,8 @@ public boolean createsDirectories() { return hasDirectories; }
                 random.nextBoolean()
                         ? Isolation.READ_COMMITTED
                         : random.pick(List.of(Isolation.values()).reversed());
-        return new SqlLoad(run, new SqlRun(run, isolation.orElse(drawn), random, reshards), hasDirectories);
+        return new SqlLoad(
+                run, new SqlRun(run, isolation.orElse(drawn), random, reshards), hasDirectories);
     }
 
     @Override

@@ -42,7 +42,16 @@ record PartitionLine(
 
     static List<String> format(List<PartitionLine> lines, boolean json) {
         if (json) return lines.stream().map(line -> line.json().toString()).toList();
-        var table = new TextTable("PARTITION", "SHARDS", "NODES", "LEADER", "PLACEMENT", "LEADER PREFERENCE", "SIZE", "STATE");
+        var table =
+                new TextTable(
+                        "PARTITION",
+                        "SHARDS",
+                        "NODES",
+                        "LEADER",
+                        "PLACEMENT",
+                        "LEADER PREFERENCE",
+                        "SIZE",
+                        "STATE");
         lines.forEach(line -> line.addTo(table));
         return table.lines();
     }
@@ -53,15 +62,22 @@ record PartitionLine(
                 cell(shards, "shards"),
                 cell(nodes, "nodes"),
                 cell(leaders, "nodes"),
-                (placement.limitsReplicas() ? placement.placesText() : "anywhere") + (hasEntry ? "" : " (table)"),
+                (placement.limitsReplicas() ? placement.placesText() : "anywhere")
+                        + (hasEntry ? "" : " (table)"),
                 leaderPreference().orElse("-"),
                 bytes.map(Usage::size).orElse("?"),
-                word(state) + job.map(id -> " (job " + id + ")").orElse("") + excesses.stream().map(excess -> ", too " + word(excess)).collect(Collectors.joining()));
+                word(state)
+                        + job.map(id -> " (job " + id + ")").orElse("")
+                        + excesses.stream()
+                                .map(excess -> ", too " + word(excess))
+                                .collect(Collectors.joining()));
     }
 
     private static String cell(List<?> names, String plural) {
         if (names.isEmpty()) return "?";
-        return names.size() > MAX_NAMES ? names.size() + " " + plural : names.stream().map(Object::toString).collect(Collectors.joining(","));
+        return names.size() > MAX_NAMES
+                ? names.size() + " " + plural
+                : names.stream().map(Object::toString).collect(Collectors.joining(","));
     }
 
     private JsonObject json() {

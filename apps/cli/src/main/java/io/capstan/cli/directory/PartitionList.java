@@ -77,20 +77,27 @@ final class PartitionList {
         prefixes.addAll(jobs.keySet());
         directory.entries().forEach(entry -> prefixes.add(entry.prefix()));
         for (ShardDescriptor shard : shards.values())
-            if (!excesses(shard).isEmpty()) directory.layout().prefixOf(shard.range()).ifPresent(prefixes::add);
-        return Stream.concat(prefixes.stream().flatMap(prefix -> line(prefix).stream()), Stream.of(withoutEntry())).toList();
+            if (!excesses(shard).isEmpty())
+                directory.layout().prefixOf(shard.range()).ifPresent(prefixes::add);
+        return Stream.concat(
+                        prefixes.stream().flatMap(prefix -> line(prefix).stream()),
+                        Stream.of(withoutEntry()))
+                .toList();
     }
 
     /// Empty if the table was dropped while its rows were read.
     private Optional<PartitionLine> line(Bytes prefix) {
         KeyRange span = directory.layout().span(prefix);
-        return Optional.ofNullable(shards.floorEntry(span.from())).map(at -> line(prefix, span, at.getValue()));
+        return Optional.ofNullable(shards.floorEntry(span.from()))
+                .map(at -> line(prefix, span, at.getValue()));
     }
 
     private PartitionLine line(Bytes prefix, KeyRange span, ShardDescriptor shard) {
         Optional<DirectoryEntry> entry = directory.entry(prefix);
         Optional<Job> job = Optional.ofNullable(jobs.get(prefix));
-        boolean isPlaced = entry.map(its -> its.isMetBy(shard, localities)).orElseGet(() -> isWithinTablePlacement(shard));
+        boolean isPlaced =
+                entry.map(its -> its.isMetBy(shard, localities))
+                        .orElseGet(() -> isWithinTablePlacement(shard));
         boolean isAlone = shard.range().equals(span);
         return new PartitionLine(
                 Optional.of(directory.layout().format().nameOf(prefix)),
@@ -100,13 +107,17 @@ final class PartitionList {
                 leaders(List.of(shard)),
                 entry.map(DirectoryEntry::placement).orElse(ofTable),
                 isAlone ? bytes(List.of(shard)) : bytes(span),
-                job.map(its -> its.state() == Job.State.PAUSED ? State.PAUSED : State.MOVING).orElse(isPlaced ? State.PLACED : State.MISPLACED),
+                job.map(its -> its.state() == Job.State.PAUSED ? State.PAUSED : State.MOVING)
+                        .orElse(isPlaced ? State.PLACED : State.MISPLACED),
                 job.map(Job::id),
                 isAlone ? excesses(shard) : List.of());
     }
 
     private PartitionLine withoutEntry() {
-        List<ShardDescriptor> others = shards.values().stream().filter(shard -> directory.entryOf(shard.range()).isEmpty()).toList();
+        List<ShardDescriptor> others =
+                shards.values().stream()
+                        .filter(shard -> directory.entryOf(shard.range()).isEmpty())
+                        .toList();
         return new PartitionLine(
                 Optional.empty(),
                 false,
@@ -115,13 +126,16 @@ final class PartitionList {
                 leaders(others),
                 ofTable,
                 bytes(others),
-                others.stream().allMatch(this::isWithinTablePlacement) ? State.PLACED : State.MISPLACED,
+                others.stream().allMatch(this::isWithinTablePlacement)
+                        ? State.PLACED
+                        : State.MISPLACED,
                 Optional.empty(),
                 List.of());
     }
 
     private boolean isWithinTablePlacement(ShardDescriptor shard) {
-        return shard.members().stream().allMatch(member -> ofTable.allows(member.node(), localities));
+        return shard.members().stream()
+                .allMatch(member -> ofTable.allows(member.node(), localities));
     }
 
     private List<Excess> excesses(ShardDescriptor shard) {
@@ -129,7 +143,8 @@ final class PartitionList {
         List<Excess> excesses = new ArrayList<>();
         if (figures == null) return excesses;
         if (figures.bytes() > settings.splitBytes()) excesses.add(Excess.LARGE);
-        if (settings.splitLoad() > 0 && figures.load().perSecond() > settings.splitLoad()) excesses.add(Excess.HOT);
+        if (settings.splitLoad() > 0 && figures.load().perSecond() > settings.splitLoad())
+            excesses.add(Excess.HOT);
         return excesses;
     }
 
@@ -138,16 +153,25 @@ final class PartitionList {
     }
 
     private List<String> leaders(List<ShardDescriptor> some) {
-        return names(some.stream().flatMap(shard -> statistics.shard(shard).flatMap(ShardStatistics::leader).stream()));
+        return names(
+                some.stream()
+                        .flatMap(shard ->
+                                statistics.shard(shard).flatMap(ShardStatistics::leader).stream()));
     }
 
     private List<String> names(Stream<NodeId> nodes) {
-        return nodes.map(node -> nodeNames.getOrDefault(node, node.toString())).distinct().sorted().toList();
+        return nodes.map(node -> nodeNames.getOrDefault(node, node.toString()))
+                .distinct()
+                .sorted()
+                .toList();
     }
 
     private Optional<Long> bytes(List<ShardDescriptor> some) {
-        List<ShardStatistics> known = some.stream().flatMap(shard -> statistics.shard(shard).stream()).toList();
-        return known.size() < some.size() ? Optional.empty() : Optional.of(known.stream().mapToLong(ShardStatistics::bytes).sum());
+        List<ShardStatistics> known =
+                some.stream().flatMap(shard -> statistics.shard(shard).stream()).toList();
+        return known.size() < some.size()
+                ? Optional.empty()
+                : Optional.of(known.stream().mapToLong(ShardStatistics::bytes).sum());
     }
 
     private Optional<Long> bytes(KeyRange span) {

@@ -25,7 +25,8 @@ public record ClusterSample(
         List<Node> nodes,
         List<TableEntry> tables,
         List<ShardDescriptor> shards,
-        List<Job> jobs, SortedMap<Bytes, Bytes> directories) {
+        List<Job> jobs,
+        SortedMap<Bytes, Bytes> directories) {
     /// A node, with what it answered. `replicas`: those of its `/status`, with all fields.
     public record Node(
             NodeEntry entry,

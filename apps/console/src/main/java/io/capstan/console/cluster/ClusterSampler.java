@@ -53,7 +53,7 @@ public final class ClusterSampler {
     private long catalogVersion;
     private List<TableEntry> tables = List.of();
     private List<Job> jobs = List.of();
-private SortedMap<Bytes, Bytes> directories = new TreeMap<>();
+    private SortedMap<Bytes, Bytes> directories = new TreeMap<>();
     private volatile List<ShardDescriptor> shards = List.of();
 
     public ClusterSampler(RestartableNode node, ClusterAccess access) {
@@ -87,7 +87,9 @@ private SortedMap<Bytes, Bytes> directories = new TreeMap<>();
                         System.currentTimeMillis(),
                         ClusterAccess.allAtOnce(entries, this::ask),
                         tables,
-                        shards, jobs, directories);
+                        shards,
+                        jobs,
+                        directories);
         expiresNanos = System.nanoTime() + interval().toNanos();
         return latest;
     }
@@ -113,7 +115,7 @@ private SortedMap<Bytes, Bytes> directories = new TreeMap<>();
             tables = Stream.concat(ofUsers, Stream.of(SYSTEM)).toList();
             shards = catalog.shards();
             jobs = ClusterJobs.all(catalog);
-directories = catalog.rows(Directory.PREFIX);
+            directories = catalog.rows(Directory.PREFIX);
             return !catalog.isFallback();
         } catch (CapstanException unavailable) {
             return false;

@@ -58,10 +58,11 @@ public final class KeySpacePage {
             Optional<String> from,
             Optional<String> until,
             List<Replica> replicas,
-            Optional<String> hotRow, Optional<Partition> partition) {}
+            Optional<String> hotRow,
+            Optional<Partition> partition) {}
 
- /// The shard's entry in its table's directory. The name is a key, and hidden like the bounds.
- record Partition(Optional<String> name, String placement) {}
+    /// The shard's entry in its table's directory. The name is a key, and hidden like the bounds.
+    record Partition(Optional<String> name, String placement) {}
 
     record Replica(String node, boolean catchesUp) {}
 
@@ -174,7 +175,12 @@ public final class KeySpacePage {
                         .flatMap(its -> its.keys().hotRow())
                         .map(shard.partitioning()::key)
                         .map(ByteText::ofKey),
- Directory.entryOf(sample.directories(), shard).map(entry -> new Partition(withKeys.map(_ -> entry.name()), entry.placement().toString()))); }
+                Directory.entryOf(sample.directories(), shard)
+                        .map(entry ->
+                                new Partition(
+                                        withKeys.map(_ -> entry.name()),
+                                        entry.placement().toString())));
+    }
 
     private Replica replica(ShardDescriptor shard, Member member) {
         return new Replica(name(member.node()), shard.configuration().isLearner(member.replica()));

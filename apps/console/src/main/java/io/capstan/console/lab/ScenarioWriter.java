@@ -94,8 +94,7 @@ public final class ScenarioWriter {
     /// What the command `cluster` prints, such as `3 nodes, table kv on n1 n3 n2`: it lists the
     /// replicas in the order in which the ring chooses them.
     private static String clusterOutput(int count) {
-        List<NodeId> ring =
-                IntStream.rangeClosed(1, count).mapToObj(NodeId::new).toList();
+        List<NodeId> ring = IntStream.rangeClosed(1, count).mapToObj(NodeId::new).toList();
         return (count == 1 ? "1 node" : count + " nodes")
                 + ", table kv on "
                 + HashRing.of(ring).owners(FIRST_TABLE_SHARD, count).stream()

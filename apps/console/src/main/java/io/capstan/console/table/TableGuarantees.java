@@ -52,8 +52,12 @@ public record TableGuarantees(String card, List<Level> levels) {
     public static TableGuarantees of(ClusterSample sample, Request request) {
         TableEntry table = sample.table(request.table());
         Guarantees guarantees = guarantees(table);
-        String card = GuaranteeCard.format(table.name(), guarantees, SystemGroupSize.of(sample.shards()));
- return new TableGuarantees(Directory.in(sample.directories(), table.id()).map(directory -> DirectoryOptions.cardOf(card, directory.entries().size())).orElse(card),
+        String card =
+                GuaranteeCard.format(table.name(), guarantees, SystemGroupSize.of(sample.shards()));
+        return new TableGuarantees(
+                Directory.in(sample.directories(), table.id())
+                        .map(directory -> DirectoryOptions.cardOf(card, directory.entries().size()))
+                        .orElse(card),
                 levels(table).stream()
                         .map(level ->
                                 new Level(
@@ -102,12 +106,12 @@ public record TableGuarantees(String card, List<Level> levels) {
                 policy.quorum().filter(its -> its.readQuorum().isLocal()).isPresent()
                         ? "Any side with a majority of its region's replicas answers"
                         : needed == 1
-                        ? "Any side with a replica answers"
-                        : "Only a side with "
-                                + needed
-                                + " of "
-                                + policy.replicas()
-                                + " replicas answers";
+                                ? "Any side with a replica answers"
+                                : "Only a side with "
+                                        + needed
+                                        + " of "
+                                        + policy.replicas()
+                                        + " replicas answers";
         return side
                 + switch (level) {
                     case Consistency.Linearizable _ -> ". The other refuses.";

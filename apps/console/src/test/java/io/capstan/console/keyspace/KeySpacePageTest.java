@@ -44,7 +44,8 @@ class KeySpacePageTest {
                             List.of(),
                             List.of(new TableEntry(TABLE, "t", TablePolicy.DEFAULT)),
                             IntStream.range(0, 1_000).mapToObj(KeySpacePageTest::shard).toList(),
-                            List.of(job(1, 3, Job.State.RUNNING), job(2, 999, Job.State.DONE)), directory()),
+                            List.of(job(1, 3, Job.State.RUNNING), job(2, 999, Job.State.DONE)),
+                            directory()),
                     ClusterStatistics.UNKNOWN);
 
     private static ShardDescriptor shard(int id) {
@@ -53,22 +54,29 @@ class KeySpacePageTest {
                 new ShardId(id),
                 TABLE,
                 Partitioning.RANGE,
-                id == 999 ? PartitionLayout.KEY_VALUE.span(Bytes.utf8("secret/")) : new KeyRange(
-                        Bytes.utf8("secret" + (2_000 - id)), Bytes.utf8("secret" + (2_001 - id))),
+                id == 999
+                        ? PartitionLayout.KEY_VALUE.span(Bytes.utf8("secret/"))
+                        : new KeyRange(
+                                Bytes.utf8("secret" + (2_000 - id)),
+                                Bytes.utf8("secret" + (2_001 - id))),
                 1,
                 List.of(new Member(replica, new NodeId(1))),
                 Configuration.ofVoters(List.of(replica)));
     }
 
     /// The partition `secret` has an entry.
- private static SortedMap<Bytes, Bytes> directory() {
- SortedMap<Bytes, Bytes> rows = new TreeMap<>();
- rows.put(Directory.key(TABLE), PartitionLayoutCodec.INSTANCE.encode(PartitionLayout.KEY_VALUE));
- rows.put(Directory.key(TABLE).concat(Bytes.utf8("secret/")), DirectoryEntry.encode(Placement.parse("placement=region=eu")));
- return rows;
- }
+    private static SortedMap<Bytes, Bytes> directory() {
+        SortedMap<Bytes, Bytes> rows = new TreeMap<>();
+        rows.put(
+                Directory.key(TABLE),
+                PartitionLayoutCodec.INSTANCE.encode(PartitionLayout.KEY_VALUE));
+        rows.put(
+                Directory.key(TABLE).concat(Bytes.utf8("secret/")),
+                DirectoryEntry.encode(Placement.parse("placement=region=eu")));
+        return rows;
+    }
 
- private static Job job(long id, long shard, Job.State state) {
+    private static Job job(long id, long shard, Job.State state) {
         return new Job(
                 id,
                 "split",
@@ -100,7 +108,9 @@ class KeySpacePageTest {
 
     @Test
     void boundsAreSentOnlyToAViewerOfKeys() {
-        assertThat(Json.print(page.answer(REQUEST, Optional.empty()))).contains("region=eu").doesNotContain("secret");
+        assertThat(Json.print(page.answer(REQUEST, Optional.empty())))
+                .contains("region=eu")
+                .doesNotContain("secret");
         assertThat(Json.print(page.answer(REQUEST, Optional.of(ClusterStatistics.UNKNOWN))))
                 .contains("secret1002", "\"secret\"");
     }

@@ -9,8 +9,8 @@ import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
 
 /// Encodes the value of a row `table/<name>`. Older clients read it too, so commit wait has [a row
-/// of its own][CatalogKeys#commitWait]. They ignore what follows the policy: one byte with the marks of
-/// a [StoredPolicy], if it has any.
+/// of its own][CatalogKeys#commitWait]. They ignore what follows the policy: one byte with the
+/// marks of a [StoredPolicy], if it has any.
 public enum TableEntryCodec implements Codec<TableEntry> {
     INSTANCE;
 

@@ -16,8 +16,8 @@ import java.util.function.Predicate;
 /// replicas there. A node that names no region is in none.
 ///
 /// While members change, it takes a majority of the region's old members *and* of its new ones. If
-/// either has no replica there, nothing is a quorum: a first replica does not hold the rows yet, and
-/// a last one would take its writes with it.
+/// either has no replica there, nothing is a quorum: a first replica does not hold the rows yet,
+/// and a last one would take its writes with it.
 ///
 /// Invariant: two such quorums of one region share a replica, also in neighbouring epochs.
 ///

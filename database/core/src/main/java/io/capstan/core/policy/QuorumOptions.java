@@ -98,7 +98,10 @@ final class QuorumOptions {
     private ReplicaCount number(String key, String value) {
         if (!value.matches("-?\\d{1,9}"))
             throw new InvalidOptionException(
-                    key + " must be one, local_majority, majority, all or a number, not '" + value + "'",
+                    key
+                            + " must be one, local_majority, majority, all or a number, not '"
+                            + value
+                            + "'",
                     key + "=majority");
         int number = Integer.parseInt(value);
         if (number >= 1 && number <= replicas) return ReplicaCount.exactly(number);

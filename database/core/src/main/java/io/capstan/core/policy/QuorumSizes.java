@@ -13,7 +13,8 @@ import io.capstan.core.quorum.ReplicaCount;
 /// many replicas as a write, because as many must hold what it returns. Weaker reads ask one
 /// replica unless they name a number.
 ///
-/// For `local_majority` the numbers are 1, and a majority of the region's replicas is needed besides.
+/// For `local_majority` the numbers are 1, and a majority of the region's replicas is needed
+/// besides.
 public record QuorumSizes(TablePolicy policy) {
     public boolean supportsLinearizable() {
         return policy.consistency() instanceof Consistency.Linearizable || isConditional();

@@ -32,15 +32,16 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/// Nodes 1 to 4 are in `eu`, 5 to 7 in `us`, each in a zone of its own; 8 names no region. A replica
-/// has the number of its node, and a string of digits names several.
+/// Nodes 1 to 4 are in `eu`, 5 to 7 in `us`, each in a zone of its own; 8 names no region. A
+/// replica has the number of its node, and a string of digits names several.
 class LocalMajorityTest {
     private static final TableId TABLE = new TableId(2);
     private static final String LOCAL = "read_quorum=local_majority write_quorum=local_majority";
 
     private static Localities localities() {
         SortedMap<NodeId, Locality> all = new TreeMap<>();
-        for (int i = 1; i <= 7; i++) all.put(new NodeId(i), new Locality(i <= 4 ? "eu" : "us", "z" + i));
+        for (int i = 1; i <= 7; i++)
+            all.put(new NodeId(i), new Locality(i <= 4 ? "eu" : "us", "z" + i));
         return new Localities(all);
     }
 
@@ -50,7 +51,9 @@ class LocalMajorityTest {
 
     private static ShardDescriptor shard(String voters, String outgoing) {
         List<Member> members =
-                ids(voters + outgoing).stream().map(id -> new Member(id, new NodeId(id.value()))).toList();
+                ids(voters + outgoing).stream()
+                        .map(id -> new Member(id, new NodeId(id.value())))
+                        .toList();
         var configuration = new Configuration(ids(voters), ids(outgoing), ids(""), ids(""));
         return new ShardDescriptor(
                 new ShardId(2), TABLE, Partitioning.RANGE, KeyRange.ALL, 1, members, configuration);
@@ -78,7 +81,8 @@ class LocalMajorityTest {
 
     private static String card(String voters) {
         TablePolicy policy = policy(LOCAL + " replicas=" + voters.length());
-        return new PlacementCard(localities(), TABLE, policy, Placement.NONE, List.of(shard(voters, "")))
+        return new PlacementCard(
+                        localities(), TABLE, policy, Placement.NONE, List.of(shard(voters, "")))
                 .lines();
     }
 
@@ -134,7 +138,8 @@ class LocalMajorityTest {
         TableEntry table = new TableEntry(TABLE, "t", policy("write_quorum=local_majority"));
         Bytes row = TableEntryCodec.INSTANCE.encode(table);
         Bytes older =
-                TableEntryCodec.INSTANCE.encode(new TableEntry(TABLE, "t", policy("write_quorum=one")));
+                TableEntryCodec.INSTANCE.encode(
+                        new TableEntry(TABLE, "t", policy("write_quorum=one")));
         assertThat(row).isEqualTo(older.concat(Bytes.wrap(new byte[] {2})));
         assertThat(TableEntryCodec.INSTANCE.decode(row)).isEqualTo(table);
     }
@@ -153,7 +158,9 @@ class LocalMajorityTest {
     @Test
     void aRequestNamesItInOneByte() {
         Bytes golden = Bytes.wrap(new byte[] {5});
-        assertThat(ReplicaCountCodec.INSTANCE.encode(ReplicaCount.LOCAL_MAJORITY)).isEqualTo(golden);
-        assertThat(ReplicaCountCodec.INSTANCE.decode(golden)).isEqualTo(ReplicaCount.LOCAL_MAJORITY);
+        assertThat(ReplicaCountCodec.INSTANCE.encode(ReplicaCount.LOCAL_MAJORITY))
+                .isEqualTo(golden);
+        assertThat(ReplicaCountCodec.INSTANCE.decode(golden))
+                .isEqualTo(ReplicaCount.LOCAL_MAJORITY);
     }
 }

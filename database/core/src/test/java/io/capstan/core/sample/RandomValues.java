@@ -212,7 +212,12 @@ public final class RandomValues {
     private Object policyChange(Randomness r) {
         PolicyChange any = (PolicyChange) record(PolicyChange.class);
         return new PolicyChange(
-                any.table(), any.number() % (1L << 48), any.stage(), any.from(), any.to(), any.historySince());
+                any.table(),
+                any.number() % (1L << 48),
+                any.stage(),
+                any.from(),
+                any.to(),
+                any.historySince());
     }
 
     private static Object replies(Randomness r) {

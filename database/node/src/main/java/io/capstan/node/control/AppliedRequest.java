@@ -55,7 +55,8 @@ final class AppliedRequest {
 
     private Mutation note() {
         Bytes all = Bytes.ofLong(fingerprint).concat(row());
-        return new Mutation.Put(key, all.slice(0, Math.min(all.length(), MAX_PER_ROW * Long.BYTES)));
+        return new Mutation.Put(
+                key, all.slice(0, Math.min(all.length(), MAX_PER_ROW * Long.BYTES)));
     }
 
     private Bytes row() {

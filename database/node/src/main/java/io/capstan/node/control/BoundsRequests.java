@@ -103,11 +103,13 @@ record BoundsRequests(Catalog catalog, CurrentTime now) {
         Optional<String> obstacle = MergeJob.obstacle(catalog, left, right);
         if (obstacle.isEmpty()) return start(MergeJob.of(catalog, left, right, false));
         List<Condition> read = new ArrayList<>(unchanged(List.of(left.shard())));
- for (ShardDescriptor shard : List.of(left, right)) DirectoryRequests.entryUnchanged(catalog, shard).ifPresent(read::add);
+        for (ShardDescriptor shard : List.of(left, right))
+            DirectoryRequests.entryUnchanged(catalog, shard).ifPresent(read::add);
         return new JobChange(
                 Bytes.EMPTY,
                 Bytes.EMPTY,
-                read, List.of(),
+                read,
+                List.of(),
                 refused(ErrorCode.ALTER_REFUSED, obstacle.get()));
     }
 

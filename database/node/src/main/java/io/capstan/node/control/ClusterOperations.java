@@ -22,8 +22,8 @@ import io.capstan.core.locality.Localities;
 import io.capstan.core.locality.Placement;
 import io.capstan.core.policy.LevelResolver;
 import io.capstan.core.request.AdminOperation;
-import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Condition;
+import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Request;
@@ -161,7 +161,8 @@ public final class ClusterOperations implements CatalogActor {
                 };
         List<Condition> conditions = new ArrayList<>(operation.conditions());
         List<Mutation> mutations = new ArrayList<>(operation.mutations());
-        if (operation.overwrites()) new AppliedRequest(catalog, tag.id()).guard(conditions, mutations);
+        if (operation.overwrites())
+            new AppliedRequest(catalog, tag.id()).guard(conditions, mutations);
         Request call =
                 operation.overwrites()
                         ? calls.changeBefore(tag.expiry(), now, conditions, mutations)

@@ -115,8 +115,7 @@ public final class JobRunner implements CatalogActor {
         if (!hasWork()) return;
         Turn turn = new Turn(now, out);
         for (Job move : MoveJob.towards(catalog, self))
-            MoveJob.atTarget(catalog, move, disk)
-                    .ifPresent(next -> steps.save(turn, next));
+            MoveJob.atTarget(catalog, move, disk).ifPresent(next -> steps.save(turn, next));
         if (hasWorkAsLeader()) lead(turn);
         out.schedule(ADVANCE, isBusy() ? PAUSE : LONG_PAUSE);
     }

@@ -44,7 +44,8 @@ record Placements(Catalog catalog) {
     /// Why a table cannot have this policy's `local_majority`; empty if it can, or there is none.
     Optional<Outcome.Refused> localQuorumRefusal(TablePolicy policy) {
         if (!new QuorumSizes(policy).hasLocalQuorum()) return Optional.empty();
-        Optional<Outcome.Refused> tooEarly = catalog.versionRefusal(Feature.REGIONS, "local_majority");
+        Optional<Outcome.Refused> tooEarly =
+                catalog.versionRefusal(Feature.REGIONS, "local_majority");
         if (tooEarly.isPresent()) return tooEarly;
         Localities localities = Localities.in(catalog.rows());
         for (NodeEntry node : catalog.nodes())

@@ -25,10 +25,7 @@ record ReplicaPlacement(
     static ReplicaPlacement of(Catalog catalog, Predicate<NodeId> alive, NodeId leaving) {
         List<NodeId> places = candidates(catalog, alive, leaving);
         return new ReplicaPlacement(
-                catalog,
-                Localities.in(catalog.rows()),
-                places,
-                HashRing.of(places));
+                catalog, Localities.in(catalog.rows()), places, HashRing.of(places));
     }
 
     /// All nodes that can take a new replica.

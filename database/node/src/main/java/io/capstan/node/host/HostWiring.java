@@ -194,7 +194,9 @@ final class HostWiring {
                         versions,
                         this::liveness,
                         sender);
-        incomingMoves = new IncomingMoves(catalog, ports.disk(), statistics, this::isDiskFull, this::runJobs);
+        incomingMoves =
+                new IncomingMoves(
+                        catalog, ports.disk(), statistics, this::isDiskFull, this::runJobs);
         var watch = new NodeWatch(this::liveness, this::aliveFor);
         balancer = new Balancer(catalog, self, watch, statistics, clock.now().monotonicNanos());
         actors = nodeActors(ownEntry, program, members, random);

@@ -20,7 +20,9 @@ public final class CachedLocalities implements Supplier<Localities> {
         boolean changed =
                 changesSeen < 0
                         || catalog.keysChangedSince(changesSeen)
-                                .map(keys -> keys.stream().anyMatch(key -> key.startsWith(Localities.PREFIX)))
+                                .map(keys ->
+                                        keys.stream()
+                                                .anyMatch(key -> key.startsWith(Localities.PREFIX)))
                                 .orElse(true);
         if (changed) localities = Localities.in(catalog.rows());
         changesSeen = catalog.changes();

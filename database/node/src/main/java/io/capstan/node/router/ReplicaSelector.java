@@ -96,7 +96,8 @@ final class ReplicaSelector {
     /// keep all writes after a single failure here.
     private NodeId presumedLeader(ShardDescriptor shard) {
         NodeId leader = leaders.of(shard.shard());
-        if (leader.isNone() || localities.get().isEmpty() || !catalog.isLeaderless(shard)) return leader;
+        if (leader.isNone() || localities.get().isEmpty() || !catalog.isLeaderless(shard))
+            return leader;
         LocalMajority local = localMajority(shard);
         return local.region().isEmpty() || local.includes(leader) ? leader : NodeId.NONE;
     }

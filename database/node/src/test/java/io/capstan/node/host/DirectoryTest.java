@@ -202,14 +202,20 @@ class DirectoryTest {
         cluster.control(job, ControlJob.Action.CANCEL);
         cluster.await("acme is back", _ -> holdersOf("acme/1").equals(List.of("n1", "n2", "n3")));
 
- cluster.world.kill("n6");
-cluster.world.run(Duration.ofSeconds(3));
-Job first = cluster.start(moveTo("a", "n4", "n5", "n6"));
- cluster.await("a has begun to move", _ -> holdersOf("a/1").contains("n4") && holdersOf("a/1").size() == 3);
- cluster.control(first, ControlJob.Action.CANCEL);
- cluster.awaitEnd(first);
- ShardDescriptor left = shardOf(cluster.catalog(), "a/1");
- assertThat(cluster.refusal(new AdminOperation.MergeShards(table, left.shard(), left.range().until()))).contains("outside the table's placement");
+        cluster.world.kill("n6");
+        cluster.world.run(Duration.ofSeconds(3));
+        Job first = cluster.start(moveTo("a", "n4", "n5", "n6"));
+        cluster.await(
+                "a has begun to move",
+                _ -> holdersOf("a/1").contains("n4") && holdersOf("a/1").size() == 3);
+        cluster.control(first, ControlJob.Action.CANCEL);
+        cluster.awaitEnd(first);
+        ShardDescriptor left = shardOf(cluster.catalog(), "a/1");
+        assertThat(
+                        cluster.refusal(
+                                new AdminOperation.MergeShards(
+                                        table, left.shard(), left.range().until())))
+                .contains("outside the table's placement");
         assertAllRowsAt("n7");
     }
 

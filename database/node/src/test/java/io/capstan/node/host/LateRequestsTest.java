@@ -3,9 +3,9 @@ package io.capstan.node.host;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.access.RoleChange;
+import io.capstan.core.consistency.Consistency;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
-import io.capstan.core.consistency.Consistency;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Request;

@@ -36,7 +36,8 @@ class LocalQuorumsTest {
     }
 
     private Outcome askLocally(String node, Request request) {
-        return cluster.client.ask(cluster.node(node), request.withReplicaCount(ReplicaCount.LOCAL_MAJORITY));
+        return cluster.client.ask(
+                cluster.node(node), request.withReplicaCount(ReplicaCount.LOCAL_MAJORITY));
     }
 
     private Outcome put(String node, TableId table) {
@@ -48,7 +49,8 @@ class LocalQuorumsTest {
     }
 
     private TableId create(String name, String policy) {
-        TableId table = cluster.client.createTable(cluster.node("n1"), name, JobCluster.policy(policy));
+        TableId table =
+                cluster.client.createTable(cluster.node("n1"), name, JobCluster.policy(policy));
         cluster.world.run(Duration.ofSeconds(1));
         return table;
     }
@@ -101,7 +103,8 @@ class LocalQuorumsTest {
         startRegions();
         assertThat(alterToLocal()).isInstanceOf(Outcome.Done.class);
         cluster.await("the change ends", catalog -> catalog.runningPolicyChanges().isEmpty());
-        assertRefused(cluster.client.put(cluster.node("n4"), carts, "k", "v"), "no replica in region=us");
+        assertRefused(
+                cluster.client.put(cluster.node("n4"), carts, "k", "v"), "no replica in region=us");
         cluster.world.kill("n2");
         cluster.world.run(Duration.ofSeconds(10));
         cluster.write(3);

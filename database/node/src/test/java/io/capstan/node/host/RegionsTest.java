@@ -125,7 +125,9 @@ class RegionsTest {
 
     @Test
     void quorumRequestsPreferTheirRegionAlsoAfterAFailureThere() {
-        TableId events = TestClient.tableOf(createIn("region=us,region=eu,zone=z1", "events", JobCluster.QUORUM));
+        TableId events =
+                TestClient.tableOf(
+                        createIn("region=us,region=eu,zone=z1", "events", JobCluster.QUORUM));
         cluster.world.run(Duration.ofSeconds(1));
         for (int i = 0; i < 8; i++)
             assertThat(answered(cluster.client.read(events, "k", Consistency.EVENTUAL), "n4"))
@@ -142,7 +144,9 @@ class RegionsTest {
     }
 
     private List<NodeId> answered(Request request, String node) {
-        return ((Outcome.Done) cluster.client.ask(cluster.node(node), request)).evidence().answered();
+        return ((Outcome.Done) cluster.client.ask(cluster.node(node), request))
+                .evidence()
+                .answered();
     }
 
     /// The region is cut off during the read, so asking another one would cost a timeout.

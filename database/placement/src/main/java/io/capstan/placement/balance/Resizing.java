@@ -166,7 +166,8 @@ final class Resizing {
                 && right.view.usage().bytes() <= MAX_ABSORBED_BYTES
                 && !right.view.startsAtManualSplit()
                 && left.view.ownPlacement().isEmpty()
-                && right.view.ownPlacement().isEmpty() && left.view.holders().stream().allMatch(left.rule::allows)
+                && right.view.ownPlacement().isEmpty()
+                && left.view.holders().stream().allMatch(left.rule::allows)
                 && !(policy.partitioning() == Partitioning.HASH
                         && ShardRanges.isFirstBoundary(boundary, policy.shards()));
     }

@@ -41,8 +41,7 @@ public final class HashRing {
         this.nodes = nodes;
         List<VirtualNode> all = new ArrayList<>(nodes.size() * VIRTUAL_NODES);
         for (NodeId node : nodes)
-            for (int i = 0; i < VIRTUAL_NODES; i++)
-                all.add(new VirtualNode(token(node, i), node));
+            for (int i = 0; i < VIRTUAL_NODES; i++) all.add(new VirtualNode(token(node, i), node));
         all.sort(
                 Comparator.comparingLong((VirtualNode place) -> place.token() ^ Long.MIN_VALUE)
                         .thenComparing(VirtualNode::node));

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// It must have compared its rows with a member of every local majority. And if a replica leaves a
 /// region without a successor there, those that stay must hold what was copied. Otherwise: `a`, `b`
-/// and `c` are in one region, and `a` and `c` acknowledge a write. `c` moves to another region, then
-/// `a` does. Now `b` is the region's majority, and may never have got the write.
+/// and `c` are in one region, and `a` and `c` acknowledge a write. `c` moves to another region,
+/// then `a` does. Now `b` is the region's majority, and may never have got the write.
 final class LocalHandOver {
     private final QuorumState state;
     private final StabilityTracker stabilityTracker;

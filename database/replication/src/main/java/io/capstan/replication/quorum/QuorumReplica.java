@@ -115,7 +115,13 @@ final class QuorumReplica implements Replica<QuorumMessage> {
                         stabilityTracker,
                         registers,
                         antiEntropy);
-        reconfiguration = new Reconfiguration(state, log, merkleSync, new LocalHandOver(state, stabilityTracker), this::membersChanged);
+        reconfiguration =
+                new Reconfiguration(
+                        state,
+                        log,
+                        merkleSync,
+                        new LocalHandOver(state, stabilityTracker),
+                        this::membersChanged);
         policyTransition = new PolicyTransition(state, merkleSync);
     }
 

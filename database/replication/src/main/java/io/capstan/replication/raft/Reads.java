@@ -143,7 +143,9 @@ final class Reads {
 
     private long positionOf(SessionToken token) {
         ReadPosition reached = token.positions().get(shard());
-        return reached != null && BoundsVersion.unmark(reached).position() instanceof Position.LogIndex(long index)
+        return reached != null
+                        && BoundsVersion.unmark(reached).position()
+                                instanceof Position.LogIndex(long index)
                 ? index
                 : 0;
     }

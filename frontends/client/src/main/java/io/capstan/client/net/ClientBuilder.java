@@ -125,6 +125,8 @@ public final class ClientBuilder {
             throw new IllegalArgumentException(
                     "no contacts; name at least one node, as in contact(\"127.0.0.1:7400\")");
         return new CapstanClient(
-                new ClientEventLoop(contacts, options, total, credentials, isDirect), deadline, level);
+                new ClientEventLoop(contacts, options, total, credentials, isDirect),
+                deadline,
+                level);
     }
 }

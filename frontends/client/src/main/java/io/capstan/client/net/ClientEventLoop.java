@@ -53,11 +53,13 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /// Runs a session ([ClientCore]) on an event loop of its own, with a [connection][NodeConnection]
-/// to each contact, and [links][LinkConnections] to leaders. The client of a [LocalNode] runs on that node's loop instead.
+/// to each contact, and [links][LinkConnections] to leaders. The client of a [LocalNode] runs on
+/// that node's loop instead.
 ///
 /// Requests that several threads submit at the same time leave in one frame: the loop sends once it
 /// has taken all waiting ones.
-final class ClientEventLoop implements NodeConnection.Listener, LinkConnections.Listener, AutoCloseable {
+final class ClientEventLoop
+        implements NodeConnection.Listener, LinkConnections.Listener, AutoCloseable {
     /// Temporary ids of the contacts, used until a node sends its own; far from the ids of real
     /// nodes.
     private static final long FIRST_CONTACT = 1L << 60;

@@ -32,7 +32,7 @@ import java.util.function.Consumer;
 public record Directories(CapstanClient client, Consumer<Job> progress) {
     private static final int ROWS_PER_LOOK = 64;
 
-public Directories(CapstanClient client) {
+    public Directories(CapstanClient client) {
         this(client, job -> {});
     }
 
@@ -115,10 +115,19 @@ public Directories(CapstanClient client) {
         Bytes from = layout.head();
         Bytes after = Bytes.EMPTY;
         while (prefixes.size() < limit) {
-            CapstanClient.Page page = table.page(from, layout.head().prefixEnd(), ROWS_PER_LOOK, after, ReadOptions.DEFAULT);
+            CapstanClient.Page page =
+                    table.page(
+                            from,
+                            layout.head().prefixEnd(),
+                            ROWS_PER_LOOK,
+                            after,
+                            ReadOptions.DEFAULT);
             page.rows().forEach(row -> layout.prefixIn(row.key()).ifPresent(prefixes::add));
             if (page.more().isEmpty()) break;
-            Optional<Bytes> last = page.rows().isEmpty() ? Optional.empty() : layout.prefixIn(page.rows().getLast().key());
+            Optional<Bytes> last =
+                    page.rows().isEmpty()
+                            ? Optional.empty()
+                            : layout.prefixIn(page.rows().getLast().key());
             from = last.map(prefix -> layout.span(prefix).until()).orElse(from);
             after = last.isPresent() ? Bytes.EMPTY : page.more();
         }

@@ -103,7 +103,9 @@ final class NodeConnection implements ContactConnection {
                                         made.pipeline()
                                                 .addLast(
                                                         frameDecoder(),
-                                                        new Receiver(expected, logins.get().orElse(null)));
+                                                        new Receiver(
+                                                                expected,
+                                                                logins.get().orElse(null)));
                                     }
                                 });
     }
@@ -265,7 +267,8 @@ final class NodeConnection implements ContactConnection {
         }
 
         @Override
-        protected void channelRead0(ChannelHandlerContext context, ByteBuf frame) throws SSLException {
+        protected void channelRead0(ChannelHandlerContext context, ByteBuf frame)
+                throws SSLException {
             byte[] bytes = new byte[frame.readableBytes()];
             frame.readBytes(bytes);
             if (!isRefused) received(context.channel(), Bytes.wrap(bytes));

@@ -38,7 +38,8 @@ public final class StatisticsReader {
     public boolean isSupported() {
         if (supported) return true;
         supported =
-new FeatureCheck(client, Feature.SHARD_STATISTICS).isActive(ReadOptions.at(Consistency.EVENTUAL));
+                new FeatureCheck(client, Feature.SHARD_STATISTICS)
+                        .isActive(ReadOptions.at(Consistency.EVENTUAL));
         return supported;
     }
 

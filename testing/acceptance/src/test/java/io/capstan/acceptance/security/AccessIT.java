@@ -184,8 +184,8 @@ class AccessIT {
                 new AdminOperation.SplitShard(shard.table(), shard.shard(), Bytes.EMPTY),
                 new AdminOperation.MergeShards(shard.table(), shard.shard(), Bytes.EMPTY),
                 new AdminOperation.MovePartition(shard.table(), "a", new TreeMap<>(), List.of()),
-new AdminOperation.ResetPartition(shard.table(), "a"),
-new AdminOperation.DropTableWithId(TableId.SYSTEM, "events"),
+                new AdminOperation.ResetPartition(shard.table(), "a"),
+                new AdminOperation.DropTableWithId(TableId.SYSTEM, "events"),
                 new AdminOperation.RenameTables(List.of()),
                 new AdminOperation.ChangeRoles(
                         List.of(new RoleChange.AddGrant("nobody", Grant.EVERYTHING))),

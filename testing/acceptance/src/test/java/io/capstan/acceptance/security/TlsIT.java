@@ -108,7 +108,8 @@ class TlsIT {
         eventually(() -> {
             Set<Address> answering = new HashSet<>();
             for (CapstanClient client : clients)
-                answering.add(client.table("orders").withReceipts().put(key, key).receipt().contact());
+                answering.add(
+                        client.table("orders").withReceipts().put(key, key).receipt().contact());
             assertThat(answering).hasSize(1);
         });
         clients.forEach(CapstanClient::close);

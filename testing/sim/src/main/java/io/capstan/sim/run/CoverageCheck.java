@@ -51,7 +51,8 @@ public final class CoverageCheck {
         boolean full = report.options().seeds() >= FULL_SEEDS;
         if (full && report.options().overrides().reshard())
             checkMarks(missing, report, Stream.of(ReshardMark.values()));
-if (full && report.options().overrides().hasDirectories()) checkMarks(missing, report, Stream.of(DirectoryMark.values()));
+        if (full && report.options().overrides().hasDirectories())
+            checkMarks(missing, report, Stream.of(DirectoryMark.values()));
         Optional<WorkloadPlan> workload = report.options().overrides().transactions();
         if (workload.isPresent()) {
             if (full) {

@@ -48,7 +48,7 @@ final class ClusterAdmin {
     private long lastReplica = FIRST_REPLICA;
     private long changesDone;
     private int pendingTasks;
-private boolean createsDirectories;
+    private boolean createsDirectories;
 
     ClusterAdmin(World world, SimClient client) {
         this.world = world;
@@ -131,7 +131,9 @@ private boolean createsDirectories;
     private AdminOperation creation(TableSpec plan) {
         var table = new AdminOperation.CreateTable(plan.name(), plan.policy());
         return createsDirectories && plan.policy().partitioning() == Partitioning.RANGE
-                ? new AdminOperation.CreateDirectoryTable(new AdminOperation.CreatePlacedTable(table, new TreeMap<>()), PartitionLayout.KEY_VALUE)
+                ? new AdminOperation.CreateDirectoryTable(
+                        new AdminOperation.CreatePlacedTable(table, new TreeMap<>()),
+                        PartitionLayout.KEY_VALUE)
                 : table;
     }
 

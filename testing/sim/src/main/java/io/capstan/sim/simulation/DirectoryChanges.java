@@ -13,7 +13,6 @@ import io.capstan.core.random.Randomness;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.AdminOperation.ControlJob;
 import io.capstan.core.shard.KeyRange;
-import io.capstan.core.shard.PartitionLayout;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.control.directory.DirectoryJob;
@@ -69,7 +68,11 @@ final class DirectoryChanges {
     /// Empty if the key is in no partition, or its job is left to run.
     Optional<AdminOperation> changeAt(ClientLoad.HotKey hot) {
         return Directory.in(catalog.rows(), hot.table())
-                .flatMap(directory -> directory.layout().prefixIn(hot.key()).flatMap(prefix -> change(directory, prefix)));
+                .flatMap(directory ->
+                        directory
+                                .layout()
+                                .prefixIn(hot.key())
+                                .flatMap(prefix -> change(directory, prefix)));
     }
 
     private Optional<AdminOperation> change(Directory directory, Bytes hot) {
@@ -81,13 +84,19 @@ final class DirectoryChanges {
         if (directory.entry(prefix).isPresent() && random.chance(isFull ? 2 * RESETS : RESETS))
             return Optional.of(new AdminOperation.ResetPartition(directory.table(), name));
         int replicas = catalog.table(directory.table()).orElseThrow().policy().replicas();
-        return Optional.of(new AdminOperation.MovePartition(directory.table(), name, placement(replicas), List.of()));
+        return Optional.of(
+                new AdminOperation.MovePartition(
+                        directory.table(), name, placement(replicas), List.of()));
     }
 
     private Optional<AdminOperation> control(Job job) {
-        if (random.chance(CANCELLATIONS)) return Optional.of(new ControlJob(job.id(), ControlJob.Action.CANCEL));
-        if (job.state() == Job.State.PAUSED) return Optional.of(new ControlJob(job.id(), ControlJob.Action.RESUME));
-        return random.chance(PAUSES) ? Optional.of(new ControlJob(job.id(), ControlJob.Action.PAUSE)) : Optional.empty();
+        if (random.chance(CANCELLATIONS))
+            return Optional.of(new ControlJob(job.id(), ControlJob.Action.CANCEL));
+        if (job.state() == Job.State.PAUSED)
+            return Optional.of(new ControlJob(job.id(), ControlJob.Action.RESUME));
+        return random.chance(PAUSES)
+                ? Optional.of(new ControlJob(job.id(), ControlJob.Action.PAUSE))
+                : Optional.empty();
     }
 
     private SortedMap<String, String> placement(int replicas) {
@@ -97,7 +106,9 @@ final class DirectoryChanges {
         while (zones.size() > count) zones.remove(random.below(zones.size()));
         SortedMap<String, String> options = new TreeMap<>();
         options.put(Placement.PLACES, String.join(",", zones));
-        options.put(Placement.LEADER_PREFERENCE, random.chance(LEADER_PREFERENCES) ? random.pick(zones) : "none");
+        options.put(
+                Placement.LEADER_PREFERENCE,
+                random.chance(LEADER_PREFERENCES) ? random.pick(zones) : "none");
         return options;
     }
 
@@ -115,27 +126,38 @@ final class DirectoryChanges {
         for (Directory directory : directories())
             for (ShardDescriptor shard : catalog.shardsOf(directory.table()).values())
                 if (directory.layout().divides(shard.range().from()))
-                    violations.report(ViolationCollector.BOUNDS, shard + " begins inside a partition");
+                    violations.report(
+                            ViolationCollector.BOUNDS, shard + " begins inside a partition");
         SortedMap<Bytes, Job> lastJobs = new TreeMap<>();
-        for (Job job : Jobs.ofKind(catalog, DirectoryJob.KIND)) lastJobs.put(PartitionChange.decode(job.data()).entryKey(), job);
+        for (Job job : Jobs.ofKind(catalog, DirectoryJob.KIND))
+            lastJobs.put(PartitionChange.decode(job.data()).entryKey(), job);
         lastJobs.values().forEach(this::checkLast);
     }
 
     private void checkLast(Job job) {
         PartitionChange change = PartitionChange.decode(job.data());
         Directory directory = Directory.in(catalog.rows(), change.table()).orElse(null);
-if (directory == null) return;
-KeyRange span = directory.layout().span(change.prefix());
+        if (directory == null) return;
+        KeyRange span = directory.layout().span(change.prefix());
         ShardDescriptor shard = catalog.shardAt(change.table(), span.from()).orElse(null);
         if (shard == null) return;
         List<NodeId> nodes = NodeStates.voters(shard);
-        List<NodeId> before = job.hasEnded() ? nodesByJob.remove(job.id()) : nodesByJob.put(job.id(), nodes);
-        if (before != null && !before.containsAll(nodes)) counters.markReached(DirectoryMark.PARTITION_CHANGED_NODES);
-        if (job.state() == Job.State.CANCELLED && before != null) counters.markReached(DirectoryMark.PARTITION_MOVE_CANCELLED);
+        List<NodeId> before =
+                job.hasEnded() ? nodesByJob.remove(job.id()) : nodesByJob.put(job.id(), nodes);
+        if (before != null && !before.containsAll(nodes))
+            counters.markReached(DirectoryMark.PARTITION_CHANGED_NODES);
+        if (job.state() == Job.State.CANCELLED && before != null)
+            counters.markReached(DirectoryMark.PARTITION_MOVE_CANCELLED);
         if (job.state() != Job.State.DONE) return;
-        if (before != null) counters.markReached(change.after().isEmpty() ? DirectoryMark.PARTITION_RESET : DirectoryMark.PARTITION_PLACED);
+        if (before != null)
+            counters.markReached(
+                    change.after().isEmpty()
+                            ? DirectoryMark.PARTITION_RESET
+                            : DirectoryMark.PARTITION_PLACED);
         if (!change.after().isEmpty() && !shard.range().equals(span))
-            violations.report(ViolationCollector.BOUNDS, "after the job '" + job.description() + "', the partition is in " + shard);
+            violations.report(
+                    ViolationCollector.BOUNDS,
+                    "after the job '" + job.description() + "', the partition is in " + shard);
     }
 
     List<DirectoryEntry> unmetEntries() {
@@ -143,11 +165,15 @@ KeyRange span = directory.layout().span(change.prefix());
         List<DirectoryEntry> unmet = new ArrayList<>();
         for (Directory directory : directories())
             for (DirectoryEntry entry : directory.entries())
-                if (catalog.shardAt(directory.table(), entry.span().from()).filter(shard -> entry.isMetBy(shard, localities)).isEmpty()) unmet.add(entry);
+                if (catalog.shardAt(directory.table(), entry.span().from())
+                        .filter(shard -> entry.isMetBy(shard, localities))
+                        .isEmpty()) unmet.add(entry);
         return unmet;
     }
 
     private List<Directory> directories() {
-        return catalog.tables().stream().flatMap(table -> Directory.in(catalog.rows(), table.id()).stream()).toList();
+        return catalog.tables().stream()
+                .flatMap(table -> Directory.in(catalog.rows(), table.id()).stream())
+                .toList();
     }
 }

@@ -87,7 +87,8 @@ final class RegionsLoad implements ClientLoad {
                         .toList();
         Randomness own = random.stream("client" + index);
         var client =
-                new SimClient(world, size + 1 + index, index + 1L, nodes, own, ClientOptions.DEFAULT);
+                new SimClient(
+                        world, size + 1 + index, index + 1L, nodes, own, ClientOptions.DEFAULT);
         return new Region(nodes, client, new ArrayList<>());
     }
 

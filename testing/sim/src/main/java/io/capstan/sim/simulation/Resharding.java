@@ -47,7 +47,7 @@ final class Resharding {
     private static final int MAX_SHARDS = 4;
 
     private static final double MOVES = 0.1;
-private static final double DIRECTORY_CHANGES = 0.5;
+    private static final double DIRECTORY_CHANGES = 0.5;
     private static final double LOST_ANSWERS = 0.2;
     private static final double CHANGES_OF_OWN_TABLE = 0.3;
 
@@ -61,7 +61,7 @@ private static final double DIRECTORY_CHANGES = 0.5;
     private final List<BatchClient> clients = new ArrayList<>();
     private final SortedMap<TableId, Integer> shardCounts = new TreeMap<>();
     private Optional<DirectoryChanges> directories = Optional.empty();
-private TableId ownTable = TableId.SYSTEM;
+    private TableId ownTable = TableId.SYSTEM;
     private int openRequests;
     private boolean stopped;
     private boolean done;
@@ -81,12 +81,11 @@ private TableId ownTable = TableId.SYSTEM;
         random = new Randomness(run.config().seed()).stream("resharding");
     }
 
-    /// Changes the directories of tables too. Call it before
-    /// nodes start.
+    /// Changes the directories of tables too. Call it before nodes start.
     void addDirectories(DirectoryChanges changes) {
         directories = Optional.of(changes);
         world.setLocalities(DirectoryChanges::localityOf);
-        
+
         if (workload instanceof Workload plain) plain.usePartitionedKeys();
     }
 
@@ -142,18 +141,23 @@ private TableId ownTable = TableId.SYSTEM;
         admin.readCatalog(read -> {
             if (read) admin.catalog().shardsByTable().forEach(this::check);
             if (read) directories.ifPresent(its -> its.check(admin.catalog().whole()));
- if (read && !stopped) change();
- if (read && stopped && openRequests == 0) directories.ifPresent(its -> its.resumptions().forEach(this::submit));
-            done = read && isLast && admin.catalog().unfinishedChanges().isEmpty() && unmetEntries().isEmpty();
+            if (read && !stopped) change();
+            if (read && stopped && openRequests == 0)
+                directories.ifPresent(its -> its.resumptions().forEach(this::submit));
+            done =
+                    read
+                            && isLast
+                            && admin.catalog().unfinishedChanges().isEmpty()
+                            && unmetEntries().isEmpty();
             if (!done) changeLater();
         });
     }
 
     private List<DirectoryEntry> unmetEntries() {
- return directories.map(DirectoryChanges::unmetEntries).orElse(List.of());
- }
+        return directories.map(DirectoryChanges::unmetEntries).orElse(List.of());
+    }
 
- private void check(TableId table, List<ShardDescriptor> shards) {
+    private void check(TableId table, List<ShardDescriptor> shards) {
         Bytes next = Bytes.EMPTY;
         for (ShardDescriptor shard : shards) {
             if (!shard.range().from().equals(next)
@@ -180,11 +184,12 @@ private TableId ownTable = TableId.SYSTEM;
                                 new ClientLoad.HotKey(
                                         ownTable, random.pick(random.pick(clients).keys())))
                         : workload.hotKey(random);
- if (directories.isPresent() && random.chance(DIRECTORY_CHANGES)) hot.flatMap(directories.get()::changeAt).ifPresent(this::request);
- else changeShards(hot);
- }
+        if (directories.isPresent() && random.chance(DIRECTORY_CHANGES))
+            hot.flatMap(directories.get()::changeAt).ifPresent(this::request);
+        else changeShards(hot);
+    }
 
- private void changeShards(Optional<ClientLoad.HotKey> hot) {
+    private void changeShards(Optional<ClientLoad.HotKey> hot) {
         SortedMap<TableId, List<ShardDescriptor>> tables = admin.catalog().shardsByTable();
         TableId table =
                 hot.map(ClientLoad.HotKey::table)
@@ -227,9 +232,9 @@ private TableId ownTable = TableId.SYSTEM;
             world.scheduler().at(world.now() + random.below(CHANGE_NANOS), client::act);
     }
 
-private void submit(AdminOperation change) {
-world.logEvent(0, "requests " + change);
-openRequests++;
+    private void submit(AdminOperation change) {
+        world.logEvent(0, "requests " + change);
+        openRequests++;
         admin.submit(
                 TableId.SYSTEM,
                 ShardId.NONE,
@@ -238,7 +243,7 @@ openRequests++;
                     openRequests--;
                     admin.countChange(result.isPresent());
                 });
-}
+    }
 
     /// Counts what a command has met in a replica's log.
     static void commandApplied(ShardId shard, Outcome outcome, RunCounters counters) {
@@ -250,6 +255,10 @@ openRequests++;
 
     @Override
     public String toString() {
-        return admin.catalog().unfinishedChanges() + " " + unmetEntries() + " " + admin.catalog().shards();
+        return admin.catalog().unfinishedChanges()
+                + " "
+                + unmetEntries()
+                + " "
+                + admin.catalog().shards();
     }
 }

@@ -1,6 +1,5 @@
 package io.capstan.sim.simulation;
 
-import io.capstan.sim.swarm.WorkloadPlan;
 import io.capstan.client.ClientOptions;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.consistency.Consistency;
@@ -18,6 +17,7 @@ import io.capstan.sim.invariant.ViolationCollector;
 import io.capstan.sim.swarm.SimulationConfig;
 import io.capstan.sim.swarm.TableSpec;
 import io.capstan.sim.swarm.TransactionPlan;
+import io.capstan.sim.swarm.WorkloadPlan;
 import io.capstan.sim.trace.TraceFormatter;
 import io.capstan.sim.trace.TraceHash;
 import io.capstan.sim.transaction.IsolationCheck;
@@ -164,9 +164,14 @@ public final class Simulation {
                         ? Optional.of(
                                 new Resharding(run, admin, workload, faults.dataLoss(), counters))
                         : Optional.empty();
-        if (plan.overrides().hasDirectories() && plan.overrides().transactions().filter(WorkloadPlan::createsDirectories).isEmpty()) admin.createDirectories();
-if (plan.overrides().hasDirectories()) resharding.orElseThrow().addDirectories(new DirectoryChanges(run, counters));
-if (alterations.areWanted() && workload instanceof Workload plain)
+        if (plan.overrides().hasDirectories()
+                && plan.overrides()
+                        .transactions()
+                        .filter(WorkloadPlan::createsDirectories)
+                        .isEmpty()) admin.createDirectories();
+        if (plan.overrides().hasDirectories())
+            resharding.orElseThrow().addDirectories(new DirectoryChanges(run, counters));
+        if (alterations.areWanted() && workload instanceof Workload plain)
             plain.useOnlyTableQuorums();
         observer.forwardTo(allowedAnomalies);
         observer.setExpectedFailures(faults.dataLoss()::isExpectedFailure);

@@ -105,7 +105,8 @@ public record CampaignOverrides(
 
     /// The same overrides, with every read at this level.
     public CampaignOverrides withLevel(Consistency all) {
-        return new CampaignOverrides(policy, Optional.of(all), claim, transactions, alter, reshard, direct);
+        return new CampaignOverrides(
+                policy, Optional.of(all), claim, transactions, alter, reshard, direct);
     }
 
     /// The same overrides with a workload of transactions; an empty name changes nothing.
@@ -117,11 +118,12 @@ public record CampaignOverrides(
 
     /// The same overrides with this workload.
     public CampaignOverrides withWorkload(WorkloadPlan workload) {
-        return new CampaignOverrides(policy, level, claim, Optional.of(workload), alter, reshard, direct);
+        return new CampaignOverrides(
+                policy, level, claim, Optional.of(workload), alter, reshard, direct);
     }
 
-    /// Whether the policy is `partitioning=directory`: all tables with a log are directory tables, and
-    /// their partitions move.
+    /// Whether the policy is `partitioning=directory`: all tables with a log are directory tables,
+    /// and their partitions move.
     public boolean hasDirectories() {
         return DirectoryOptions.namesDirectory(policy);
     }
@@ -170,9 +172,17 @@ public record CampaignOverrides(
     /// Throws [IllegalArgumentException] if the options are not valid for this protocol, or if the
     /// seed must decide them.
     public void check(String protocol) {
- if (hasDirectories() && (!reshard || policy.size() > 1 || transactions.filter(plan -> !(plan instanceof TransactionPlan) && !plan.createsDirectories()).isPresent()))
- throw new IllegalArgumentException("partitioning=directory needs --reshard, no further option, and a workload of single requests, transactions or SQL");
- SortedMap<String, String> options = hasDirectories() ? new TreeMap<>() : policy;
+        if (hasDirectories()
+                && (!reshard
+                        || policy.size() > 1
+                        || transactions
+                                .filter(plan ->
+                                        !(plan instanceof TransactionPlan)
+                                                && !plan.createsDirectories())
+                                .isPresent()))
+            throw new IllegalArgumentException(
+                    "partitioning=directory needs --reshard, no further option, and a workload of single requests, transactions or SQL");
+        SortedMap<String, String> options = hasDirectories() ? new TreeMap<>() : policy;
         for (String key : FIXED_OPTIONS)
             if (options.containsKey(key) || claim.containsKey(key))
                 throw new IllegalArgumentException(key + " cannot be set: the seed decides it");
@@ -192,8 +202,12 @@ public record CampaignOverrides(
 
     /// The generated configuration with these overrides.
     public SimulationConfig applyTo(SimulationConfig drawn) {
-        if (transactions.isPresent()) { SimulationConfig with = drawn.with(transactions.get().tables(drawn)); return hasDirectories() ? with.with(someByRange(with)) : with; }
-SimulationConfig with = policy.isEmpty() || hasDirectories() ? drawn : drawn.with(tables(drawn));
+        if (transactions.isPresent()) {
+            SimulationConfig with = drawn.with(transactions.get().tables(drawn));
+            return hasDirectories() ? with.with(someByRange(with)) : with;
+        }
+        SimulationConfig with =
+                policy.isEmpty() || hasDirectories() ? drawn : drawn.with(tables(drawn));
         if (reshard) with = with.with(someByRange(with));
         return level.isEmpty() ? with : with.with(with.workload().withLevel(level));
     }
@@ -204,7 +218,8 @@ SimulationConfig with = policy.isEmpty() || hasDirectories() ? drawn : drawn.wit
         SortedMap<String, String> byRange = parseOptions("partitioning=range,shards=1");
         return drawn.tables().stream()
                 .map(table ->
-                        table.policy().quorum().isEmpty() && (hasDirectories() || random.nextBoolean())
+                        table.policy().quorum().isEmpty()
+                                        && (hasDirectories() || random.nextBoolean())
                                 ? table.withOptions(byRange)
                                 : table)
                 .toList();

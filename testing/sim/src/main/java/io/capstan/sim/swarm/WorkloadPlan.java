@@ -20,7 +20,8 @@ public interface WorkloadPlan {
         return List.of();
     }
 
-
-/// Whether it creates directory tables itself, so that those of [#tables] stay as they are.
-default boolean createsDirectories() { return false; }
+    /// Whether it creates directory tables itself, so that those of [#tables] stay as they are.
+    default boolean createsDirectories() {
+        return false;
+    }
 }

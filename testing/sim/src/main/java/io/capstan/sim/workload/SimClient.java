@@ -64,7 +64,8 @@ public final class SimClient implements Endpoint {
         this.place = place;
         this.endpoint = NodeId.client(number);
         this.contacts = List.copyOf(contacts);
-        this.core = new ClientCore(endpoint, new ClientId(number), contacts, random, options, isDirect);
+        this.core =
+                new ClientCore(endpoint, new ClientId(number), contacts, random, options, isDirect);
         long error = world.options().clockErrorMillis();
         this.clock = new SimClock(world.scheduler(), random.below(1L << 50), error);
         clock.setOffset(random.between(-error, error));

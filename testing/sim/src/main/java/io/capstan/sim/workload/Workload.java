@@ -50,7 +50,7 @@ public final class Workload implements ClientLoad {
     private final SessionMigration migration;
     private final ReplicaCountGenerator replicaCounts;
     private boolean namesReplicaCounts = true;
-private IntFunction<String> keyName = number -> "k" + number;
+    private IntFunction<String> keyName = number -> "k" + number;
     private final Map<String, WorkloadTable> tables = new TreeMap<>();
     private final List<String> tableNames = new ArrayList<>();
     private final int[] remaining;

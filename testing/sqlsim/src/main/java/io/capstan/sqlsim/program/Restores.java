@@ -42,7 +42,7 @@ public final class Restores {
 
     private final SqlRun run;
     private final boolean ownPolicy;
-private final boolean hasDirectory;
+    private final boolean hasDirectory;
     private final BackupLocation files = new MemoryLocation();
     private final NumberedWrites records = new NumberedWrites("record");
     private final List<SqlConnection> connections = new ArrayList<>();
@@ -56,7 +56,9 @@ private final boolean hasDirectory;
 
     /// With `ownPolicy` the table has shards of its own, which DROP removes with their old
     /// versions.
-    public Restores(SqlRun run, boolean ownPolicy, boolean hasDirectory) { this.run = run; this.hasDirectory = hasDirectory;
+    public Restores(SqlRun run, boolean ownPolicy, boolean hasDirectory) {
+        this.run = run;
+        this.hasDirectory = hasDirectory;
         this.ownPolicy = ownPolicy;
     }
 
@@ -65,7 +67,8 @@ private final boolean hasDirectory;
                 RECORDS.create(ownPolicy ? MigratedTable.OWN_POLICY : ""),
                 RECORDS.addPrimaryKey(),
                 RECORDS.createIndex(),
-                "CREATE TABLE notes (id serial PRIMARY KEY, value bigint UNIQUE)" + (hasDirectory ? Tenants.DIRECTORY : ""));
+                "CREATE TABLE notes (id serial PRIMARY KEY, value bigint UNIQUE)"
+                        + (hasDirectory ? Tenants.DIRECTORY : ""));
     }
 
     /// Continues where an interrupted call ended. Calls must not overlap.

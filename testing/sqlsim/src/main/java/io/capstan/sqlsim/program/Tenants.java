@@ -1,24 +1,24 @@
 package io.capstan.sqlsim.program;
 
-import java.util.ArrayList;
-import io.capstan.core.Bytes;
 import io.capstan.client.net.CapstanClient;
-import io.capstan.sim.workload.ClientLoad;
-import io.capstan.core.trace.CoverageMark;
-import io.capstan.sql.type.KeyEncoding;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
+import io.capstan.core.Bytes;
+import io.capstan.core.id.TableId;
+import io.capstan.core.random.Randomness;
 import io.capstan.core.shard.PartitionFormat;
 import io.capstan.core.shard.PartitionLayout;
-import io.capstan.sql.table.transaction.PartitionedKeys;
-import io.capstan.core.random.Randomness;
-import java.util.Set;
-import io.capstan.sqlstore.SqlDirectoryTable;
-import io.capstan.sqlsim.process.SqlProcess;
-import io.capstan.sql.type.SqlType;
-import io.capstan.core.id.TableId;
+import io.capstan.core.trace.CoverageMark;
 import io.capstan.sim.invariant.ViolationCollector;
+import io.capstan.sim.workload.ClientLoad;
+import io.capstan.sql.table.transaction.PartitionedKeys;
+import io.capstan.sql.type.KeyEncoding;
+import io.capstan.sql.type.SqlType;
+import io.capstan.sqlsim.process.SqlProcess;
+import io.capstan.sqlstore.SqlDirectoryTable;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// Adds rows to a directory table and gives them other tenants, while the simulator moves the
 /// partitions. Now and then it changes the table, which must keep its directory.
@@ -53,7 +53,8 @@ public final class Tenants implements Program {
     @Override
     public List<String> schema() {
         return List.of(
-                "CREATE TABLE bookings (tenant int, id bigint, value bigint, PRIMARY KEY (tenant, id))" + DIRECTORY,
+                "CREATE TABLE bookings (tenant int, id bigint, value bigint, PRIMARY KEY (tenant, id))"
+                        + DIRECTORY,
                 "CREATE UNIQUE INDEX ON bookings (tenant, value)",
                 "CREATE INDEX ON bookings (value)");
     }
@@ -61,7 +62,8 @@ public final class Tenants implements Program {
     /// Call it once the schema exists. Returns whether it has found the table.
     public boolean locate(SqlProcess process) {
         CapstanClient client = process.client();
-        SqlDirectoryTable.find(client, "bookings").ifPresent(table -> keyspace = client.table(table.keyspace()).id());
+        SqlDirectoryTable.find(client, "bookings")
+                .ifPresent(table -> keyspace = client.table(table.keyspace()).id());
         return keyspace != null;
     }
 
@@ -69,7 +71,8 @@ public final class Tenants implements Program {
     public Optional<ClientLoad.HotKey> anyPartition(Randomness random) {
         PartitionLayout layout = PartitionedKeys.layout(Optional.of(PartitionFormat.SQL_INTEGER));
         Bytes prefix = KeyEncoding.encode(SqlType.INT4, anyTenant(random));
-        return Optional.ofNullable(keyspace).map(table -> new ClientLoad.HotKey(table, layout.span(prefix).from()));
+        return Optional.ofNullable(keyspace)
+                .map(table -> new ClientLoad.HotKey(table, layout.span(prefix).from()));
     }
 
     private static long anyTenant(Randomness random) {
@@ -92,7 +95,8 @@ public final class Tenants implements Program {
         attempt.pause();
         attempt.execute(
                 "UPDATE bookings SET tenant = $2 WHERE tenant = $1 AND id = (SELECT min(id) FROM bookings WHERE tenant = $1)",
-                tenant, anyTenant(random));
+                tenant,
+                anyTenant(random));
         attempt.markOnCommit(Mark.TENANT_ROW_MOVED);
     }
 
@@ -102,7 +106,12 @@ public final class Tenants implements Program {
         bookings.check(audit, all);
         List<Long> indexed = new ArrayList<>();
         for (int tenant = 1; tenant <= TENANT_COUNT; tenant++)
-            indexed.addAll(audit.query("SELECT id FROM bookings WHERE tenant = " + tenant + " AND value > 0").numbers());
+            indexed.addAll(
+                    audit.query(
+                                    "SELECT id FROM bookings WHERE tenant = "
+                                            + tenant
+                                            + " AND value > 0")
+                            .numbers());
         audit.require(
                 indexed.size() == all.size() && indexed.containsAll(all),
                 ViolationCollector.INDEX,

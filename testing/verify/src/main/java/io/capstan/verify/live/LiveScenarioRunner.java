@@ -165,7 +165,12 @@ final class LiveScenarioRunner implements AutoCloseable {
     private CapstanClient session(String at, Duration patience) {
         return sessions.computeIfAbsent(
                 at + " " + patience,
-                _ -> CapstanClient.builder().contacts(contacts(at)).direct(false).deadline(patience).build());
+                _ ->
+                        CapstanClient.builder()
+                                .contacts(contacts(at))
+                                .direct(false)
+                                .deadline(patience)
+                                .build());
     }
 
     private List<Address> contacts(String at) {

@@ -33,7 +33,12 @@ final class TourClient implements AutoCloseable {
     TourClient(int node, Address address, TourTable table) {
         this.node = node;
         this.table = table;
-        session = CapstanClient.builder().contacts(List.of(address)).direct(false).deadline(DEADLINE).build();
+        session =
+                CapstanClient.builder()
+                        .contacts(List.of(address))
+                        .direct(false)
+                        .deadline(DEADLINE)
+                        .build();
         process = table.recorder().newProcess();
     }
 

@@ -138,7 +138,8 @@ final class InboundConnection extends ByteToMessageDecoder
         return true;
     }
 
-    /// The client's answers take another connection, until this one brings a frame. From any thread.
+    /// The client's answers take another connection, until this one brings a frame. From any
+    /// thread.
     void superseded() {
         isSuperseded = true;
     }

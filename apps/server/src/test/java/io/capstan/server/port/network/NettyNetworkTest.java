@@ -195,7 +195,9 @@ class NettyNetworkTest {
 
         two.setIdentity(own);
         for (var other :
-                List.of(new NodeIdentity(own.cluster(), N1), new NodeIdentity(new ClusterId(4), N2)))
+                List.of(
+                        new NodeIdentity(own.cluster(), N1),
+                        new NodeIdentity(new ClusterId(4), N2)))
             assertThat(refusalOf(port, other)).isEqualTo(ErrorCode.NOT_OF_THIS_CLUSTER);
         Bytes confirmation = ConnectionFrames.identityConfirmation(own);
         try (Socket client = askFor(port, own)) {

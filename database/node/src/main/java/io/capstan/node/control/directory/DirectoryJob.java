@@ -160,6 +160,8 @@ public final class DirectoryJob implements JobKind {
     }
 
     private static Mutation write(PartitionChange change, Bytes entry) {
-        return entry.isEmpty() ? new Mutation.Delete(change.entryKey()) : new Mutation.Put(change.entryKey(), entry);
+        return entry.isEmpty()
+                ? new Mutation.Delete(change.entryKey())
+                : new Mutation.Put(change.entryKey(), entry);
     }
 }

@@ -40,10 +40,12 @@ final class HandOver {
         if (!shard.holdsRowsOn(leaving)) return Optional.empty();
         QuorumSizes sizes = new QuorumSizes(catalog.table(shard.table()).orElseThrow().policy());
         long silent = silentHolders(shard, answers);
-        // A new replica takes over only after it has met every read quorum, write quorum and majority.
+        // A new replica takes over only after it has met every read quorum, write quorum and
+        // majority.
         if (silent >= sizes.smallestQuorum(sizes.policy().replicas())
                 || (sizes.hasLocalQuorum()
-                        && LocalMajority.existsAmong(answers.negate(), Localities.in(catalog.rows()), shard)))
+                        && LocalMajority.existsAmong(
+                                answers.negate(), Localities.in(catalog.rows()), shard)))
             return Optional.of(
                     new Obstacle(
                             Obstacle.Cause.SMALL_QUORUM,

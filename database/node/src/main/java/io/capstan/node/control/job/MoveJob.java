@@ -82,7 +82,10 @@ public final class MoveJob implements JobKind {
         long free = disk.freeBytes();
         if (needed.getAsLong() <= free) return Optional.of(job.atStep(ACCEPTED));
         String lack =
-                "has " + mebibytes(free) + " free, and the shard has about " + mebibytes(needed.getAsLong());
+                "has "
+                        + mebibytes(free)
+                        + " free, and the shard has about "
+                        + mebibytes(needed.getAsLong());
         return Optional.of(withoutRoom(catalog, job, lack));
     }
 

@@ -66,14 +66,17 @@ public final class MergeJob implements JobKind {
                 .or(() -> misplacement(catalog, left));
     }
 
-    /// A partition that has lost its entry may still be where the entry put it, and the merged shard
-    /// would have its nodes.
+    /// A partition that has lost its entry may still be where the entry put it, and the merged
+    /// shard would have its nodes.
     private static Optional<String> misplacement(Catalog catalog, ShardDescriptor left) {
         if (Directory.in(catalog.rows(), left.table()).isEmpty()) return Optional.empty();
         PlacementRule rule = PlacementRule.in(catalog.rows(), left.table());
         return left.members().stream().allMatch(member -> rule.allows(member.node()))
                 ? Optional.empty()
-                : Optional.of("shard " + left.shard() + " is still outside the table's placement; merge it once it has moved");
+                : Optional.of(
+                        "shard "
+                                + left.shard()
+                                + " is still outside the table's placement; merge it once it has moved");
     }
 
     @Override

@@ -33,9 +33,9 @@ import java.util.Set;
 /// merged, and the read is answered once as many replicas as it needs hold the merged rows. So a
 /// later read of as many replicas never misses what this one returned ([ReadRepair]).
 ///
-/// If a replica is slow to answer, or to store what it lacks, another one is asked after a while.
-/// A read at `local_majority` asks another region only for the proof of its level.
-/// At most `maxPendingReads` reads are pending.
+/// If a replica is slow to answer, or to store what it lacks, another one is asked after a while. A
+/// read at `local_majority` asks another region only for the proof of its level. At most
+/// `maxPendingReads` reads are pending.
 ///
 /// DeCandia et al., "Dynamo" (2007), section 4.5; Cassandra's blocking read repair.
 public final class ReadCoordinator {
@@ -186,8 +186,7 @@ public final class ReadCoordinator {
         reading.answers.remove(state.self);
         List<ReplicaId> answered = new ArrayList<>(reading.answers.keySet());
         answered.add(state.self);
-        if (reading.query instanceof Query.Scan scan
-                && isQuorum(reading, answered))
+        if (reading.query instanceof Query.Scan scan && isQuorum(reading, answered))
             localReader.readOwnLiveRows(reading, scan);
     }
 
@@ -358,8 +357,7 @@ public final class ReadCoordinator {
                 if (member.replica().equals(each.getKey())) send(reading, member, false);
         }
         if (known.size() == reading.answers.size()) return false;
-        return LevelVerifier.isNeeded(reading.request)
-                || !isQuorum(reading, known);
+        return LevelVerifier.isNeeded(reading.request) || !isQuorum(reading, known);
     }
 
     private void reconcile(PendingRead reading) {

@@ -56,7 +56,8 @@ public final class LocalQuorums {
     }
 
     private boolean holdsForAPolicy(Predicate<QuorumSizes> condition) {
-        for (TablePolicy policy : changing) if (condition.test(new QuorumSizes(policy))) return true;
+        for (TablePolicy policy : changing)
+            if (condition.test(new QuorumSizes(policy))) return true;
         return condition.test(state.sizes);
     }
 

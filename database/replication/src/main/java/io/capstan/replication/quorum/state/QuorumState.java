@@ -257,7 +257,8 @@ public final class QuorumState {
             shuffled.set(at, shuffled.get(i));
             shuffled.set(i, moved);
         }
-        shuffled.sort(Comparator.comparing(Member::node, localQuorums.localities().nearestTo(node)));
+        shuffled.sort(
+                Comparator.comparing(Member::node, localQuorums.localities().nearestTo(node)));
         List<Member> ordered = new ArrayList<>();
         for (Liveness wanted : Liveness.values())
             for (Member member : shuffled)
