@@ -19,7 +19,9 @@ small_objects=-XX:+UseCompactObjectHeaders # not for JVMs that use a start-up ca
 quick_jit='-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m'
 # For code that runs a few minutes it pays, if it inlines little.
 optimizing_jit='-XX:FreqInlineSize=50 -XX:InlineSmallCode=600 -XX:Tier3DelayOn=1 -XX:Tier3DelayOff=0'
-jit=$quick_jit # what javac and JUnit get, unless their caller sets another
+jit=$quick_jit # what Maven, javac and JUnit get, unless their caller sets another
+# Verifying the classes that it loads takes a tenth of a short JVM's time.
+trusted_classes='-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote'
 
 say() { printf 'capstan: %s\n' "$*" >&2; }
 
@@ -74,7 +76,7 @@ error_prone_jvm() {
 
 # Maven on the JDK 25, with the compiler inside it and two modules at a time.
 maven() {
-    local options="$quick_jit $serial_heap $small_objects"
+    local options="$jit $serial_heap $small_objects $trusted_classes"
     # The user's own heap size or collector could contradict these, and the JVM would not start.
     case ${MAVEN_OPTS:-} in *-X*) options=$quick_jit ;; esac
     JAVA_HOME=$JDK25 JAVA25_HOME=$JDK25 MAVEN_OPTS="$options ${MAVEN_OPTS:-}$(error_prone_jvm)" \

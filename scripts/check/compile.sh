@@ -62,7 +62,7 @@ javac25() {
     local libraries
     libraries=$(test_libraries) || return 1
     # shellcheck disable=SC2046,SC2086
-    "$JDK25/bin/javac" $(printf -- '-J%s ' $(error_prone_jvm) $jit $serial_heap $small_objects -Xms2g -Xmx2g) \
+    "$JDK25/bin/javac" $(printf -- '-J%s ' $(error_prone_jvm) $jit $serial_heap $small_objects $trusted_classes -Xms2g -Xmx2g) \
         -parameters -encoding UTF-8 -implicit:none -cp "$test_classes:$classes:$libraries" "$@"
 }
 

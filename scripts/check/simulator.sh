@@ -95,7 +95,7 @@ END
 in_two_jvms() { # ARGUMENT...
     local one other
     echo "./capstan sim $*"
-    one=$(CAPSTAN_JAVA_OPTS="-XX:+UnlockExperimentalVMOptions -XX:hashCode=1 -Xmx600m -XX:+UseSerialGC $quick_jit
+    one=$(CAPSTAN_JAVA_OPTS="-XX:+UnlockExperimentalVMOptions -XX:hashCode=1 -Xmx600m -XX:+UseSerialGC $quick_jit $trusted_classes
         -Duser.language=tr -Duser.country=TR -Duser.timezone=Asia/Kolkata -Dfile.encoding=ISO-8859-1" trace_hashes "$@") &&
         other=$(CAPSTAN_JAVA_OPTS="-XX:+UnlockExperimentalVMOptions -XX:hashCode=2 -Xmx2g -XX:+UseParallelGC $jit
         -Duser.language=ar -Duser.country=EG -Duser.timezone=America/St_Johns" trace_hashes "$@") || return 1

@@ -13,19 +13,22 @@ cluster_packages='backup server acceptance'
 process_ports=8400..9999
 cluster_ports=10500..11950
 
+# The tests of codecs provoke millions of exceptions, and the outer frames of their traces are all JUnit's.
+short_traces=-XX:MaxJavaStackTraceDepth=40
+
 modules_except() { # MODULES
     sed -n 's|.*<module>.*/\(.*\)</module>.*|\1|p' "$root/pom.xml" | grep -vxE "${1// /|}"
 }
 
 pure_tests() {
-    jit="$jit $small_objects" run_tests pure "$(modules_except "$process_packages $cluster_packages")" "$jars"
+    jit="$jit $small_objects $short_traces" run_tests pure "$(modules_except "$process_packages $cluster_packages")" "$jars"
 }
 
 # These tests start dozens of nodes. Through the environment, each gets the start-up cache that `capstan start` uses.
 process_tests() {
     local jvm=()
     CAPSTAN_STARTUP_CACHE=now use_startup_cache long "$build" "$jars"
-    JDK_JAVA_OPTIONS="${JDK_JAVA_OPTIONS:-} $(for option in ${jvm[@]+"${jvm[@]}"}; do printf '"%s" ' "$option"; done)" \
+    JDK_JAVA_OPTIONS="${JDK_JAVA_OPTIONS:-} $trusted_classes $(for option in ${jvm[@]+"${jvm[@]}"}; do printf '"%s" ' "$option"; done)" \
         jit="$jit -Dcapstan.ports=$process_ports" run_tests process "$process_packages" "$jars"
 }
 
@@ -40,7 +43,7 @@ run_tests() ( # NAME PACKAGES PRODUCT-CLASSPATH JUNIT-OPTION...
     local reports=$logs/reports-$1 status=0
     cd "$root/testing/acceptance" || return 1
     # shellcheck disable=SC2046,SC2086
-    "$JDK25/bin/java" "${jvm_common[@]}" $jit $serial_heap -ea -Xmx1g -Djava.io.tmpdir="$work" \
+    "$JDK25/bin/java" "${jvm_common[@]}" $jit $serial_heap $trusted_classes -ea -Xmx1g -Djava.io.tmpdir="$work" \
         -cp "$3:$test_classes:$(test_libraries)" org.junit.platform.console.ConsoleLauncher execute \
         --disable-banner --disable-ansi-colors --details=none --fail-if-no-tests --reports-dir="$reports" \
         --include-classname='.*' $(printf -- '--select-package=io.capstan.%s ' $2) "${@:4}" || status=$?
