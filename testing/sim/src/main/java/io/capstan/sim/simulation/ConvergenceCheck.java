@@ -6,6 +6,7 @@ import io.capstan.core.request.Query;
 import io.capstan.core.shard.Member;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.HybridTime;
+import io.capstan.core.version.RowVersion;
 import io.capstan.core.version.VersionedRow;
 import io.capstan.node.host.NodeStatus;
 import io.capstan.node.host.NodeStatus.ReplicaStatus;
@@ -21,8 +22,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /// Checks one shard without a leader: whether all replicas hold the same mutations, and whether
-/// they then have the same rows. Deleted and expired rows do not count, since each replica removes
-/// them at its own time.
+/// they then have the same rows. Deleted and expired versions do not count, since each replica
+/// removes them at its own time: one that has not yet done so keeps them beside a later sibling.
 final class ConvergenceCheck {
     private final World world;
     private final ShardDescriptor shard;
@@ -131,8 +132,10 @@ final class ConvergenceCheck {
         do {
             Query page = new Query.Scan(Bytes.EMPTY, Bytes.EMPTY, Query.MAX_ROWS, after);
             FetchResult.Rows found = store.rows().versions(page);
-            for (VersionedRow row : found.rows())
-                if (row.versions().stream().anyMatch(v -> v.isLive(now))) rows.add(row);
+            for (VersionedRow row : found.rows()) {
+                List<RowVersion> live = row.versions().stream().filter(v -> v.isLive(now)).toList();
+                if (!live.isEmpty()) rows.add(new VersionedRow(row.key(), live));
+            }
             after = found.continuation();
         } while (!after.isEmpty());
         return rows;
