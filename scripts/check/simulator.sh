@@ -22,6 +22,12 @@ nodes         2   40 raft --ops 400 --workload nodes-healing
 reshard       3   70 raft --ops 300 --reshard
 reshard       2   40 raft --ops 400 --reshard --workload transactions
 reshard       3   30 raft --ops 300 --reshard --direct
+reshard       3   20 raft --ops 300 --reshard --direct
+reshard       1    6 raft --ops 400 --reshard --workload sql
+directory     2   20 raft --ops 300 --reshard --policy partitioning=directory
+directory     2   12 raft --ops 400 --reshard --policy partitioning=directory --workload transactions
+directory     1    6 raft --ops 400 --reshard --policy partitioning=directory --workload sql
+regions       3   30 raft --ops 300 --workload regions
 alter         3   40 raft --ops 400 --alter replicas=5,commit_wait=on
 alter         3   40 quorum --ops 400 --alter replicas=5 --policy conditional=on
 alter         3   40 quorum --ops 400 --alter replicas=5 --policy consistency=linearizable
@@ -36,6 +42,8 @@ campaign_subjects() {
 nodes         /node/control/ /node/catalog/ /node/identity/ database/membership/
 alter         /node/control/ /core/policy/
 reshard       /node/control/split/ /storage/shard/ /node/router/ /transaction/coordinator/
+directory     /node/control/directory/ /core/directory/
+regions       /core/locality/ /replication/quorum/ /node/router/
 corners       /replication/quorum/ /core/quorum/
 raft          /replication/raft/ database/storage/ /node/host/ /node/router/
 quorum        /replication/quorum/ /core/version/
