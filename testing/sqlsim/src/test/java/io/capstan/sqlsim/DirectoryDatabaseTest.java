@@ -120,6 +120,9 @@ class DirectoryDatabaseTest extends SimulatedSqlCases {
         assertThat(saved).containsAll(tables);
         restore(tables, "copy", false);
         assertThat(entries("copy")).containsExactly("7 nodes=n3");
+        run(app, "drop table t");
+        restore(tables, "capstan", false);
+        assertThat(entries("capstan")).containsExactly("7 nodes=n3");
 
         var inAsia = Map.of("7", Placement.parse("placement=region=asia"));
         List<SavedTable> unmet =
@@ -154,7 +157,7 @@ class DirectoryDatabaseTest extends SimulatedSqlCases {
                         Map.of("sql.capstan", "sql." + database),
                         Optional.empty(),
                         Optional.empty(),
-                        false,
+                        database.equals("capstan"),
                         skipPlacement);
         on(app.process(), () -> RestoreJob.prepare(client, files, tables, options, progress).run());
     }

@@ -41,6 +41,10 @@ final class PlacementRestore {
     private final CapstanClient client;
     private final boolean skips;
     private final Map<String, SavedPlacement> planned = new TreeMap<>();
+
+    /// The entries of existing tables. They go with the table if the restore drops it.
+    private final Map<String, Map<String, Placement>> presentEntries = new TreeMap<>();
+
     private final List<String> warnings = new ArrayList<>();
     private @Nullable PlacementTarget target;
 
@@ -79,6 +83,10 @@ final class PlacementRestore {
                         entries.computeIfPresent(
                                 name, (_, its) -> isAlike(its, placement) ? its : null));
         requireEntries(shown, table.policy(), entries);
+        if (KeyspaceNames.belongsToSql(table.name()) && !skips) {
+            requireEntries(shown, table.policy(), present.entries());
+            presentEntries.put(table.name(), present.entries());
+        }
         planned.put(table.name(), new SavedPlacement(present.ofTable(), present.layout(), entries));
         if (!sameKind
                 || !present.ofTable().equals(saved.ofTable())
@@ -139,6 +147,9 @@ final class PlacementRestore {
             client.createTable(name, policy);
             return;
         }
+        Map<String, Placement> entries = new TreeMap<>(wanted.entries());
+        entries.putAll(presentEntries.getOrDefault(name, Map.of()));
+        planned.put(name, new SavedPlacement(wanted.ofTable(), wanted.layout(), entries));
         var table = new AdminOperation.CreateTable(name, policy, true);
         SortedMap<String, String> options = wanted.ofTable().options();
         wanted.layout()

@@ -1,6 +1,7 @@
 package io.capstan.sql.ddl;
 
 import io.capstan.core.locality.Placement;
+import io.capstan.core.policy.DirectoryOptions;
 import io.capstan.core.policy.PolicyOptions;
 import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlErrors;
@@ -85,8 +86,8 @@ record DirectoryTables(SchemaEdit edit) {
                         new TableStorage(keyspace, storage.id(), storage.options())
                                 .withPlacement(placement));
         edit.put(isNew ? edit.withNewStorage(moved) : moved);
-        if (isNew)
-            edit.notice(Notice.of(card.replace(keyspace.name(), table.name()).stripTrailing()));
+        String shown = card.replace(keyspace.name(), table.name()).stripTrailing();
+        if (isNew) edit.notice(Notice.of(DirectoryOptions.cardOf(shown, 0)));
         edit.notice(
                 Notice.of(
                         partitions
