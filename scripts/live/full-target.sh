@@ -79,7 +79,8 @@ rm "$work/n2/other-file"
 has_space_back() { [ "$(free_mib)" -ge $((empty - 8)) ]; }
 await "n2 to delete the half of the shard" has_space_back
 await "n2 to take writes again" eval '! target_says "\"disk\":\"\(full\|exhausted\)"'
-on 1 shard move s2 --from n1 --to n2 | tail -n 1 | grep ': done$' || fail "the move fails although there is room"
+begin_move
+wait "$mover" || fail "the move fails although there is room: $(tail -n 1 "$work/move")"
 kill_node 2
 start_node 2
 compare rows "$work/rows" "$work/acked"

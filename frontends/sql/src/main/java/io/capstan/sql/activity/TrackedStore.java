@@ -39,6 +39,11 @@ public record TrackedStore(KvDatabase store, SessionActivity session) implements
     }
 
     @Override
+    public String createKeyspace(String name, Map<String, String> options) {
+        return store.createKeyspace(name, options);
+    }
+
+    @Override
     public KvShards shards() {
         return store.shards();
     }
