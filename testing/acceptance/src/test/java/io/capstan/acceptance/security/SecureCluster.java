@@ -115,6 +115,15 @@ final class SecureCluster implements AutoCloseable {
         return Credentials.ofPassword(certs, name, PASSWORD);
     }
 
+    /// A node that has made the grant knows the user. The others learn of both a moment later.
+    void grantThroughEachNode(String name, Grant grant) {
+        for (int node = 0; node < nodes.entries().size(); node++) {
+            try (CapstanClient there = client(Credentials.ofCertificate(certs, "root"), node)) {
+                there.changeRoles(List.of(new RoleChange.AddGrant(name, grant)));
+            }
+        }
+    }
+
     void awaitAudit(String text) {
         eventually(() ->
                 assertThat(folder.resolve("n1/audit.log"))

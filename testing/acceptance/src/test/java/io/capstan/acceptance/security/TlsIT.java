@@ -101,7 +101,8 @@ class TlsIT {
 
     @Test
     void clientsOfAllNodesLogInAtTheLeader() {
-        Credentials user = cluster.user("writer", Grant.on(Privilege.WRITE, "orders"));
+        Credentials user = cluster.user("writer");
+        cluster.grantThroughEachNode("writer", Grant.on(Privilege.WRITE, "orders"));
         List<CapstanClient> clients =
                 Stream.of(0, 1, 2).map(node -> cluster.client(user, node)).toList();
         Bytes key = Bytes.utf8("direct");
