@@ -375,6 +375,11 @@ class KvCommandIT {
                 "lww",
                 "--shards",
                 "1");
+        // The figures are unknown until a replica has started.
+        eventually(this::assertFiguresOfLeaderlessShard);
+    }
+
+    private void assertFiguresOfLeaderlessShard() {
         assertThat(output("shard", "list", "equals").lines().toList().getLast())
                 .matches("s\\d+ +equals +\\.\\. +- +1 +n\\d n\\d n\\d +\\S+B +[\\d.]+ +[\\d.]+");
         assertThat(output("top", "--limit", "1000")).containsPattern("(?m)^equals +1 +\\S+B ");
