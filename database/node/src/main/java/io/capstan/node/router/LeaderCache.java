@@ -20,7 +20,7 @@ final class LeaderCache {
         else leaders.put(shard, leader);
     }
 
-    /// `node` reports that it is not the leader, and does not know who is.
+    /// `node` is silent, or reports that it is not the leader and does not know who is.
     void invalidate(ShardId shard, NodeId node) {
         leaders.remove(shard, node);
     }

@@ -75,8 +75,8 @@ final class ReplicaSelector {
     }
 
     /// The presumed leader for requests that only it can answer well; a local replica for a weak
-    /// read; else the members in turn, first those considered alive, and of those the nearest. A
-    /// digest request names its replica.
+    /// read, and if the shard needs no leader; else the members in turn, first those considered
+    /// alive, and of those the nearest. A digest request names its replica.
     NodeId select(RoutedRequest each, ShardDescriptor shard) {
         if (each.request.operation() instanceof Query.Digest digest)
             return shard.nodeOf(digest.replica()).orElseThrow();
@@ -87,7 +87,7 @@ final class ReplicaSelector {
         boolean here =
                 context.hasReplica(shard.shard()) && !each.askedNodes.contains(context.self());
         boolean widened = each.askedNodes.size() > shard.holders().size();
-        if (here && (weak || leader.isNone())) return context.self();
+        if (here && (weak || leader.isNone() || catalog.isLeaderless(shard))) return context.self();
         if (!leader.isNone() && (!weak || widened)) return leader;
         return nextUnasked(each, shard);
     }

@@ -28,10 +28,10 @@ import org.jspecify.annotations.Nullable;
 /// Sends each request to a replica that can answer it, and returns the outcome to the request's
 /// origin.
 ///
-/// Commands and linearizable reads go to the presumed leader; weaker reads to a local replica
-/// first, then to the nearest. The router follows redirects, and repeats a request or asks another
-/// replica if one does not answer. At the deadline an open request becomes `Unknown` if an attempt
-/// may have taken effect, else the last refusal.
+/// Commands and linearizable reads go to the presumed leader; weaker reads, and all requests to a
+/// shard without a leader, to a local replica first, then to the nearest. The router follows
+/// redirects, and repeats a request or asks another replica if one does not answer. At the deadline
+/// an open request becomes `Unknown` if an attempt may have taken effect, else the last refusal.
 ///
 /// A shard that no longer has a key refuses it as moved. The router then fetches a newer catalog,
 /// and sends the same request, with the same id, to the shard that has the key now.
@@ -159,16 +159,15 @@ public final class Router implements HostPart {
             else nextCheckNanos = Math.min(nextCheckNanos, each.nextCheckNanos);
         }
         for (RoutedRequest each : due) {
+            if (each.currentNode != null && each.shard != null)
+                leaders.invalidate(each.shard.shard(), each.currentNode);
             if (each.deadlineNanos <= now.monotonicNanos()) giveUp(each);
             else retry(now, each);
         }
     }
 
     private void retry(CurrentTime now, RoutedRequest each) {
-        if (each.currentNode != null && each.shard != null) {
-            leaders.invalidate(each.shard.shard(), each.currentNode);
-            each.outcomeUnknown();
-        }
+        each.outcomeUnknown();
         route(now, each);
     }
 

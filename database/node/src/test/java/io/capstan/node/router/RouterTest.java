@@ -6,6 +6,8 @@ import io.capstan.core.Bytes;
 import io.capstan.core.actor.Liveness;
 import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.NodeEntry;
+import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.catalog.TableEntryCodec;
 import io.capstan.core.consistency.BoundsVersion;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.ReadPosition;
@@ -16,6 +18,7 @@ import io.capstan.core.id.NodeId;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
+import io.capstan.core.policy.PolicyOptions;
 import io.capstan.core.quorum.ReplicaCount;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.request.Command;
@@ -43,6 +46,7 @@ import io.capstan.node.harness.TestClient;
 import io.capstan.node.identity.InitialCluster;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Function;
@@ -186,13 +190,12 @@ class RouterTest {
     }
 
     private Request put() {
-        return request(
-                Consistency.LINEARIZABLE,
-                tag ->
-                        new Command.ConditionalWrite(
-                                tag,
-                                List.of(),
-                                List.of(new Mutation.Put(CatalogKeys.NEXT_TABLE, Bytes.EMPTY))));
+        return request(Consistency.LINEARIZABLE, RouterTest::write);
+    }
+
+    private static Operation write(RequestTag tag) {
+        return new Command.ConditionalWrite(
+                tag, List.of(), List.of(new Mutation.Put(CatalogKeys.NEXT_TABLE, Bytes.EMPTY)));
     }
 
     private Request get(Consistency level) {
@@ -200,9 +203,12 @@ class RouterTest {
     }
 
     private Outcome.Done done(Request request) {
+        return done(request, ShardId.SYSTEM);
+    }
+
+    private Outcome.Done done(Request request, ShardId shard) {
         HybridTime stamp = request.tag().expiry();
-        return new Outcome.Done(
-                Result.WRITTEN, ShardId.SYSTEM, ReadPosition.atIndex(9, stamp), stamp);
+        return new Outcome.Done(Result.WRITTEN, shard, ReadPosition.atIndex(9, stamp), stamp);
     }
 
     private void refuse(NodeId from, Request request, ErrorCode code) {
@@ -224,6 +230,33 @@ class RouterTest {
                 .containsExactly(first, leader, leader);
         assertThat(outcomes).containsExactly(done(put));
         assertThat(sentRequests.getLast().request().origin()).isEqualTo(N1);
+    }
+
+    /// The client's deadline ends before the router would repeat the request.
+    @Test
+    void aLeaderThatIsSilentUntilAShortDeadlineIsForgotten() {
+        router.leaderChanged(ShardId.SYSTEM, N2);
+        dead.add(N2);
+        router.requested(now(), put(), 500);
+        advance(600);
+        router.requested(now(), put(), 500);
+
+        assertThat(sentRequests).extracting(SentRequest::node).containsExactly(N2, N1);
+    }
+
+    /// Otherwise the node could not write once it is cut off from the member that stood in.
+    @Test
+    void aWriteOfAQuorumTableAsksTheLocalReplicaAgainAfterItHasRefusedOne() {
+        hasReplica = true;
+        addQuorumTable();
+        Request refused = inTable(Consistency.EVENTUAL, RouterTest::write);
+        router.requested(now(), refused, 0);
+        refuse(N1, refused, ErrorCode.DISK_STALLED);
+        advance(50);
+        router.answered(now(), N2, refused.id(), done(refused, LEFT));
+        router.requested(now(), inTable(Consistency.EVENTUAL, RouterTest::write), 0);
+
+        assertThat(sentRequests).extracting(SentRequest::node).containsExactly(N1, N2, N1);
     }
 
     @Test
@@ -492,6 +525,14 @@ class RouterTest {
     private void splitTheTable() {
         addShard(LEFT, BELOW_M, 1);
         addShard(RIGHT, FROM_M, 1);
+    }
+
+    private void addQuorumTable() {
+        var policy = PolicyOptions.parse(Map.of("replication", "quorum", "conflict", "lww"));
+        TableEntry table = new TableEntry(SPLIT, "carts", policy.orElseThrow());
+        catalog.update(
+                CatalogKeys.table("carts"), Optional.of(TableEntryCodec.INSTANCE.encode(table)), 2);
+        addShard(LEFT, KeyRange.ALL, 1);
     }
 
     private void addShard(ShardId shard, KeyRange range, long epoch) {
