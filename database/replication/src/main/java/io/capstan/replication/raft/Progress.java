@@ -51,6 +51,9 @@ final class Progress {
     /// The snapshot that is being sent to it; null if there is none.
     @Nullable SnapshotStream stream;
 
+    /// It has installed a snapshot, and is still further behind than the log usually reaches.
+    boolean catchesUp;
+
     private final long[] inflightLast;
 
     private final int[] inflightBytes;

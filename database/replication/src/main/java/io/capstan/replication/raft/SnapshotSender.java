@@ -18,8 +18,9 @@ import java.util.function.Consumer;
 ///
 /// Raft thesis 5.3.
 final class SnapshotSender {
-    /// For a running transfer the log retains entries up to this many times its usual number.
-    private static final int RETENTION_FACTOR = 4;
+    /// For a member that gets a snapshot, the log retains up to this many times its usual number of
+    /// entries. By default that is a million: 50 seconds of a shard with 20,000 writes a second.
+    private static final int RETENTION_FACTOR = 64;
 
     private final RaftState state;
     private long freeAtNanos;
@@ -121,6 +122,7 @@ final class SnapshotSender {
         SnapshotStream stream = peer.stream;
         if (peer.match() >= state.log.previousIndex()) {
             peer.stream = null;
+            peer.catchesUp = true;
             peer.becomeReplicate();
         } else if (stream != null && stream.begun && peer.match() >= stream.index) {
             // The transfer took so long that the log was compacted beyond it: send another
@@ -154,14 +156,17 @@ final class SnapshotSender {
     }
 
     /// The log must retain the entries after this index for the members that are receiving a
-    /// snapshot.
+    /// snapshot, or the entries that were appended meanwhile.
     long retainAfter() {
         long keep = Long.MAX_VALUE;
         if (!(state.role instanceof Leader leader)) return keep;
         for (Progress peer : leader.peers) {
             SnapshotStream stream = peer.stream;
-            if (stream != null && stream.begun && isResponding(peer))
-                keep = Math.min(keep, stream.index);
+            if (peer.match() >= state.applied - state.options.retainedEntries())
+                peer.catchesUp = false;
+            if (!isResponding(peer)) continue;
+            if (stream != null && stream.begun) keep = Math.min(keep, stream.index);
+            else if (stream == null && peer.catchesUp) keep = Math.min(keep, peer.match());
         }
         long most = (long) RETENTION_FACTOR * state.options.retainedEntries();
         return Math.max(keep, state.applied - most);

@@ -126,6 +126,25 @@ final class SnapshotTest {
         assertThat(bytes).isBetween(20, 100);
     }
 
+    /// Ten times as many entries as the log usually retains are appended during the transfer, and
+    /// more while the follower fetches them.
+    @Test
+    void aBusyShardNeedsOnlyOneSnapshot() {
+        TestGroup group = groupWithLaggingFollower(30);
+        group.heal();
+        for (int i = 0; i < 100; i++) {
+            group.put(1, "busy" + i);
+            group.advance(Duration.ofMillis(100));
+        }
+        TestMember behind = group.get(3);
+        assertThat(behind.disk.state).isEqualTo(group.get(1).disk.state);
+        assertThat(behind.history)
+                .filteredOn(call ->
+                        call instanceof OutboxCall.Install install && install.chunk().number() == 0)
+                .hasSize(1);
+        assertThat(group.get(1).disk.entries()).hasSizeLessThan(10);
+    }
+
     @Test
     void aLostChunkIsSentAgain() {
         TestGroup group = groupWithLaggingFollower(1 << 20);
