@@ -110,6 +110,19 @@ class MoveJobTest {
     }
 
     @Test
+    void aPausedMoveFailsIfItFillsTheDiskOfItsTarget() {
+        var cluster = new JobCluster(4, RAFT);
+        Job job = stuckMove(cluster);
+        cluster.control(job, ControlJob.Action.PAUSE);
+
+        cluster.node("n4").disk.setFreeBytes(8 << 20);
+
+        assertThat(cluster.awaitEnd(job).detail()).startsWith("the disk of node n4 is full");
+        cluster.node("n4").stallFlushes(false);
+        assertIsBackOnFounders(cluster);
+    }
+
+    @Test
     void aShardThatCannotFitIsNotCopied() {
         var cluster = new JobCluster(4, RAFT);
         cluster.set("splitting=on");

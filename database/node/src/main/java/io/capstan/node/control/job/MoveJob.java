@@ -74,7 +74,8 @@ public final class MoveJob implements JobKind {
 
     /// What the target stores about a move to it; empty for nothing.
     public static Optional<Job> atTarget(Catalog catalog, Job job, TargetDisk disk) {
-        if (job.state() != Job.State.RUNNING) return Optional.empty();
+        boolean fillsWhilePaused = job.state() == Job.State.PAUSED && job.step() != OFFERED;
+        if (job.state() != Job.State.RUNNING && !fillsWhilePaused) return Optional.empty();
         if (disk.isFull()) return Optional.of(withoutRoom(catalog, job, "is full"));
         if (job.step() != OFFERED) return Optional.empty();
         OptionalLong needed = disk.neededBytes(job);
