@@ -2,17 +2,15 @@ package io.capstan.core.directory;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.Internal;
-import io.capstan.core.id.NodeId;
 import io.capstan.core.locality.Localities;
 import io.capstan.core.locality.Placement;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.wire.MalformedDataException;
+import io.capstan.core.wire.PlacementCodec;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
 
 /// A partition that has a placement of its own. Its span is, or is about to be, one shard.
 @Internal
@@ -28,9 +26,8 @@ public record DirectoryEntry(String name, Bytes prefix, KeyRange span, Placement
 
     /// The value of the row of an entry with this placement.
     public static Bytes encode(Placement placement) {
-        WireWriter out = new WireWriter().u8(FORMAT).text(placement.optionsText());
-        out.varint(placement.nodes().size());
-        placement.nodes().forEach((node, name) -> out.i64(node.value()).text(name));
+        WireWriter out = new WireWriter().u8(FORMAT);
+        PlacementCodec.INSTANCE.write(placement, out);
         return out.bytes();
     }
 
@@ -39,11 +36,7 @@ public record DirectoryEntry(String name, Bytes prefix, KeyRange span, Placement
         try {
             WireReader in = new WireReader(row);
             if (in.u8() != FORMAT) return Optional.empty();
-            Placement placement = Placement.parse(in.text());
-            SortedMap<NodeId, String> nodes = new TreeMap<>();
-            for (int left = in.count(); left > 0; left--)
-                nodes.put(new NodeId(in.i64()), in.text());
-            return Optional.of(nodes.isEmpty() ? placement : placement.onNodes(nodes));
+            return Optional.of(PlacementCodec.INSTANCE.read(in));
         } catch (MalformedDataException unknown) {
             return Optional.empty();
         }

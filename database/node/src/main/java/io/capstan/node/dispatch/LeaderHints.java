@@ -7,6 +7,7 @@ import io.capstan.core.locality.Localities;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.wire.LeaderHint;
 import io.capstan.node.catalog.Catalog;
+import io.capstan.node.router.CachedLocalities;
 import java.util.Optional;
 
 /// Decides whether a client gets a [LeaderHint] with its answer. It gets one only if it has asked,
@@ -23,12 +24,12 @@ final class LeaderHints {
 
     private final NodeId self;
     private final Catalog catalog;
-    private Localities localities = Localities.NONE;
-    private long catalogChangesSeen = -1;
+    private final CachedLocalities localities;
 
     LeaderHints(NodeId self, Catalog catalog) {
         this.self = self;
         this.catalog = catalog;
+        localities = new CachedLocalities(catalog);
     }
 
     /// The replica on `leader` has carried out a request that came with `knownTag`.
@@ -62,10 +63,7 @@ final class LeaderHints {
     }
 
     private boolean mayShareRegion(NodeId leader) {
-        if (catalogChangesSeen != catalog.changes()) {
-            catalogChangesSeen = catalog.changes();
-            localities = Localities.in(catalog.rows());
-        }
-        return localities.of(self).mayShareRegion(localities.of(leader));
+        Localities known = localities.get();
+        return known.of(self).mayShareRegion(known.of(leader));
     }
 }

@@ -2,11 +2,11 @@ package io.capstan.backup.format;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.directory.Directory;
-import io.capstan.core.id.NodeId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.locality.Placement;
 import io.capstan.core.shard.PartitionLayout;
 import io.capstan.core.wire.PartitionLayoutCodec;
+import io.capstan.core.wire.PlacementCodec;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
 import java.util.Map;
@@ -43,10 +43,8 @@ public record SavedPlacement(
         WireWriter out = new WireWriter().text(ofTable.optionsText()).bool(layout.isPresent());
         layout.ifPresent(its -> PartitionLayoutCodec.INSTANCE.write(its, out));
         out.varint(entries.size());
-        entries.forEach((name, placement) -> {
-            out.text(name).text(placement.optionsText()).varint(placement.nodes().size());
-            placement.nodes().forEach((id, node) -> out.i64(id.value()).text(node));
-        });
+        entries.forEach(
+                (name, placement) -> PlacementCodec.INSTANCE.write(placement, out.text(name)));
         return out.take();
     }
 
@@ -56,15 +54,9 @@ public record SavedPlacement(
         Optional<PartitionLayout> layout =
                 in.bool() ? Optional.of(PartitionLayoutCodec.INSTANCE.read(in)) : Optional.empty();
         Map<String, Placement> entries = new TreeMap<>();
-        for (int left = in.count(); left > 0; left--) entries.put(in.text(), readEntry(in));
+        for (int left = in.count(); left > 0; left--)
+            entries.put(in.text(), PlacementCodec.INSTANCE.read(in));
         in.requireEnd();
         return new SavedPlacement(ofTable, layout, entries);
-    }
-
-    private static Placement readEntry(WireReader in) {
-        Placement placement = Placement.parse(in.text());
-        SortedMap<NodeId, String> nodes = new TreeMap<>();
-        for (int left = in.count(); left > 0; left--) nodes.put(new NodeId(in.i64()), in.text());
-        return nodes.isEmpty() ? placement : placement.onNodes(nodes);
     }
 }
