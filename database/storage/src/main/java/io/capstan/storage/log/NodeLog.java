@@ -286,6 +286,12 @@ public final class NodeLog {
         segmentGc.reconsider();
     }
 
+    /// Keeps the entries that the replica has compacted but that are still there, until it compacts
+    /// them again. A replica that restarts finds them in its log, and may offer them to others.
+    public void cancelCompaction(ShardId shard, ReplicaId replica) {
+        replica(shard, replica).ifPresent(ReplicaLog::cancelCompaction);
+    }
+
     /// Whether the store should be flushed: to free segments, or because too much of its data
     /// exists durably only in this log.
     public boolean wantsStoreFlush(long unflushedBytes) {

@@ -199,6 +199,10 @@ public final class ReplicaLog {
         removeUnneeded();
     }
 
+    void cancelCompaction() {
+        compactTo = previousIndex;
+    }
+
     /// The store holds everything up to this index durably.
     void storeDurableUpTo(long index) {
         storeDurableIndex = Math.max(storeDurableIndex, index);

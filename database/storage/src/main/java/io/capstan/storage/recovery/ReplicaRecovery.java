@@ -59,6 +59,7 @@ public sealed interface ReplicaRecovery {
                     shard, replica, new LogRecord.Reset(store.appliedIndex(), store.appliedTerm()));
         }
         log.storeDurableUpTo(shard, replica, store.appliedIndex());
+        log.cancelCompaction(shard, replica);
         return recoveredState(log, store, unfinished, initialCluster && known.isEmpty());
     }
 

@@ -128,6 +128,20 @@ final class NodeLogTest {
     }
 
     @Test
+    void whatARestartedReplicaFindsStaysUntilItCompactsAgain() {
+        log.append(ONE, R, entries(1, 11, 1, 10));
+        log.append(ONE, R, new LogRecord.Compact(8));
+        flush();
+        restart();
+        log.storeDurableUpTo(ONE, R, 5);
+        log.cancelCompaction(ONE, R);
+        log.storeDurableUpTo(ONE, R, 10);
+        assertThat(read(ONE, 6, 11)).hasSize(5);
+        log.append(ONE, R, new LogRecord.Compact(7));
+        assertThat(log.replica(ONE, R).orElseThrow().previousIndex()).isEqualTo(7);
+    }
+
+    @Test
     void aResetRestartsTheLogAfterItsIndex() {
         log.append(ONE, R, entries(1, 11, 1, 10));
         log.append(ONE, R, new LogRecord.Reset(50, 4));
