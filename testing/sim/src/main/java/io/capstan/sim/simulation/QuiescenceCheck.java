@@ -29,6 +29,7 @@ final class QuiescenceCheck {
     private final World world;
     private final ClusterAdmin admin;
     private long nextPollNanos;
+    private boolean readsCatalog;
     private String missing = "not checked yet";
 
     QuiescenceCheck(World world, ClusterAdmin admin) {
@@ -55,6 +56,7 @@ final class QuiescenceCheck {
         Map<ShardId, List<ReplicaStatus>> replicas = replicasByShard();
         for (ShardDescriptor shard : admin.catalog().shards()) {
             List<ReplicaStatus> there = replicas.getOrDefault(shard.shard(), List.of());
+            if (there.isEmpty()) readCatalogAgain();
             boolean leaderless = admin.catalog().isLeaderless(shard.table());
             Optional<String> why =
                     leaderless
@@ -63,6 +65,13 @@ final class QuiescenceCheck {
             if (why.isPresent()) return why;
         }
         return Optional.empty();
+    }
+
+    /// A request whose outcome stayed unknown may have started a merge since the last reading.
+    private void readCatalogAgain() {
+        if (readsCatalog) return;
+        readsCatalog = true;
+        admin.readCatalog(_ -> readsCatalog = false);
     }
 
     /// A running node that another running node still suspects.
