@@ -123,6 +123,11 @@ final class ClusterTransaction implements KvTransaction {
         return lockKeys(keyspace, List.of(key), mode, WaitPolicy.NOWAIT).getFirst();
     }
 
+    @Override
+    public void confirmLock(String keyspace, Bytes key) {
+        read(keyspace, table -> waiter.await(transaction.confirmLockAsync(table, key)));
+    }
+
     private List<@Nullable Bytes> lockKeys(
             String keyspace, List<Bytes> keys, KvTransaction.LockMode mode, WaitPolicy policy) {
         var clusterMode = mode == KvTransaction.LockMode.SHARED ? SHARED : EXCLUSIVE;

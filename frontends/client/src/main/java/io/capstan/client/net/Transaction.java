@@ -77,6 +77,12 @@ public final class Transaction implements AutoCloseable {
         return port.start(() -> core.lock(table.entry(), copy, mode, policy));
     }
 
+    /// See [TransactionCore#confirmLock].
+    @Internal
+    public CompletionStage<LockedRows> confirmLockAsync(Table table, Bytes key) {
+        return port.start(() -> core.confirmLock(table.entry(), key));
+    }
+
     /// Passes every row in [from, until) to `seen`; an empty `until` means no bound. Hash tables
     /// return rows in the order of their keys' hashes.
     public void scan(Table table, Bytes from, Bytes until, Consumer<Row> seen) {

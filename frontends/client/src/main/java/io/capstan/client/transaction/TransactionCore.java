@@ -148,6 +148,14 @@ public final class TransactionCore {
                 });
     }
 
+    /// Locks a key again, in case its lock has ended with its leader. A conflict if the row has
+    /// changed meanwhile; without this only the commit would say so.
+    public AsyncResult<LockedRows> confirmLock(TableEntry entry, Bytes key) {
+        Locking locking = new Locking(LockMode.EXCLUSIVE, WaitPolicy.WAIT);
+        return readStep(
+                true, () -> reads.fetch(buffer.of(entry), List.of(key), Optional.of(locking)));
+    }
+
     private static Map<Bytes, Row> rowsOf(
             TableBuffer table, Collection<Bytes> keys, Map<Bytes, Row> stored) {
         Map<Bytes, Row> rows = new LinkedHashMap<>();

@@ -60,6 +60,11 @@ final class TrackedTransaction implements KvTransaction {
         return value;
     }
 
+    @Override
+    public void confirmLock(String keyspace, Bytes key) {
+        store.confirmLock(keyspace, key);
+    }
+
     private void granted(String keyspace, Bytes key, LockMode mode) {
         held.add(keyspace, key, mode == LockMode.EXCLUSIVE);
         list();

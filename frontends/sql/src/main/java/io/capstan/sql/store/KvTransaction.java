@@ -54,6 +54,10 @@ public interface KvTransaction {
     /// effect on the transaction, so SKIP LOCKED goes on with the next row.
     @Nullable Bytes lockNoWait(String keyspace, Bytes key, LockMode mode);
 
+    /// Fails with `SERIALIZATION` if the exclusive lock on this key was lost and its row has
+    /// changed.
+    default void confirmLock(String keyspace, Bytes key) {}
+
     /// Buffers a write. The value can be empty.
     void put(String keyspace, Bytes key, Bytes value);
 

@@ -53,6 +53,11 @@ record PartitionedTransaction(KvTransaction store) implements KvTransaction {
     }
 
     @Override
+    public void confirmLock(String keyspace, Bytes key) {
+        store.confirmLock(keyspace, PartitionedKeys.stored(keyspace, key));
+    }
+
+    @Override
     public void put(String keyspace, Bytes key, Bytes value) {
         store.put(keyspace, PartitionedKeys.stored(keyspace, key), value);
     }

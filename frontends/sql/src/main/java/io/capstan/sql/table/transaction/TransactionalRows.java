@@ -81,6 +81,11 @@ record TransactionalRows(SqlTransaction transaction, TableDefinition table) impl
     }
 
     @Override
+    public void confirmLock(Bytes key) {
+        transaction.store().confirmLock(keyspace(), key);
+    }
+
+    @Override
     public void recordMove(Bytes key) {
         if (TableVersionRow.existsFor(table)) new KeyMoves(transaction, keyspace()).record(key);
     }

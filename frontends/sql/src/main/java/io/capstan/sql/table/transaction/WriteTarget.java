@@ -10,6 +10,9 @@ public interface WriteTarget {
     /// The newest values of keys that the statement may write. Others cannot change them unnoticed.
     List<@Nullable Bytes> lockForWrite(List<Bytes> keys);
 
+    /// Fails with a conflict if another has changed this locked row after all.
+    default void confirmLock(Bytes key) {}
+
     void write(Map<Bytes, @Nullable Bytes> values);
 
     /// Notes that the row with this key gets another one.

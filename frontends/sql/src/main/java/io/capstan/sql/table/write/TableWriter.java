@@ -173,16 +173,20 @@ public final class TableWriter {
     private void add(KeyedRow row, @Nullable KeyedRow predecessor) {
         rules.validate(row.values());
         if (!stored.hasRowId() && buffer.current(row.key()) != null)
-            throw duplicate(table.definition().primaryKey().orElseThrow(), row);
+            throw duplicate(table.definition().primaryKey().orElseThrow(), row, predecessor);
         buffer.write(row.key(), rules.encode(row.values()));
         for (BoundIndex.Entry entry : row.entriesNotIn(predecessor)) {
             if (entry.needsCheck() && buffer.current(entry.key()) != null)
-                throw duplicate(entry.index().definition(), row);
+                throw duplicate(entry.index().definition(), row, predecessor);
             buffer.write(entry.key(), entry.value());
         }
     }
 
-    private SqlException duplicate(IndexDefinition index, KeyedRow row) {
+    /// A lock ends with its leader. Another transaction may then have made the same change, so that
+    /// the row collides with itself. That is a conflict, which a retry resolves.
+    private SqlException duplicate(
+            IndexDefinition index, KeyedRow row, @Nullable KeyedRow predecessor) {
+        if (predecessor != null) buffer.confirmLock(predecessor.key());
         return rules.violations().duplicate(index, rules.describeKey(index, row.values()));
     }
 }

@@ -52,6 +52,10 @@ final class WriteBuffer {
         return locked.get(key);
     }
 
+    void confirmLock(Bytes key) {
+        target.confirmLock(key);
+    }
+
     boolean isWritten(Bytes key) {
         return written.containsKey(key);
     }
