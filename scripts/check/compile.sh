@@ -10,23 +10,30 @@ test_classes=$compiled/target/test-classes # the architecture rules recognize te
 # Prints the class path of the dependencies on standard input, with the versions of the parent pom. $1 names the result,
 # which is kept until a pom changes.
 library_path() {
+    write_library_pom "$1" && resolve_libraries "$1" && cat "$compiled/$1/classpath"
+}
+
+write_library_pom() { # NAME
     local folder=$compiled/$1 poms
     poms=$(cat "$root"/pom.xml "$root"/*/*/pom.xml "$root/scripts/check/compile.sh" | cksum)
-    if [ "$(cat "$folder/poms" 2>/dev/null)" != "$poms" ]; then
-        mkdir -p "$folder"
-        {
-            printf '<project><modelVersion>4.0.0</modelVersion><parent><groupId>io.capstan</groupId>'
-            printf '<artifactId>capstan-parent</artifactId><version>%s</version>' "$(project_version)"
-            printf '<relativePath>../../../pom.xml</relativePath></parent><artifactId>%s</artifactId>' "$1"
-            printf '<dependencies>\n'
-            cat
-            printf '</dependencies></project>\n'
-        } >"$folder/pom.xml"
-        root=$folder maven -q -Denforcer.skip=true \
-            dependency:build-classpath -Dmdep.outputFile="$folder/classpath" >&2 || return 1
-        printf '%s\n' "$poms" >"$folder/poms"
-    fi
-    cat "$folder/classpath"
+    [ "$(cat "$folder/poms" 2>/dev/null)" != "$poms" ] || return 0
+    rm -rf "$folder" && mkdir -p "$folder" || return 1
+    child_pom "$1" ../../.. "<dependencies>$(cat)</dependencies>" >"$folder/pom.xml" && printf '%s\n' "$poms" >"$folder/poms"
+}
+
+# One Maven downloads for all of them at the same time. Two Mavens cannot safely share a local repository.
+resolve_libraries() { # NAME...
+    local name modules=''
+    for name; do [ -s "$compiled/$name/classpath" ] || modules+="<module>$name</module>"; done
+    [ -n "$modules" ] || return 0
+    child_pom libraries ../.. "<packaging>pom</packaging><modules>$modules</modules>" >"$compiled/pom.xml"
+    root=$compiled maven -q -Denforcer.skip=true dependency:build-classpath -Dmdep.outputFile=classpath >&2
+}
+
+child_pom() { # ARTIFACT PATH-TO-ROOT CONTENT
+    printf '<project><modelVersion>4.0.0</modelVersion><parent><groupId>io.capstan</groupId>'
+    printf '<artifactId>capstan-parent</artifactId><version>%s</version>' "$(project_version)"
+    printf '<relativePath>%s/pom.xml</relativePath></parent><artifactId>%s</artifactId>%s</project>\n' "$2" "$1" "$3"
 }
 
 project_version() {
@@ -34,19 +41,29 @@ project_version() {
 }
 
 # What the modules need beside one another, and the launcher of JUnit.
+test_dependencies() {
+    awk '/<dependency>/ { text = ""; on = 1 }
+         on { text = text $0 "\n" }
+         /<\/dependency>/ { if (text !~ /<groupId>io.capstan</) printf "%s", text; on = 0 }' "$root"/*/*/pom.xml |
+        awk '!seen[$0]++ || !/<\/dependency>/'
+    printf '<dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-console</artifactId></dependency>\n'
+}
+
+lint_dependencies() {
+    sed -n '/<annotationProcessorPaths>/,/<\/annotationProcessorPaths>/p' "$root/pom.xml" |
+        sed -n 's|<path>\(.*\)</path>|<dependency>\1</dependency>|p'
+}
+
 test_libraries() {
-    {
-        awk '/<dependency>/ { text = ""; on = 1 }
-             on { text = text $0 "\n" }
-             /<\/dependency>/ { if (text !~ /<groupId>io.capstan</) printf "%s", text; on = 0 }' "$root"/*/*/pom.xml |
-            awk '!seen[$0]++ || !/<\/dependency>/'
-        printf '<dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-console</artifactId></dependency>\n'
-    } | library_path tests
+    test_dependencies | library_path tests
 }
 
 lint_libraries() {
-    sed -n '/<annotationProcessorPaths>/,/<\/annotationProcessorPaths>/p' "$root/pom.xml" |
-        sed -n 's|<path>\(.*\)</path>|<dependency>\1</dependency>|p' | library_path lint
+    lint_dependencies | library_path lint
+}
+
+fetch_libraries() {
+    test_dependencies | write_library_pom tests && lint_dependencies | write_library_pom lint && resolve_libraries tests lint
 }
 
 # The compiler's arguments in the parent pom: warnings as errors, Error Prone, NullAway.

@@ -3,7 +3,7 @@ package io.capstan.storage.log;
 import io.capstan.core.Bytes;
 import io.capstan.core.port.Disk;
 import io.capstan.core.random.Randomness;
-import io.capstan.core.wire.WireWriter;
+import java.nio.ByteBuffer;
 
 /// Reserves disk space with a file. The space is released when the disk is full, so that votes,
 /// truncations and deletions can still be written, and reserved again when there is room.
@@ -51,9 +51,11 @@ final class DiskReserve {
     }
 
     private static Bytes randomBytes(Randomness random, int count) {
-        WireWriter out = new WireWriter(count + Long.BYTES);
-        while (out.size() < count) out.i64(random.nextLong());
-        return out.view(0).slice(0, count);
+        long[] words = new long[Math.ceilDiv(count, Long.BYTES)];
+        for (int i = 0; i < words.length; i++) words[i] = random.nextLong();
+        ByteBuffer out = ByteBuffer.allocate(words.length * Long.BYTES);
+        out.asLongBuffer().put(words);
+        return Bytes.wrap(out.array(), 0, count);
     }
 
     /// Releases the space; returns false if none was reserved.

@@ -94,7 +94,9 @@ class CertCommandTest {
     @ParameterizedTest
     @ValueSource(strings = {"RSA", "EC"})
     void keysInPkcs1AndSec1AreAccepted(String algorithm) throws Exception {
-        KeyPair keys = KeyPairGenerator.getInstance(algorithm).generateKeyPair();
+        KeyPairGenerator generator = KeyPairGenerator.getInstance(algorithm);
+        if (algorithm.equals("RSA")) generator.initialize(2048); // the default size takes seconds
+        KeyPair keys = generator.generateKeyPair();
         writePem("client.root.crt", sign("root", keys, authority(), Duration.ofDays(99), false));
         writePem("client.root.key", keys.getPrivate());
         assertThat(certs.resolve("client.root.key"))
