@@ -21,7 +21,7 @@ nodes         4 1000 raft --ops 400 --workload nodes
 nodes         2   40 raft --ops 400 --workload nodes-healing
 reshard       3   70 raft --ops 300 --reshard
 reshard       2   40 raft --ops 400 --reshard --workload transactions
-reshard       3   20 raft --ops 300 --reshard --direct
+reshard       3   30 raft --ops 300 --reshard --direct
 reshard       1    6 raft --ops 400 --reshard --workload sql
 directory     2  150 raft --ops 300 --reshard --policy partitioning=directory
 directory     2  100 raft --ops 400 --reshard --policy partitioning=directory --workload transactions
