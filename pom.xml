@@ -204,10 +204,6 @@
           <fork>${compiler.fork}</fork>
           <parameters>true</parameters>
           <showWarnings>true</showWarnings>
-          <compilerArgs>
-            <arg>-Xlint:all,-processing,-serial,-classfile,-path</arg>
-            <arg>-Werror</arg>
-          </compilerArgs>
         </configuration>
       </plugin>
       <plugin>
@@ -227,7 +223,7 @@
   </build>
 
   <profiles>
-    <!-- Error Prone and NullAway, unless -Dlint.skip is given. ./check skips them in Maven and runs them once for all
+    <!-- Warnings, Error Prone and NullAway, unless -Dlint.skip is given. ./check skips them in Maven and runs them once for all
          modules; scripts/check/compile.sh reads the arguments and paths from here, one per line. -->
     <profile>
       <id>lint</id>
@@ -236,11 +232,13 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
-          <compilerArgs combine.children="append">
+          <compilerArgs>
+            <arg>-Xlint:all,-processing,-serial,-classfile,-path</arg>
+            <arg>-Werror</arg>
             <arg>-XDcompilePolicy=simple</arg>
             <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
             <arg>--should-stop=ifError=FLOW</arg>
-            <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/.* -Xep:AnnotateFormatMethod:OFF -Xep:JdkObsolete:OFF -Xep:UnnamedVariable:OFF -Xep:InlineMeSuggester:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
+            <arg>-Xplugin:ErrorProne -Xep:AnnotateFormatMethod:OFF -Xep:JdkObsolete:OFF -Xep:UnnamedVariable:OFF -Xep:InlineMeSuggester:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
             <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
             <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
             <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>

@@ -69,9 +69,8 @@ make_startup_caches() {
     fi
     [ ! -e "$key-long.aot" ] || [ ! -e "$key-short.aot" ] || return 0
     exec >"$folder/startup.log" 2>&1
-    # shellcheck disable=SC2086 # startup_training: options of the JVM, from a caller whose nodes will have the same
     make_cache short "$@" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -- --help &&
-        make_cache long "$@" -Xmx512m ${startup_training:-} -- rehearse ||
+        make_cache long "$@" -Xmx512m -- rehearse ||
         : >"$key.failed"
     rm -rf "$folder/startup.tmp" "$folder/startup.lock.d"
 }

@@ -16,9 +16,6 @@ cluster_ports=10500..11950
 # The tests of codecs provoke millions of exceptions, and the outer frames of their traces are all JUnit's.
 short_traces=-XX:MaxJavaStackTraceDepth=40
 
-# A node that lives for seconds compiles only what it runs often, and trusts a cache that has just been written.
-short_life=(-XX:CompileThresholdScaling=4 -XX:-AOTReplayTraining -XX:-VerifySharedSpaces -XX:MetaspaceSize=128m)
-
 modules_except() { # MODULES
     sed -n 's|.*<module>.*/\(.*\)</module>.*|\1|p' "$root/pom.xml" | grep -vxE "${1// /|}"
 }
@@ -36,8 +33,7 @@ balancer_model() {
 # These tests start dozens of nodes. Through the environment, each gets the start-up cache that `capstan start` uses.
 process_tests() {
     local jvm=()
-    startup_training="$quick_jit -XX:+UseSerialGC" CAPSTAN_STARTUP_CACHE=now use_startup_cache long "$build" "$jars"
-    jvm+=("${short_life[@]}")
+    CAPSTAN_STARTUP_CACHE=now use_startup_cache long "$build" "$jars"
     JDK_JAVA_OPTIONS="${JDK_JAVA_OPTIONS:-} $trusted_classes $(for option in ${jvm[@]+"${jvm[@]}"}; do printf '"%s" ' "$option"; done)" \
         jit="$jit -Dcapstan.ports=$process_ports" run_tests process "$process_packages" "$jars"
 }

@@ -9,7 +9,6 @@ import io.capstan.server.port.PortFailure;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Writer;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +27,6 @@ import picocli.CommandLine.Command;
         description = "Runs a typical start, from which the JVM creates its start-up cache.")
 final class StartupTrainingCommand implements Callable<Integer> {
     private static final int NODES = 3;
-    private static final String CONFIG = "raft.retained_entries = 1000\n";
 
     private final Terminal terminal;
 
@@ -41,7 +39,7 @@ final class StartupTrainingCommand implements Callable<Integer> {
         Path folder = TemporaryFolders.create("rehearsal");
         LocalCluster.Plan plan = new LocalCluster.Plan(folder, NODES, OptionalInt.of(0), false);
         try (LocalCluster cluster = LocalCluster.start(plan)) {
-            return rehearse(cluster, Files.writeString(folder.resolve("node.conf"), CONFIG));
+            return rehearse(cluster);
         } catch (PortFailure failure) {
             terminal.err().println("capstan rehearse: " + failure.getMessage());
             return ExitCode.FAILED;
@@ -50,7 +48,7 @@ final class StartupTrainingCommand implements Callable<Integer> {
         }
     }
 
-    private int rehearse(LocalCluster cluster, Path config) {
+    private int rehearse(LocalCluster cluster) {
         List<List<String>> commands =
                 List.of(
                         List.of("table", "create", "rehearsal"),
@@ -59,7 +57,6 @@ final class StartupTrainingCommand implements Callable<Integer> {
                         List.of("kv", "scan", "--table", "rehearsal"),
                         List.of("status"));
         int worst = Capstan.run(silent(terminal), "--help");
-        worst = Math.max(worst, Capstan.run(silent(terminal), "config", "lint", config.toString()));
         for (List<String> command : commands) {
             List<String> words = new ArrayList<>(command);
             words.addAll(List.of("--deadline", "60", "--server", addresses(cluster)));
