@@ -27,13 +27,13 @@ shuffled() {
     done | LC_ALL=C sort | cut -d' ' -f2-
 }
 
-# Reads lines `NAME PATH...`, and prints COUNT of the names. Up to two thirds are those with a touched file below one of
-# their paths. The rest is drawn from all, so that each gets its turn while work goes on elsewhere.
+# Reads lines `NAME PATH...`, and prints COUNT of the names. Two in three, over the commits, are those with a touched
+# file below one of their paths. The rest is drawn from all, so that each gets its turn while work goes on elsewhere.
 choose() { # COUNT
-    shuffled | awk -v count="$1" '
+    shuffled | awk -v count="$1" -v preferred="$((($1 * 2 + $(commit_number) % 3) / 3))" '
         FILENAME != "-" { touched[$0]; next }
         { names[++known] = $1 }
-        chosen < int(count * 2 / 3) && isTouched() { take($1) }
+        chosen < preferred && isTouched() { take($1) }
         END { for (i = known; i > 0 && chosen < count; i--) take(names[i]) }
         function take(name) { if (!(name in taken)) { taken[name]; chosen++; print name } }
         function isTouched(    file, i) {

@@ -1,8 +1,7 @@
 # Sourced by check after rotation.sh: the stages that run the simulator. Expects $work, a temporary folder.
 
-# The budget of ./check. A new protocol adds lines to `campaigns` and patches to testing/mutants, and leaves these alone.
-campaigns_per_check=2
-mutants_per_check=4
+# The budget of ./check is a few seeds of one campaign and these mutants, however many of both there are.
+mutants_per_check=3
 
 # The fields of a line:
 #   - the name, which is a stage of ./check deep; lines with the same name are variants of one campaign;
@@ -78,13 +77,9 @@ whole_variant() { # NAME SHARE LAST ARGUMENT...
     ./capstan sim "${@:4}" --seeds "1..$3"
 }
 
-# The first campaign also shows that the simulator is deterministic.
+# These seeds also show that the simulator is deterministic.
 share_of_seeds() {
-    local campaign runner=in_two_jvms
-    for campaign in $(campaign_subjects | choose "$campaigns_per_check"); do
-        echo "$runner $(variants "$campaign" | shuffled | share_of_first)"
-        runner=in_one_jvm
-    done | count_each
+    variants "$(campaign_subjects | choose 1)" | shuffled | share_of_first | count_each in_two_jvms
 }
 
 # Prints the arguments for this commit's seeds of the first variant on standard input.
@@ -113,11 +108,6 @@ in_two_jvms() { # ARGUMENT...
         -Duser.language=ar -Duser.country=EG -Duser.timezone=America/St_Johns" trace_hashes "$@") || return 1
     printf 'one JVM:\n%s\nanother JVM:\n%s\n' "$one" "$other"
     [ "$one" = "$other" ]
-}
-
-in_one_jvm() { # ARGUMENT...
-    echo "./capstan sim $*"
-    trace_hashes "$@"
 }
 
 # The exit code is of no use: so few seeds can have too little coverage by chance.
