@@ -3,9 +3,11 @@ package io.capstan.core.protocol;
 import io.capstan.core.actor.Message;
 import io.capstan.core.actor.Replica;
 import io.capstan.core.log.RecoveredState;
+import io.capstan.core.random.Randomness;
 import io.capstan.core.trace.CoverageMark;
 import io.capstan.core.wire.Codec;
 import java.util.List;
+import java.util.function.Supplier;
 
 /// A protocol by which the replicas of a shard agree. Each has its own package and is listed in
 /// `node.Protocols`.
@@ -21,4 +23,22 @@ public interface ReplicationProtocol<M extends Message> {
 
     /// All coverage marks that a test campaign must reach.
     List<CoverageMark> marks();
+
+    /// The policies that are tested, each as `key=value,key=value`. Tour, benchmarks and fault lab
+    /// show the first. Only one that needs a certain number of replicas names it.
+    default List<String> simulatedPolicies() {
+        return List.of("");
+    }
+
+    /// Gives the options of one simulated table after the other.
+    default Supplier<String> policyGenerator(Randomness run) {
+        Randomness random = run.stream("policy");
+        return () -> random.pick(simulatedPolicies());
+    }
+
+    /// The faults, named as in `capstan sim --faults help`, that it does not claim to tolerate or
+    /// that cannot happen to it, besides those that its traits rule out.
+    default List<String> untoleratedFaults() {
+        return List.of();
+    }
 }

@@ -5,6 +5,7 @@ import io.capstan.core.log.RecoveredState;
 import io.capstan.core.protocol.GroupInvariants;
 import io.capstan.core.protocol.ReplicaContext;
 import io.capstan.core.protocol.ReplicationProtocol;
+import io.capstan.core.random.Randomness;
 import io.capstan.core.trace.CoverageMark;
 import io.capstan.core.wire.Codec;
 import io.capstan.replication.quorum.handoff.SpareReplica;
@@ -12,6 +13,7 @@ import io.capstan.replication.quorum.message.QuorumCodec;
 import io.capstan.replication.quorum.message.QuorumMessage;
 import io.capstan.replication.quorum.state.QuorumMark;
 import java.util.List;
+import java.util.function.Supplier;
 
 /// Leaderless replication by quorums. See the package's documentation.
 public final class QuorumProtocol implements ReplicationProtocol<QuorumMessage> {
@@ -40,5 +42,15 @@ public final class QuorumProtocol implements ReplicationProtocol<QuorumMessage> 
     @Override
     public List<CoverageMark> marks() {
         return List.of(QuorumMark.values());
+    }
+
+    @Override
+    public List<String> simulatedPolicies() {
+        return SimulatedQuorumPolicies.all();
+    }
+
+    @Override
+    public Supplier<String> policyGenerator(Randomness run) {
+        return new SimulatedQuorumPolicies(run);
     }
 }
