@@ -121,6 +121,7 @@ final class NodeObserver implements HostObserver {
             case ActorEvent.LivenessChanged suspicion -> suspicionChanged(suspicion);
             case ActorEvent.RowsRepaired mended -> rowsRepaired(actor, mended);
             case ActorEvent.DescriptorInForce _,
+                    ActorEvent.LieDetected _,
                     ActorEvent.RowsCompared _,
                     ActorEvent.TraceRecorded _,
                     ActorEvent.MarkReached _ -> {}

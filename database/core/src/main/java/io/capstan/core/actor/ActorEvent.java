@@ -2,6 +2,7 @@ package io.capstan.core.actor;
 
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
+import io.capstan.core.keys.Lie;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.trace.CoverageMark;
 import io.capstan.core.trace.TraceEvent;
@@ -27,6 +28,10 @@ public sealed interface ActorEvent {
     /// For this step of a policy change, the publisher has durably copied what it lacked from all
     /// other members.
     record RowsCompared(long step) implements ActorEvent {}
+
+    /// An authenticated message has shown the publisher what no honest replica on that node can do,
+    /// however slow it is or however often it restarts.
+    record LieDetected(NodeId liar, Lie lie) implements ActorEvent {}
 
     record TraceRecorded(TraceEvent event) implements ActorEvent {}
 

@@ -1,6 +1,6 @@
 package io.capstan.core.keys;
 
-/// What a replica was caught at. The catalog stores the position in this list, so new ones go last.
+/// What a replica was caught at.
 public enum Lie {
     EQUIVOCATION("sent conflicting messages"),
     FALSE_ANSWER("gave a false answer"),

@@ -4,6 +4,7 @@ import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.format.ClusterVersion;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
+import io.capstan.core.keys.Keyring;
 import io.capstan.core.locality.Localities;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.shard.ShardDescriptor;
@@ -13,7 +14,8 @@ import java.util.function.Supplier;
 /// Where a replica sits: its shard, its own id and node, its table's policy, its stream of chance
 /// and its settings. The descriptor is the one recovered. `version`: asked before a format is
 /// written that version 1 did not have. `appliedStamp`: that of the last entry in the recovered
-/// state. `localities`: as the node's catalog has them at the moment.
+/// state. `localities`: as the node's catalog has them at the moment. `keys`: for protocols whose
+/// replicas may lie.
 public record ReplicaContext(
         ShardDescriptor descriptor,
         ReplicaId self,
@@ -23,7 +25,8 @@ public record ReplicaContext(
         ReplicationOptions options,
         ClusterVersion version,
         HybridTime appliedStamp,
-        Supplier<Localities> localities) {
+        Supplier<Localities> localities,
+        Keyring keys) {
     /// In a cluster that stays at version 1, and so has no localities.
     public ReplicaContext(
             ShardDescriptor descriptor,
@@ -41,6 +44,7 @@ public record ReplicaContext(
                 options,
                 ClusterVersion.NEVER_RAISED,
                 HybridTime.ZERO,
-                () -> Localities.NONE);
+                () -> Localities.NONE,
+                Keyring.NONE);
     }
 }

@@ -78,6 +78,7 @@ public final class ReplicaEvents implements ReplicaSlot.ApplyListener, SnapshotT
             }
             case ActorEvent.LivenessChanged suspicion -> {}
             case ActorEvent.RowsCompared(long step) -> slot.comparedStep = step;
+            case ActorEvent.LieDetected caught -> {}
             case ActorEvent.RowsRepaired mended -> {}
             case ActorEvent.TraceRecorded traced -> {}
             case ActorEvent.MarkReached marked -> {}

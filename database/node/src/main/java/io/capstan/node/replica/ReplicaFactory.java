@@ -11,6 +11,7 @@ import io.capstan.core.format.ClusterVersion;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.ShardId;
+import io.capstan.core.keys.Keyring;
 import io.capstan.core.locality.Localities;
 import io.capstan.core.log.RecoveredState;
 import io.capstan.core.log.SnapshotChunk;
@@ -95,7 +96,8 @@ public final class ReplicaFactory {
                         options,
                         version,
                         store.appliedStamp(),
-                        localities);
+                        localities,
+                        Keyring.NONE);
         Replica<M> actor = protocol.open(context, recovered);
         ActorSlot<M> slot =
                 new ActorSlot<>(

@@ -8,6 +8,7 @@ import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.format.ClusterVersion;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.id.ShardId;
+import io.capstan.core.keys.Keyring;
 import io.capstan.core.locality.Localities;
 import io.capstan.core.protocol.ReplicaContext;
 import io.capstan.core.random.Randomness;
@@ -90,7 +91,8 @@ final class ShardChangeTest {
                         TestGroup.OPTIONS,
                         ClusterVersion.NEVER_RAISED,
                         splitAt,
-                        () -> Localities.NONE);
+                        () -> Localities.NONE,
+                        Keyring.NONE);
         assertThat(new RaftState(context, fresh.disk.recovered(r(1))).log.lastStamp())
                 .isEqualTo(splitAt);
     }

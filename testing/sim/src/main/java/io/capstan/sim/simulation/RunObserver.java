@@ -178,6 +178,8 @@ final class RunObserver implements WorldObserver, OperationObserver {
                     counters.markReached(mark);
                     if (triggeredFaults.isPresent()) triggeredFaults.get().markReached(actor, mark);
                 }
+                case ActorEvent.LieDetected(var liar, var lie) ->
+                        writeLine(actor, "saw that " + liar + " " + lie.description());
                 case ActorEvent.RowsCompared _ -> writeLine(actor, "compared its rows with all");
                 case ActorEvent.RowsRepaired(int rows, var from) ->
                         writeLine(actor, "repaired " + rows + " rows from " + from);
