@@ -18,16 +18,16 @@ import java.util.List;
 ///
 /// Raft thesis 3.5.
 final class AppendHandler {
-    private final RaftReplica replica;
+    private final LogReplica<?> replica;
     private final RaftState state;
 
-    AppendHandler(RaftReplica replica, RaftState state) {
+    AppendHandler(LogReplica<?> replica, RaftState state) {
         this.replica = replica;
         this.state = state;
     }
 
-    void on(ActorAddress from, RaftMessage.AppendRequest request) {
-        replica.election.leaderHeard(from.replica());
+    void on(ActorAddress from, LogMessage.AppendRequest request) {
+        replica.leadership.leaderHeard(from.replica());
         if (replica.snapshotReceiver.isInstalling()) return;
         if (state.uninitialized) {
             reject(from, request);
@@ -35,7 +35,7 @@ final class AppendHandler {
         }
         if (request.previousIndex() < state.commit) {
             // Committed entries cannot differ from those that the leader sent.
-            state.mark(RaftMark.APPEND_DUPLICATE);
+            state.mark(LogMark.APPEND_DUPLICATE);
             state.verified = Math.max(state.verified, state.commit);
             acknowledge(from, state.commit);
             return;
@@ -54,20 +54,20 @@ final class AppendHandler {
 
     /// The consistency check: whether the log has the entry before the new ones, with the leader's
     /// term. After the end of the log no term is known (-1): a gap.
-    private boolean matchesPreviousEntry(RaftMessage.AppendRequest request) {
+    private boolean matchesPreviousEntry(LogMessage.AppendRequest request) {
         long here = state.log.termAt(request.previousIndex());
         if (here == request.previousTerm()) return true;
-        state.mark(here < 0 ? RaftMark.APPEND_GAP_REFUSED : RaftMark.APPEND_TERM_REFUSED);
+        state.mark(here < 0 ? LogMark.APPEND_GAP_REFUSED : LogMark.APPEND_TERM_REFUSED);
         return false;
     }
 
     /// Appends the new entries; returns the index up to which the log now equals the leader's.
-    private long accept(RaftMessage.AppendRequest request) {
+    private long accept(LogMessage.AppendRequest request) {
         List<Entry> entries = request.entries();
         int known = 0;
         while (known < entries.size() && isInLog(entries.get(known))) known++;
         if (known < entries.size()) {
-            state.mark(RaftMark.APPEND_ACCEPTED);
+            state.mark(LogMark.APPEND_ACCEPTED);
             if (entries.get(known).index() <= state.log.lastIndex())
                 truncate(entries.get(known).index());
             append(entries.subList(known, entries.size()));
@@ -82,9 +82,9 @@ final class AppendHandler {
     private void truncate(long from) {
         Invariant.check(
                 from > state.commit, "truncation at %s of committed %s", from, state.commit);
-        state.mark(RaftMark.SUFFIX_TRUNCATED);
+        state.mark(LogMark.SUFFIX_TRUNCATED);
         if (state.log.lastIndex() > state.log.durable())
-            state.mark(RaftMark.TRUNCATED_BEFORE_DURABLE);
+            state.mark(LogMark.TRUNCATED_BEFORE_DURABLE);
         state.log.truncateFrom(from);
         state.out.persist(new LogRecord.TruncateSuffix(from));
         replica.reconfiguration.truncated(from);
@@ -104,11 +104,11 @@ final class AppendHandler {
         state.respond(
                 state.log.ticketCovering(match),
                 to,
-                new RaftMessage.AppendResponse(state.term(), match));
+                state.messages.appendResponse(state.term(), match));
     }
 
     /// Rejects an append with a hint, so that the leader goes back by whole terms.
-    private void reject(ActorAddress from, RaftMessage.AppendRequest request) {
+    private void reject(ActorAddress from, LogMessage.AppendRequest request) {
         long hint =
                 state.log.backOff(
                         Math.min(request.previousIndex(), state.log.lastIndex()),
@@ -116,7 +116,7 @@ final class AppendHandler {
         state.respond(
                 0,
                 from,
-                new RaftMessage.AppendRejected(
+                state.messages.appendRejected(
                         state.term(),
                         request.previousIndex(),
                         hint,

@@ -17,6 +17,7 @@ import io.capstan.core.wire.CommandCodec;
 import io.capstan.core.wire.ConfigurationBody;
 import io.capstan.core.wire.WireReader;
 import java.util.List;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Submits committed entries to the state machine, in order, once each, and only when they are
@@ -35,14 +36,17 @@ final class Applier {
     /// How many entries are read from disk at once if they are no longer in memory.
     private static final int FETCH_ENTRIES = 512;
 
-    private final RaftReplica replica;
     private final RaftState state;
+    private final ReadEvidence readEvidence;
+    private final LongSupplier retainAfter;
     private long fetching;
     private HybridTime submittedStamp = HybridTime.ZERO;
 
-    Applier(RaftReplica replica, RaftState state) {
-        this.replica = replica;
+    /// `retainAfter`: the index after which no entry may be compacted now.
+    Applier(RaftState state, LongSupplier retainAfter) {
         this.state = state;
+        this.readEvidence = new ReadEvidence(state);
+        this.retainAfter = retainAfter;
     }
 
     /// Everything up to `index` is committed.
@@ -65,7 +69,7 @@ final class Applier {
         long until = Math.min(state.commit, state.log.durable());
         until = Math.min(until, state.applied + MAX_AHEAD);
         if (state.submitted >= until) return;
-        ReplicaEvidence holders = replica.readEvidence.forCommitted();
+        ReplicaEvidence holders = readEvidence.forCommitted();
         while (state.submitted < until) {
             Entry entry = state.log.entry(state.submitted + 1);
             if (entry == null) {
@@ -112,7 +116,7 @@ final class Applier {
     }
 
     private void fetch(long until) {
-        state.mark(RaftMark.APPLY_FETCHED);
+        state.mark(LogMark.APPLY_FETCHED);
         long from = state.submitted + 1;
         fetching =
                 state.out.fetch(
@@ -127,7 +131,7 @@ final class Applier {
         if (ticket != fetching) return false;
         fetching = 0;
         if (answer instanceof FetchResult.Entries(List<Entry> entries)) {
-            ReplicaEvidence holders = replica.readEvidence.forCommitted();
+            ReplicaEvidence holders = readEvidence.forCommitted();
             for (Entry entry : entries) {
                 boolean next = entry.index() == state.submitted + 1;
                 if (next && entry.index() <= state.commit && matchesLog(entry))
@@ -169,9 +173,9 @@ final class Applier {
         boolean full = state.diskLevel.isFull();
         int retained = Math.max(1, state.options.retainedEntries());
         long unneeded = Math.max(state.applied - retained, full ? heldByAll() : 0);
-        long upTo = Math.min(unneeded, replica.snapshotSender.retainAfter());
+        long upTo = Math.min(unneeded, retainAfter.getAsLong());
         if (upTo - state.log.previousIndex() <= (full ? 0 : retained / 4)) return;
-        state.mark(RaftMark.LOG_COMPACTED);
+        state.mark(LogMark.LOG_COMPACTED);
         state.log.compact(upTo);
         state.out.persist(new LogRecord.Compact(upTo));
     }

@@ -1,23 +1,20 @@
 package io.capstan.replication.raft;
 
-import io.capstan.core.Invariant;
 import io.capstan.core.actor.ActorAddress;
-import io.capstan.core.actor.Timer;
+import io.capstan.core.actor.ReplicaRole;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.quorum.VoteResult;
 import io.capstan.core.shard.Member;
 
-/// Elects the leader: timeouts, pre-votes, votes, and the promise to a leader that is alive.
+/// Elects the leader: pre-votes and votes.
 ///
 /// Invariants
 /// 1. A replica grants at most one vote per term, and sends it only once it is durable. No replica
 ///    leads in a term that it could forget: it might be elected in that term again, by the same
 ///    votes.
 /// 2. A vote goes only to a candidate whose log is at least as up to date as the voter's.
-/// 3. A replica that heard from a leader within the last election timeout neither votes for another
-///    one nor starts an election, unless that leader asked for it. The same holds for one that
-///    restarted within the timeout, because it has forgotten whom it heard. Leases and check-quorum
-///    rest on this promise.
+/// 3. A replica that is bound to a leader ([ElectionTimer]) neither votes for another one nor
+///    starts an election, unless that leader asked for it.
 /// 4. A replica that is a voter neither of its own configuration nor of the newest committed one
 ///    starts no election. It may vote: a candidate counts the vote only if it knows a newer
 ///    configuration. A replica that waits for its first snapshot may vote, too: it has acknowledged
@@ -26,127 +23,30 @@ import io.capstan.core.shard.Member;
 /// Raft thesis 3.4, 3.6.1 (restriction), 3.8 (persistence), 4.2.2 (being removed), 4.2.3
 /// (disruptive servers), 6.2 (check-quorum), 9.6 (pre-vote).
 final class Election {
-    private static final int CAMPAIGNS_PER_HEARTBEAT = 5;
+    /// Asks for votes in the current term. Its own vote counts once `voteTicket` is durable.
+    /// `transfer`: the previous leader asked for this election.
+    private record Candidate(VoteCounter votes, long voteTicket, boolean transfer)
+            implements Role.Candidate {
+        @Override
+        public ReplicaRole reportedRole() {
+            return ReplicaRole.CANDIDATE;
+        }
+    }
 
     private final RaftReplica replica;
     private final RaftState state;
-    private long timeoutNanos;
-    private long waitingSinceNanos;
-    private long mayVoteFromNanos;
-
-    /// The group is new and has had no leader: the first timeout is short.
-    private boolean shortFirstTimeout;
+    private final ElectionTimer timer;
 
     Election(RaftReplica replica, RaftState state) {
         this.replica = replica;
         this.state = state;
+        this.timer = replica.electionTimer;
     }
 
-    /// The first step after the replica was opened.
-    void start() {
-        waitingSinceNanos = state.nanos();
-        mayVoteFromNanos =
-                state.createdWithGroup ? state.nanos() : state.nanos() + state.electionTimeoutNanos;
-        long heartbeat = state.options.heartbeatInterval().toNanos();
-        shortFirstTimeout = state.createdWithGroup;
-        timeoutNanos =
-                shortFirstTimeout
-                        ? state.random.between(heartbeat, state.electionTimeoutNanos)
-                        : randomTimeout();
-        state.schedule(RaftState.ELECTION, timeoutNanos);
-    }
-
-    /// The shard was just split off, and this node led its parent. The other replicas start a
-    /// moment later and drop what arrives before, so it asks again and again, for one election
-    /// timeout.
-    void campaign() {
-        boolean unopposed = shortFirstTimeout && state.hard.vote().isNone();
-        if (!unopposed || state.nanos() - mayVoteFromNanos > state.electionTimeoutNanos) return;
-        if (mayStartElection()) askForPreVotes();
-        state.schedule(
-                Timer.CAMPAIGN,
-                state.options.heartbeatInterval().toNanos() / CAMPAIGNS_PER_HEARTBEAT);
-    }
-
-    private long randomTimeout() {
-        return state.electionTimeoutNanos + state.random.below(state.electionTimeoutNanos);
-    }
-
-    /// A message of the current leader has arrived.
-    void leaderHeard(ReplicaId leader) {
-        state.contactNanos = state.nanos();
-        state.hadContact = true;
-        waitingSinceNanos = state.nanos();
-        if (shortFirstTimeout) timeoutNanos = randomTimeout();
-        shortFirstTimeout = false;
-        switch (state.role) {
-            case Role.Follower follower -> {
-                if (follower.leader().equals(leader)) return;
-                Invariant.check(
-                        follower.leader().isNone(),
-                        "term %s has the leaders %s and %s",
-                        state.term(),
-                        follower.leader(),
-                        leader);
-                state.role = new Role.Follower(leader);
-            }
-            case Role.PreCandidate p -> state.role = new Role.Follower(leader);
-            case Role.Candidate c -> {
-                state.mark(RaftMark.ELECTION_LOST_TO_LEADER);
-                state.role = new Role.Follower(leader);
-            }
-            case Leader own ->
-                    Invariant.check(
-                            false,
-                            "term %s has the leaders %s and %s",
-                            state.term(),
-                            state.self,
-                            leader);
-        }
-        state.publishLeadership();
-        replica.reads.leaderChanged();
-        replica.transfer.leaderKnown(leader);
-    }
-
-    /// The election timer fired. A heartbeat does not reset the timer, which saves a timer call;
-    /// instead, the timer is scheduled again here if there was contact meanwhile.
-    void timerFired() {
-        if (state.role instanceof Leader || state.quiescent) return;
-        long left = waitingSinceNanos + timeoutNanos - state.nanos();
-        if (left > 0) {
-            state.schedule(RaftState.ELECTION, left);
-            return;
-        }
-        restartTimer();
-        if (isBoundToLeader()) return;
-        if (mayStartElection()) askForPreVotes();
+    /// No leader was heard for an election timeout.
+    void leaderTimedOut() {
+        if (timer.mayStartElection()) askForPreVotes();
         else if (state.configurations.configuration().isLearner(state.self)) wakeGroup();
-    }
-
-    void restartTimer() {
-        waitingSinceNanos = state.nanos();
-        timeoutNanos = randomTimeout();
-        state.schedule(RaftState.ELECTION, timeoutNanos);
-    }
-
-    /// The liveness layer reports that the leader's node is dead: start an election as soon as the
-    /// others' promise has ended, without the additional random wait. The promise itself is not
-    /// shortened.
-    void leaderSuspected() {
-        if (state.role instanceof Leader) return;
-        timeoutNanos =
-                state.electionTimeoutNanos + state.random.below(state.electionTimeoutNanos / 4 + 1);
-        long left = waitingSinceNanos + timeoutNanos - state.nanos();
-        state.schedule(RaftState.ELECTION, Math.max(left, 0));
-    }
-
-    private boolean mayStartElection() {
-        return state.mayLead()
-                && !state.isDiskStalled()
-                && !state.stopping
-                && !replica.snapshotReceiver.isInstalling()
-                && state.log.stampKnown()
-                && state.nanos() - mayVoteFromNanos >= 0;
     }
 
     private void askForPreVotes() {
@@ -176,7 +76,7 @@ final class Election {
     /// Thesis 9.6: granted if a vote would be, without any promise.
     void on(ActorAddress from, RaftMessage.PreVoteRequest request) {
         boolean current = request.term() >= state.term();
-        boolean free = !isBoundToLeader();
+        boolean free = !timer.isBoundToLeader();
         boolean upToDate = state.log.isNotAheadOf(request.lastIndex(), request.lastTerm());
         if (!free) state.mark(RaftMark.PRE_VOTE_REFUSED_STICKY);
         else if (!upToDate) state.mark(RaftMark.PRE_VOTE_REFUSED_LOG);
@@ -212,10 +112,10 @@ final class Election {
         state.mark(RaftMark.ELECTION_STARTED);
         long ticket = state.persist(state.hard.withVote(state.term() + 1, state.self));
         state.verified = state.commit;
-        state.role = new Role.Candidate(new VoteCounter(), ticket, transfer);
+        state.role = new Candidate(new VoteCounter(), ticket, transfer);
         state.publishLeadership();
         state.trace("standing", "term=" + state.term());
-        restartTimer();
+        timer.restartTimer();
         sendToVoters(
                 new RaftMessage.VoteRequest(
                         state.term(), state.log.lastIndex(), state.log.lastTerm(), transfer));
@@ -231,7 +131,7 @@ final class Election {
 
     /// Something became durable: perhaps this replica's own vote.
     void persisted() {
-        if (!(state.role instanceof Role.Candidate candidate)) return;
+        if (!(state.role instanceof Candidate candidate)) return;
         if (!state.isDurable(candidate.voteTicket())) return;
         candidate.votes().record(state.self, true);
         countVotes(candidate);
@@ -240,21 +140,13 @@ final class Election {
     /// Whether to ignore a vote request completely, including its term: a removed or isolated
     /// replica must not depose a leader that is alive.
     boolean ignores(RaftMessage.VoteRequest request) {
-        if (state.nanos() - mayVoteFromNanos < 0) {
+        if (timer.hasJustRestarted()) {
             state.mark(RaftMark.VOTE_IGNORED_AFTER_RESTART);
             return true;
         }
-        if (request.transfer() || !isBoundToLeader()) return false;
+        if (request.transfer() || !timer.isBoundToLeader()) return false;
         state.mark(RaftMark.VOTE_IGNORED_STICKY);
         return true;
-    }
-
-    /// Whether the promise to a leader is still binding, also to one that this replica forgot in a
-    /// restart.
-    private boolean isBoundToLeader() {
-        if (state.nanos() - mayVoteFromNanos < 0) return true;
-        if (state.role instanceof Leader leader) return replica.heartbeats.hasQuorumContact(leader);
-        return state.hadContact && state.nanos() - state.contactNanos < state.electionTimeoutNanos;
     }
 
     void on(ActorAddress from, RaftMessage.VoteRequest request) {
@@ -269,17 +161,17 @@ final class Election {
         state.mark(RaftMark.VOTE_GRANTED);
         if (!state.isVoter()) state.mark(RaftMark.LEARNER_VOTED);
         long ticket = state.persist(state.hard.withVote(state.term(), from.replica()));
-        waitingSinceNanos = state.nanos();
+        timer.candidateHeard();
         state.out.sendWhenDurable(ticket, from, new RaftMessage.VoteResponse(state.term(), true));
     }
 
     void on(ActorAddress from, RaftMessage.VoteResponse response) {
-        if (!(state.role instanceof Role.Candidate candidate)) return;
+        if (!(state.role instanceof Candidate candidate)) return;
         candidate.votes().record(from.replica(), response.granted());
         countVotes(candidate);
     }
 
-    private void countVotes(Role.Candidate candidate) {
+    private void countVotes(Candidate candidate) {
         VoteResult result = candidate.votes().tally(state.configurations.quorum());
         switch (result) {
             case WON -> {
@@ -297,7 +189,7 @@ final class Election {
     }
 
     /// The leader transfers its leadership: no pre-vote, no waiting. Thesis 3.10.
-    void on(ActorAddress from, RaftMessage.TimeoutNow request) {
-        if (state.role instanceof Role.Follower && mayStartElection()) startElection(true);
+    void takeOver() {
+        if (state.role instanceof Role.Follower && timer.mayStartElection()) startElection(true);
     }
 }

@@ -17,7 +17,7 @@ import java.util.List;
 final class ForwardedReadIndex {
     private record ConfirmedRead(Reads.PendingRead read, long index, ReplicaEvidence evidence) {}
 
-    private final RaftReplica replica;
+    private final LogReplica<?> replica;
     private final RaftState state;
     private final Reads reads;
     private List<Reads.PendingRead> next = new ArrayList<>();
@@ -25,7 +25,7 @@ final class ForwardedReadIndex {
     private final List<ConfirmedRead> confirmed = new ArrayList<>();
     private long correlationId;
 
-    ForwardedReadIndex(RaftReplica replica, RaftState state, Reads reads) {
+    ForwardedReadIndex(LogReplica<?> replica, RaftState state, Reads reads) {
         this.replica = replica;
         this.state = state;
         this.reads = reads;
@@ -50,7 +50,7 @@ final class ForwardedReadIndex {
         correlationId = nextCorrelationId();
         state.out.send(
                 state.addressOf(leader),
-                new RaftMessage.ReadIndexRequest(state.term(), correlationId));
+                state.messages.readIndexRequest(state.term(), correlationId));
     }
 
     private long nextCorrelationId() {
@@ -61,7 +61,7 @@ final class ForwardedReadIndex {
         return Math.max(1, (from + 1) & Long.MAX_VALUE);
     }
 
-    void on(RaftMessage.ReadIndexResponse response) {
+    void on(LogMessage.ReadIndexResponse response) {
         if (response.correlationId() != correlationId || asked.isEmpty()) return;
         if (!response.granted()) {
             requeueAsked();
@@ -83,7 +83,7 @@ final class ForwardedReadIndex {
         if (confirmed.isEmpty()) return;
         confirmed.removeIf(one -> {
             if (one.index() > state.applied) return false;
-            state.mark(RaftMark.READ_BY_INDEX_AT_FOLLOWER);
+            state.mark(LogMark.READ_BY_INDEX_AT_FOLLOWER);
             reads.serve(one.read().id(), one.read().seen(), one.index(), one.evidence());
             return true;
         });

@@ -29,24 +29,25 @@ record HardState(long term, ReplicaId vote, long stream, HybridTime floor) {
     }
 
     Bytes encoded() {
-        return new WireWriter(40)
-                .u8(VERSION)
-                .varint(term)
-                .i64(vote.value())
-                .i64(stream)
-                .i64(floor.value())
-                .bytes();
+        return write(new WireWriter(40)).bytes();
+    }
+
+    WireWriter write(WireWriter out) {
+        return out.u8(VERSION).varint(term).i64(vote.value()).i64(stream).i64(floor.value());
     }
 
     static HardState decoded(Bytes state) {
         WireReader in = new WireReader(state);
+        HardState read = read(in);
+        in.requireEnd();
+        return read;
+    }
+
+    static HardState read(WireReader in) {
         int version = in.u8();
         if (version != VERSION)
             throw new MalformedDataException("unknown hard state version " + version);
-        HardState read =
-                new HardState(
-                        in.varint(), new ReplicaId(in.i64()), in.i64(), new HybridTime(in.i64()));
-        in.requireEnd();
-        return read;
+        return new HardState(
+                in.varint(), new ReplicaId(in.i64()), in.i64(), new HybridTime(in.i64()));
     }
 }

@@ -9,10 +9,10 @@ import io.capstan.core.id.ReplicaId;
 ///
 /// Raft thesis 3.4 (heartbeats), 6.2 (check-quorum), 6.4 (rounds for reads).
 final class Heartbeats {
-    private final RaftReplica replica;
+    private final LogReplica<?> replica;
     private final RaftState state;
 
-    Heartbeats(RaftReplica replica, RaftState state) {
+    Heartbeats(LogReplica<?> replica, RaftState state) {
         this.replica = replica;
         this.state = state;
     }
@@ -20,18 +20,19 @@ final class Heartbeats {
     /// The timer fired.
     void timerFired() {
         if (!(state.role instanceof Leader leader)) return;
-        if (!hasQuorumContact(leader)) {
-            state.mark(RaftMark.STEPPED_DOWN_ON_CHECK_QUORUM);
+        if (!replica.hasQuorumContact(leader)) {
+            state.mark(LogMark.STEPPED_DOWN_ON_CHECK_QUORUM);
             replica.leadership.stepDown("no majority heard for an election timeout");
             return;
         }
         if (leader.lease.wasHeld() && !leader.lease.holds(state.now)) {
-            state.mark(RaftMark.LEASE_LAPSED);
+            state.mark(LogMark.LEASE_LAPSED);
             leader.lease.expire();
         }
         replica.reads.readIndex().expire();
         replica.reconfiguration.tick(leader);
         replica.snapshotSender.tick(leader);
+        replica.tick(leader);
         if (replica.quiescence.tryQuiesce(leader)) return;
         sendAndSchedule(leader);
     }
@@ -46,11 +47,11 @@ final class Heartbeats {
     void beginRound(Leader leader) {
         replica.replication.closeTimestamp(leader);
         long round = leader.lease.begin(state.now);
-        RaftMessage.Heartbeat heartbeat =
-                new RaftMessage.Heartbeat(
+        LogMessage.Heartbeat heartbeat =
+                state.messages.heartbeat(
                         state.term(),
                         round,
-                        state.commit,
+                        replica.commitForFollowers(),
                         leader.closed,
                         state.log.lastIndex(),
                         state.log.lastIndex(),
@@ -61,8 +62,7 @@ final class Heartbeats {
 
     /// Whether a quorum has answered within the last election timeout.
     boolean hasQuorumContact(Leader leader) {
-        return state.configurations.quorum().reached(member -> nanosUntilSilent(leader, member))
-                > 0;
+        return replica.quorum().reached(member -> nanosUntilSilent(leader, member)) > 0;
     }
 
     /// The time until this member counts as silent; 0 if it does already.
@@ -73,15 +73,15 @@ final class Heartbeats {
         return Math.max(peer.heardNanos + state.electionTimeoutNanos - state.nanos(), 0);
     }
 
-    void on(ActorAddress from, RaftMessage.Heartbeat heartbeat) {
-        replica.election.leaderHeard(from.replica());
+    void on(ActorAddress from, LogMessage.Heartbeat heartbeat) {
+        replica.leadership.leaderHeard(from.replica());
         replica.applier.commitTo(Math.min(heartbeat.commit(), state.verified));
         replica.reads.closed(heartbeat.closed(), heartbeat.closedIndex());
         boolean quiet = heartbeat.quiesce() && replica.quiescence.quiesceFollower(heartbeat);
         state.respond(
                 0,
                 from,
-                new RaftMessage.HeartbeatResponse(
+                state.messages.heartbeatResponse(
                         state.term(),
                         heartbeat.round(),
                         state.verified,
@@ -89,7 +89,7 @@ final class Heartbeats {
                         quiet));
     }
 
-    void on(ActorAddress from, RaftMessage.HeartbeatResponse response) {
+    void on(ActorAddress from, LogMessage.HeartbeatResponse response) {
         if (!(state.role instanceof Leader leader)) return;
         Progress peer = leader.peer(from.replica());
         if (peer == null || response.round() == 0) return;
@@ -104,11 +104,11 @@ final class Heartbeats {
 
     /// Sends again what the answer shows to be lost: acknowledgements, probes or appends. A member
     /// that no longer knows how far its log equals the leader's has restarted; a probe tells it.
-    private void resendLost(Leader leader, Progress peer, RaftMessage.HeartbeatResponse response) {
+    private void resendLost(Leader leader, Progress peer, LogMessage.HeartbeatResponse response) {
         boolean restarted = response.received() < peer.match();
         boolean lost = peer.lost(response.round(), response.received());
         if (peer.mode() == Progress.Mode.REPLICATE && (lost || restarted)) {
-            state.mark(RaftMark.LOSS_SEEN_BY_HEARTBEAT);
+            state.mark(LogMark.LOSS_SEEN_BY_HEARTBEAT);
             peer.becomeProbe(peer.match() + 1);
         }
         if (peer.mode() == Progress.Mode.PROBE) peer.probing = false;
@@ -118,11 +118,16 @@ final class Heartbeats {
     }
 
     /// Records the newest round that a quorum has answered.
-    private void confirmRound(Leader leader) {
-        long round = state.configurations.quorum().reached(member -> answeredRound(leader, member));
+    void confirmRound(Leader leader) {
+        long round = replica.confirmedRound(leader);
         if (!leader.lease.confirm(Math.min(round, leader.lease.lastRound()))) return;
-        if (leader.lease.holds(state.now)) state.mark(RaftMark.LEASE_GRANTED);
+        if (leader.lease.holds(state.now)) state.mark(LogMark.LEASE_GRANTED);
         replica.reads.readIndex().confirmed(leader);
+    }
+
+    /// The newest round that a quorum has answered.
+    long answeredByQuorum(Leader leader) {
+        return replica.quorum().reached(member -> answeredRound(leader, member));
     }
 
     private long answeredRound(Leader leader, ReplicaId member) {

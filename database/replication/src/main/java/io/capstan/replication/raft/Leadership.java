@@ -1,6 +1,8 @@
 package io.capstan.replication.raft;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.Invariant;
+import io.capstan.core.actor.ReplicaRole;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.log.Entry;
 import io.capstan.core.request.Command;
@@ -10,10 +12,10 @@ import io.capstan.core.request.Outcome;
 ///
 /// Raft thesis 3.4, 3.5 (leaders), 6.4 (the no-op), 6.2 (stepping down).
 final class Leadership {
-    private final RaftReplica replica;
+    private final LogReplica<?> replica;
     private final RaftState state;
 
-    Leadership(RaftReplica replica, RaftState state) {
+    Leadership(LogReplica<?> replica, RaftState state) {
         this.replica = replica;
         this.state = state;
     }
@@ -35,11 +37,43 @@ final class Leadership {
         replica.transfer.leaderKnown(state.self);
     }
 
+    /// A message of the current leader has arrived.
+    void leaderHeard(ReplicaId leader) {
+        replica.electionTimer.leaderHeard();
+        switch (state.role) {
+            case Role.Follower follower -> {
+                if (follower.leader().equals(leader)) return;
+                Invariant.check(
+                        follower.leader().isNone(),
+                        "term %s has the leaders %s and %s",
+                        state.term(),
+                        follower.leader(),
+                        leader);
+                state.role = new Role.Follower(leader);
+            }
+            case Role.Candidate candidate -> {
+                if (candidate.reportedRole() == ReplicaRole.CANDIDATE)
+                    state.mark(LogMark.ELECTION_LOST_TO_LEADER);
+                state.role = new Role.Follower(leader);
+            }
+            case Leader own ->
+                    Invariant.check(
+                            false,
+                            "term %s has the leaders %s and %s",
+                            state.term(),
+                            state.self,
+                            leader);
+        }
+        state.publishLeadership();
+        replica.reads.leaderChanged();
+        replica.transfer.leaderKnown(leader);
+    }
+
     /// Adopts a newer term, and follows its leader if it is known.
     void follow(long term, ReplicaId leader) {
         boolean led = state.role instanceof Leader;
-        if (led) state.mark(RaftMark.STEPPED_DOWN_ON_TERM);
-        state.mark(RaftMark.TERM_LEARNED);
+        if (led) state.mark(LogMark.STEPPED_DOWN_ON_TERM);
+        state.mark(LogMark.TERM_LEARNED);
         state.persist(state.hard.withVote(term, ReplicaId.NONE));
         state.verified = state.commit;
         becomeFollower(leader);
@@ -61,7 +95,7 @@ final class Leadership {
             state.out.cancel(RaftState.SNAPSHOT);
             answerPendingUnknown();
             replica.reconfiguration.leadershipLost();
-            replica.election.restartTimer();
+            replica.electionTimer.restartTimer();
             state.hadContact = false;
         }
         state.publishLeadership();
@@ -70,11 +104,11 @@ final class Leadership {
     }
 
     /// Answers the pending commands: the next leader may still commit them, or not.
-    private void answerPendingUnknown() {
+    void answerPendingUnknown() {
         for (long index = state.commit + 1; index <= state.log.lastIndex(); index++) {
             Command waiting = state.log.proposedAt(index);
             if (waiting == null) continue;
-            state.mark(RaftMark.UNKNOWN_ON_STEP_DOWN);
+            state.mark(LogMark.UNKNOWN_ON_STEP_DOWN);
             state.log.forgetProposal(index);
             state.out.reply(
                     waiting.tag().id(),

@@ -26,11 +26,11 @@ final class LeadershipTransfer {
     /// `request`: the request that waits for the result; null if there is none.
     private record PendingTransfer(ReplicaId target, @Nullable RequestId request, boolean sent) {}
 
-    private final RaftReplica replica;
+    private final LogReplica<?> replica;
     private final RaftState state;
     private @Nullable PendingTransfer pendingTransfer;
 
-    LeadershipTransfer(RaftReplica replica, RaftState state) {
+    LeadershipTransfer(LogReplica<?> replica, RaftState state) {
         this.replica = replica;
         this.state = state;
     }
@@ -74,7 +74,7 @@ final class LeadershipTransfer {
     }
 
     private void begin(Leader leader, Progress target, @Nullable RequestId request) {
-        state.mark(RaftMark.TRANSFER_STARTED);
+        state.mark(LogMark.TRANSFER_STARTED);
         pendingTransfer = new PendingTransfer(target.member.replica(), request, false);
         state.schedule(RaftState.TRANSFER, state.electionTimeoutNanos);
         if (target.match() == state.log.lastIndex()) sendTimeoutNow(leader, target);
@@ -92,10 +92,10 @@ final class LeadershipTransfer {
     private void sendTimeoutNow(Leader leader, Progress target) {
         PendingTransfer now = pendingTransfer;
         if (now == null) return;
-        state.mark(RaftMark.TRANSFER_SENT);
-        if (leader.lease.holds(state.now)) state.mark(RaftMark.LEASE_VOIDED_BY_TRANSFER);
+        state.mark(LogMark.TRANSFER_SENT);
+        if (leader.lease.holds(state.now)) state.mark(LogMark.LEASE_VOIDED_BY_TRANSFER);
         leader.lease.release();
-        state.out.send(target.address, new RaftMessage.TimeoutNow(state.term()));
+        state.out.send(target.address, state.messages.timeoutNow(state.term()));
         pendingTransfer = new PendingTransfer(now.target(), now.request(), true);
     }
 
@@ -111,7 +111,7 @@ final class LeadershipTransfer {
         if (best == null) return false;
         leader.lease.release();
         if (best.match() >= state.commit)
-            state.out.send(best.address, new RaftMessage.TimeoutNow(state.term()));
+            state.out.send(best.address, state.messages.timeoutNow(state.term()));
         replica.leadership.stepDown(why);
         return true;
     }
@@ -120,7 +120,7 @@ final class LeadershipTransfer {
         PendingTransfer ended = pendingTransfer;
         if (ended == null) return;
         pendingTransfer = null;
-        state.mark(RaftMark.TRANSFER_TIMED_OUT);
+        state.mark(LogMark.TRANSFER_TIMED_OUT);
         if (ended.request() == null) return;
         if (state.role instanceof Leader) {
             String text =

@@ -37,14 +37,14 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Raft thesis 3.5, 3.6.2 (figure 3.7: why only the own term counts), 10.2.1.
 final class LogReplication {
-    private final RaftReplica replica;
+    private final LogReplica<?> replica;
     private final RaftState state;
     private final WireWriter writer = new WireWriter();
     private final ToLongFunction<ReplicaId> matchIndexes = this::matchIndexOf;
     private boolean flushing;
-    private RaftMessage.@Nullable AppendRequest lastRequest;
+    private LogMessage.@Nullable AppendRequest lastRequest;
 
-    LogReplication(RaftReplica replica, RaftState state) {
+    LogReplication(LogReplica<?> replica, RaftState state) {
         this.replica = replica;
         this.state = state;
     }
@@ -109,7 +109,7 @@ final class LogReplication {
     }
 
     private void refuseAsFull(RequestId id, Leader leader) {
-        state.mark(RaftMark.UNCOMMITTED_TAIL_FULL);
+        state.mark(LogMark.UNCOMMITTED_TAIL_FULL);
         state.refuse(
                 id,
                 ErrorCode.OVERLOADED,
@@ -201,26 +201,26 @@ final class LogReplication {
             send(leader, peer, state.log.slice(peer.next(), most, state.options.maxAppendBytes()));
         }
         if (peer.mode() == Progress.Mode.REPLICATE && peer.isFull(state.options))
-            state.mark(RaftMark.INFLIGHT_FULL);
+            state.mark(LogMark.INFLIGHT_FULL);
     }
 
     private void send(Leader leader, Progress peer, List<Entry> entries) {
         long previous = peer.next() - 1;
-        RaftMessage.AppendRequest request = lastRequest;
+        LogMessage.AppendRequest request = lastRequest;
         // Members at the same position get the same message object, so it is encoded only once.
         if (request == null
                 || request.term() != state.term()
                 || request.previousIndex() != previous
                 || request.entries().size() != entries.size()
-                || request.commit() != state.commit) {
+                || request.commit() != replica.commitForFollowers()) {
             closeTimestamp(leader);
             request =
-                    new RaftMessage.AppendRequest(
+                    state.messages.appendRequest(
                             state.term(),
                             previous,
                             state.log.termAt(previous),
                             entries,
-                            state.commit,
+                            replica.commitForFollowers(),
                             leader.closed,
                             state.log.lastIndex());
             lastRequest = request;
@@ -237,14 +237,14 @@ final class LogReplication {
     /// is committed: until then, entries of an older leader with early timestamps may still be
     /// appended after ours.
     void closeTimestamp(Leader leader) {
-        if (!leader.lease.holds(state.now) || state.commit < leader.firstIndex) return;
+        if (!replica.hasLease(leader) || state.commit < leader.firstIndex) return;
         long earliest = state.now.wall().earliestMillis();
         leader.closed = HybridTime.max(leader.closed, HybridTime.ofMillis(earliest).previous());
         replica.reads.closed(leader.closed, state.log.lastIndex());
     }
 
     private void fetch(Progress peer) {
-        state.mark(RaftMark.ENTRIES_FETCHED);
+        state.mark(LogMark.ENTRIES_FETCHED);
         long until =
                 Math.min(peer.next() + state.options.maxAppendEntries(), state.log.lastIndex() + 1);
         peer.fetching =
@@ -277,7 +277,7 @@ final class LogReplication {
 
     // ------------------------------------------------------------------ answers
 
-    void on(ActorAddress from, RaftMessage.AppendResponse response) {
+    void on(ActorAddress from, LogMessage.AppendResponse response) {
         if (!(state.role instanceof Leader leader)) return;
         Progress peer = leader.peer(from.replica());
         if (peer == null) return;
@@ -293,7 +293,7 @@ final class LogReplication {
             case PROBE -> {
                 peer.probing = false;
                 if (news || match == peer.next() - 1) {
-                    state.mark(RaftMark.PROBE_TO_REPLICATE);
+                    state.mark(LogMark.PROBE_TO_REPLICATE);
                     peer.becomeReplicate();
                 }
             }
@@ -307,7 +307,7 @@ final class LogReplication {
         if (news) replica.transfer.logAdvanced(leader, peer);
     }
 
-    void on(ActorAddress from, RaftMessage.AppendRejected rejected) {
+    void on(ActorAddress from, LogMessage.AppendRejected rejected) {
         if (!(state.role instanceof Leader leader)) return;
         Progress peer = leader.peer(from.replica());
         if (peer == null) return;
@@ -327,7 +327,7 @@ final class LogReplication {
             }
             case REPLICATE -> {
                 if (rejected.rejectedIndex() <= peer.match()) return;
-                state.mark(RaftMark.REPLICATE_TO_PROBE);
+                state.mark(LogMark.REPLICATE_TO_PROBE);
                 peer.becomeProbe(peer.match() + 1);
             }
             case SNAPSHOT -> {
@@ -341,7 +341,7 @@ final class LogReplication {
     /// The next index to send after a rejection. It skips whole terms, so that a long conflict
     /// costs one round trip per term. If the two logs separated before this one begins, the result
     /// lies before the log, and a snapshot follows.
-    private long nextAfter(RaftMessage.AppendRejected rejected) {
+    private long nextAfter(LogMessage.AppendRejected rejected) {
         if (rejected.hintIndex() < state.log.previousIndex()) return rejected.hintIndex() + 1;
         long meet = state.log.backOff(rejected.hintIndex(), rejected.hintTerm());
         return state.log.termAt(meet) > rejected.hintTerm() ? Math.max(meet, 1) : meet + 1;
@@ -350,14 +350,19 @@ final class LogReplication {
     // ------------------------------------------------------------------ commitment
 
     /// Counts copies. The leader's own counts only as far as its disk has it.
+    long heldByQuorum() {
+        return replica.quorum().reached(matchIndexes);
+    }
+
+    /// Commits what the protocol allows.
     void advanceCommit(Leader leader) {
-        long reached = state.configurations.quorum().reached(matchIndexes);
+        long reached = replica.committable(leader);
         if (reached <= state.commit) return;
         if (state.log.termAt(reached) != state.term()) {
-            state.mark(RaftMark.OLD_TERM_NOT_COUNTED);
+            state.mark(LogMark.OLD_TERM_NOT_COUNTED);
             return;
         }
-        state.mark(RaftMark.COMMITTED_BY_COUNTING);
+        state.mark(LogMark.COMMITTED_BY_COUNTING);
         long before = state.commit;
         for (long index = before + 1; index <= reached; index++) {
             Entry entry = state.log.entry(index);

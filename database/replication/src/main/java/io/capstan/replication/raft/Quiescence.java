@@ -1,7 +1,10 @@
 package io.capstan.replication.raft;
 
 import io.capstan.core.actor.Liveness;
+import io.capstan.core.actor.Message;
 import io.capstan.core.id.NodeId;
+import io.capstan.core.id.ReplicaId;
+import io.capstan.core.quorum.VoteResult;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -17,11 +20,11 @@ import java.util.TreeSet;
 ///
 /// After CockroachDB's quiescent replicas and TiKV's hibernating regions.
 final class Quiescence {
-    private final RaftReplica replica;
+    private final LogReplica<?> replica;
     private final RaftState state;
     private final SortedSet<NodeId> silentNodes = new TreeSet<>();
 
-    Quiescence(RaftReplica replica, RaftState state) {
+    Quiescence(LogReplica<?> replica, RaftState state) {
         this.replica = replica;
         this.state = state;
     }
@@ -40,7 +43,7 @@ final class Quiescence {
         if (state.applied != last || replica.reads.pending() > 0) return false;
         if (replica.transfer.isPending() || replica.reconfiguration.isPending()) return false;
         for (Progress peer : leader.peers) if (peer.match() != last) return false;
-        return true;
+        return replica.mayQuiesce(leader);
     }
 
     /// A member has answered: once all members have stopped, the leader stops, too.
@@ -50,7 +53,7 @@ final class Quiescence {
 
     private boolean quiesceIfMembersDid(Leader leader) {
         for (Progress peer : leader.peers) if (!peer.quiesced) return false;
-        state.mark(RaftMark.QUIESCED);
+        state.mark(LogMark.QUIESCED);
         state.quiescent = true;
         leader.lease.expire();
         state.out.cancel(RaftState.HEARTBEAT);
@@ -58,7 +61,7 @@ final class Quiescence {
     }
 
     /// The leader asks a follower to stop its timer. It does so if its log is complete and applied.
-    boolean quiesceFollower(RaftMessage.Heartbeat heartbeat) {
+    boolean quiesceFollower(LogMessage.Heartbeat heartbeat) {
         boolean complete =
                 state.verified == heartbeat.lastIndex()
                         && state.log.lastIndex() == heartbeat.lastIndex()
@@ -72,16 +75,16 @@ final class Quiescence {
     /// A request has arrived.
     void requested() {
         if (!(state.role instanceof Leader) || !state.quiescent) return;
-        state.mark(RaftMark.WOKEN_BY_REQUEST);
+        state.mark(LogMark.WOKEN_BY_REQUEST);
         wake();
     }
 
     /// A message has arrived. It wakes the replica, unless it belongs to quiescence itself.
-    void received(RaftMessage message) {
+    void received(Message message) {
         if (!state.quiescent) return;
-        if (message instanceof RaftMessage.Heartbeat heartbeat && heartbeat.quiesce()) return;
-        if (message instanceof RaftMessage.HeartbeatResponse) return;
-        state.mark(RaftMark.WOKEN_BY_MESSAGE);
+        if (message instanceof LogMessage.Heartbeat heartbeat && heartbeat.quiesce()) return;
+        if (message instanceof LogMessage.HeartbeatResponse) return;
+        state.mark(LogMark.WOKEN_BY_MESSAGE);
         wake();
     }
 
@@ -89,21 +92,26 @@ final class Quiescence {
     void livenessChanged(NodeId node, Liveness liveness) {
         if (liveness == Liveness.ALIVE) silentNodes.remove(node);
         else silentNodes.add(node);
-        if (state.role instanceof Leader && state.quiescent && !hearsMajority()) {
-            state.mark(RaftMark.WOKEN_BY_LIVENESS);
+        if (state.role instanceof Leader && state.quiescent && !hearsQuorum()) {
+            state.mark(LogMark.WOKEN_BY_LIVENESS);
             wake();
         }
         if (liveness == Liveness.ALIVE || !node.equals(state.leaderNode())) return;
         if (state.role instanceof Leader) return;
         if (state.quiescent) {
-            state.mark(RaftMark.WOKEN_BY_LIVENESS);
+            state.mark(LogMark.WOKEN_BY_LIVENESS);
             wake();
         }
-        if (liveness == Liveness.DEAD) replica.election.leaderSuspected();
+        if (liveness == Liveness.DEAD) replica.electionTimer.leaderSuspected();
     }
 
-    private boolean hearsMajority() {
-        return state.configurations.descriptor().hasMajority(node -> !silentNodes.contains(node));
+    private boolean hearsQuorum() {
+        return replica.quorum().voteResult(this::isHeard) == VoteResult.WON;
+    }
+
+    private boolean isHeard(ReplicaId member) {
+        NodeId node = state.nodeOf(member);
+        return !node.isNone() && !silentNodes.contains(node);
     }
 
     private void wake() {
@@ -121,7 +129,7 @@ final class Quiescence {
             // timeout has passed.
             state.contactNanos = state.nanos();
             state.hadContact = true;
-            replica.election.restartTimer();
+            replica.electionTimer.restartTimer();
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.capstan.replication.raft;
 
 import io.capstan.core.Invariant;
+import io.capstan.core.actor.Message;
 import io.capstan.core.actor.Replica;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.protocol.GroupInvariants;
@@ -19,12 +20,12 @@ import org.jspecify.annotations.Nullable;
 ///   committed.
 /// - The commit index and the term of a running replica never fall.
 /// - One configuration per epoch: no two descriptors are committed with the same number.
-final class RaftGroupInvariants implements GroupInvariants<RaftMessage> {
+final class RaftGroupInvariants<M extends Message> implements GroupInvariants<M> {
     static final int STAMPS = 1 << 14;
 
     /// The state of a running replica after its last step; after a restart it is a new object.
     private static final class LastSeen {
-        final RaftReplica replica;
+        final LogReplica<?> replica;
         long term;
         long commit;
 
@@ -33,7 +34,7 @@ final class RaftGroupInvariants implements GroupInvariants<RaftMessage> {
 
         @Nullable ShardDescriptor agreed;
 
-        LastSeen(RaftReplica replica) {
+        LastSeen(LogReplica<?> replica) {
             this.replica = replica;
             this.commit = replica.state.commit;
         }
@@ -52,8 +53,8 @@ final class RaftGroupInvariants implements GroupInvariants<RaftMessage> {
     private final long[] stamps = new long[STAMPS];
 
     @Override
-    public void checkAfterStep(ReplicaId id, Replica<RaftMessage> stepped) {
-        if (!(stepped instanceof RaftReplica replica)) return;
+    public void checkAfterStep(ReplicaId id, Replica<M> stepped) {
+        if (!(stepped instanceof LogReplica<?> replica)) return;
         LastSeen before = lastSeen.get(id);
         if (before == null || before.replica != replica) {
             before = new LastSeen(replica);
@@ -67,7 +68,7 @@ final class RaftGroupInvariants implements GroupInvariants<RaftMessage> {
         checkConfiguration(replica, before);
     }
 
-    private void checkTerm(ReplicaId id, RaftReplica replica, LastSeen before) {
+    private void checkTerm(ReplicaId id, LogReplica<?> replica, LastSeen before) {
         long term = replica.state.term();
         Invariant.check(term >= before.term, "a term fell from %s to %s", before.term, term);
         before.term = term;
@@ -85,7 +86,7 @@ final class RaftGroupInvariants implements GroupInvariants<RaftMessage> {
 
     /// Checks only the newest leader. A replica that counts its votes late, after another one was
     /// elected in a higher term, need not have what that one has committed.
-    private void checkComplete(ReplicaId id, RaftReplica leader) {
+    private void checkComplete(ReplicaId id, LogReplica<?> leader) {
         if (leaders.lastKey() > leader.state.term()) return;
         RaftLog log = leader.state.log;
         Invariant.check(
@@ -104,7 +105,7 @@ final class RaftGroupInvariants implements GroupInvariants<RaftMessage> {
                 committed);
     }
 
-    private void checkCommitted(ReplicaId id, RaftReplica replica, LastSeen before) {
+    private void checkCommitted(ReplicaId id, LogReplica<?> replica, LastSeen before) {
         RaftState state = replica.state;
         Invariant.check(
                 state.commit >= before.commit,
@@ -162,7 +163,7 @@ final class RaftGroupInvariants implements GroupInvariants<RaftMessage> {
     }
 
     @SuppressWarnings("ReferenceEquality") // only skips what was looked at already
-    private void checkConfiguration(RaftReplica replica, LastSeen before) {
+    private void checkConfiguration(LogReplica<?> replica, LastSeen before) {
         ConfigurationHistory configurations = replica.state.configurations;
         if (configurations.index() > replica.state.commit || replica.state.uninitialized) return;
         ShardDescriptor agreed = configurations.descriptor();

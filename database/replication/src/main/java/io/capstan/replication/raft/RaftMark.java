@@ -1,84 +1,30 @@
 package io.capstan.replication.raft;
 
 import io.capstan.core.trace.CoverageMark;
+import java.util.List;
+import java.util.stream.Stream;
 
-/// What Raft replicas must do at least once in a test campaign: a row of the transition table of
-/// this package, a named limit, or a branch that is easily wrong. The simulator prints these names.
+/// What Raft's elections must do at least once in a test campaign: a row of the transition table of
+/// this package, or a branch that is easily wrong. The simulator prints these names.
 enum RaftMark implements CoverageMark {
-    // Elections.
     PRE_VOTE_STARTED,
     PRE_VOTE_WON,
     PRE_VOTE_REFUSED_STICKY,
     PRE_VOTE_REFUSED_LOG,
     ELECTION_STARTED,
     ELECTION_WON,
-    ELECTION_LOST_TO_LEADER,
     VOTE_GRANTED,
     VOTE_REFUSED_LOG,
     VOTE_REFUSED_ALREADY_CAST,
     VOTE_IGNORED_STICKY,
     VOTE_IGNORED_AFTER_RESTART,
-    TERM_LEARNED,
-    STALE_LEADER_TOLD,
-    STEPPED_DOWN_ON_TERM,
-    STEPPED_DOWN_ON_CHECK_QUORUM,
-    STEPPED_DOWN_ON_DISK_STALL,
-    // Replication.
-    APPEND_ACCEPTED,
-    APPEND_DUPLICATE,
-    APPEND_GAP_REFUSED,
-    APPEND_TERM_REFUSED,
-    SUFFIX_TRUNCATED,
-    TRUNCATED_BEFORE_DURABLE,
-    PROBE_TO_REPLICATE,
-    REPLICATE_TO_PROBE,
-    LOSS_SEEN_BY_HEARTBEAT,
-    INFLIGHT_FULL,
-    ENTRIES_FETCHED,
-    COMMITTED_BY_COUNTING,
-    OLD_TERM_NOT_COUNTED,
-    UNCOMMITTED_TAIL_FULL,
-    APPLY_FETCHED,
-    UNKNOWN_ON_STEP_DOWN,
-    LOG_COMPACTED,
-    // Reads.
-    READ_BY_LEASE,
-    READ_BY_INDEX,
-    READ_BY_INDEX_AT_FOLLOWER,
-    READ_HELD_UNTIL_TERM_COMMITS,
-    READ_BY_POSITION,
-    READ_BY_CLOSED_TIMESTAMP,
-    READ_EVENTUAL,
-    READ_REDIRECTED,
-    READ_UNPROVEN,
-    READ_EXPIRED,
-    LEASE_GRANTED,
-    LEASE_LAPSED,
-    LEASE_VOIDED_BY_TRANSFER,
-    // Snapshots.
-    SNAPSHOT_STARTED,
-    SNAPSHOT_RESUMED,
-    SNAPSHOT_REFUSED_OLD,
-    SNAPSHOT_INSTALLED,
-    SNAPSHOT_THROTTLED,
-    // Membership.
-    CHANGE_SIMPLE,
-    CHANGE_JOINT_ENTERED,
-    CHANGE_JOINT_LEFT,
-    CHANGE_ROLLED_BACK,
-    CHANGE_REFUSED,
-    LEARNER_PROMOTED,
     LEARNER_VOTED,
     LEARNER_KNOCKED,
-    LEADER_REMOVED,
-    // Transfer.
-    TRANSFER_STARTED,
-    TRANSFER_SENT,
-    TRANSFER_TIMED_OUT,
-    TRANSFER_DONE,
-    // Quiescence.
-    QUIESCED,
-    WOKEN_BY_REQUEST,
-    WOKEN_BY_MESSAGE,
-    WOKEN_BY_LIVENESS
+    TRANSFER_DONE;
+
+    /// These, and all marks of the shared parts.
+    static List<CoverageMark> all() {
+        return Stream.<CoverageMark>concat(Stream.of(values()), Stream.of(LogMark.values()))
+                .toList();
+    }
 }

@@ -26,9 +26,8 @@ public sealed interface RaftMessage extends Message {
 
     record VoteResponse(long term, boolean granted) implements RaftMessage {}
 
-    /// The entries directly after (`previousIndex`, `previousTerm`); possibly none.
-    ///
-    /// No entry after `closedIndex` ever gets a timestamp at or below `closed`.
+    // The others are explained in LogMessage.
+
     record AppendRequest(
             long term,
             long previousIndex,
@@ -37,27 +36,19 @@ public sealed interface RaftMessage extends Message {
             long commit,
             HybridTime closed,
             long closedIndex)
-            implements RaftMessage {
+            implements RaftMessage, LogMessage.AppendRequest {
         public AppendRequest {
             entries = List.copyOf(entries);
         }
     }
 
-    /// The sender's log is durable and equal to the leader's up to `match`.
-    record AppendResponse(long term, long match) implements RaftMessage {}
+    record AppendResponse(long term, long match)
+            implements RaftMessage, LogMessage.AppendResponse {}
 
-    /// The sender's log does not contain the entry at `rejectedIndex` that the leader named. The
-    /// leader goes back to the largest index up to `hintIndex` whose term is at most `hintTerm`.
-    ///
-    /// `uninitialized`: the replica has no state yet and needs a snapshot.
     record AppendRejected(
             long term, long rejectedIndex, long hintIndex, long hintTerm, boolean uninitialized)
-            implements RaftMessage {}
+            implements RaftMessage, LogMessage.AppendRejected {}
 
-    /// Starts a round: a replica that answers has seen no newer leader since the round began.
-    ///
-    /// `quiesce`: the shard is idle; stop your timer if your log ends at `lastIndex` and all of it
-    /// is committed.
     record Heartbeat(
             long term,
             long round,
@@ -66,30 +57,22 @@ public sealed interface RaftMessage extends Message {
             long closedIndex,
             long lastIndex,
             boolean quiesce)
-            implements RaftMessage {}
+            implements RaftMessage, LogMessage.Heartbeat {}
 
-    /// `received`: the index up to which the sender's log is known to equal the leader's.
-    /// `durable`: how much of that would survive a crash. `quiesced`: the sender's timer is
-    /// stopped. Round 0 answers a leader of an older term.
     record HeartbeatResponse(long term, long round, long received, long durable, boolean quiesced)
-            implements RaftMessage {}
+            implements RaftMessage, LogMessage.HeartbeatResponse {}
 
-    /// Asks the leader for an index at which a read is linearizable. `correlationId` is never used
-    /// twice.
-    record ReadIndexRequest(long term, long correlationId) implements RaftMessage {}
+    record ReadIndexRequest(long term, long correlationId)
+            implements RaftMessage, LogMessage.ReadIndexRequest {}
 
-    /// `granted`: false if the sender is not the leader, or no longer.
     record ReadIndexResponse(long term, long correlationId, long index, boolean granted)
-            implements RaftMessage {}
+            implements RaftMessage, LogMessage.ReadIndexResponse {}
 
-    /// One chunk of a snapshot. `stream` identifies this transfer; chunks of two transfers never
-    /// mix. `floor`: no entry up to the snapshot's index has a later timestamp.
     record SnapshotRequest(long term, long stream, HybridTime floor, SnapshotChunk chunk)
-            implements RaftMessage {}
+            implements RaftMessage, LogMessage.SnapshotRequest {}
 
-    /// All chunks of the stream before `nextChunk` have arrived.
-    record SnapshotResponse(long term, long stream, int nextChunk) implements RaftMessage {}
+    record SnapshotResponse(long term, long stream, int nextChunk)
+            implements RaftMessage, LogMessage.SnapshotResponse {}
 
-    /// Start an election now, without waiting.
-    record TimeoutNow(long term) implements RaftMessage {}
+    record TimeoutNow(long term) implements RaftMessage, LogMessage.TimeoutNow {}
 }

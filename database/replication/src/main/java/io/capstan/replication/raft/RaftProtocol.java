@@ -28,11 +28,11 @@ public final class RaftProtocol implements ReplicationProtocol<RaftMessage> {
 
     @Override
     public GroupInvariants<RaftMessage> groupInvariants() {
-        return new RaftGroupInvariants();
+        return new RaftGroupInvariants<>();
     }
 
     @Override
     public List<CoverageMark> marks() {
-        return List.of(RaftMark.values());
+        return RaftMark.all();
     }
 }

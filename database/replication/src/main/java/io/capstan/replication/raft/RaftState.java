@@ -1,7 +1,9 @@
 package io.capstan.replication.raft;
 
+import io.capstan.core.Bytes;
 import io.capstan.core.actor.ActorAddress;
 import io.capstan.core.actor.ActorEvent;
+import io.capstan.core.actor.Message;
 import io.capstan.core.actor.Outbox;
 import io.capstan.core.actor.ResourcePressure;
 import io.capstan.core.actor.Timer;
@@ -17,9 +19,12 @@ import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.time.CurrentTime;
 import io.capstan.core.time.HybridTime;
+import io.capstan.core.trace.CoverageMark;
 import io.capstan.core.trace.TraceEvent;
 import java.time.Duration;
 import java.util.EnumSet;
+import java.util.LinkedHashSet;
+import java.util.Set;
 
 /// The state that all parts of a replica share: term, vote, role, log, configuration and positions,
 /// and the `now` and `out` of the current step.
@@ -28,7 +33,7 @@ import java.util.EnumSet;
 /// 1. `applied <= submitted <= commit <= log.lastIndex`, and `submitted <= log.durable`.
 /// 2. The term never falls; the vote changes at most once within a term.
 /// 3. Nothing that depends on the term or the vote is sent before both are durable ([#respond]).
-final class RaftState {
+class RaftState {
     static final Timer ELECTION = new Timer("election");
     static final Timer HEARTBEAT = new Timer("heartbeat");
     static final Timer FLUSH = new Timer("flush");
@@ -36,6 +41,7 @@ final class RaftState {
     static final Timer SNAPSHOT = new Timer("snapshot");
     static final Timer TRANSFER = new Timer("transfer");
 
+    final LogMessages messages;
     final ReplicaId self;
     final NodeId node;
     final ReplicationOptions options;
@@ -71,16 +77,31 @@ final class RaftState {
     boolean hadContact;
 
     CurrentTime now;
-    Outbox<RaftMessage> out;
+    Outbox<Message> out;
 
     private long hardTicket;
     private long durableTicket;
-    private final EnumSet<RaftMark> marked = EnumSet.noneOf(RaftMark.class);
+    private final EnumSet<LogMark> marked = EnumSet.noneOf(LogMark.class);
+    private final Set<CoverageMark> protocolMarks = new LinkedHashSet<>();
     private ReplicaId publishedLeader = ReplicaId.NONE;
     private long publishedTerm = -1;
 
+    RaftState(ReplicaContext context, RecoveredState recovered, LogMessages messages) {
+        this(
+                context,
+                recovered,
+                messages,
+                recovered.hardState().map(HardState::decoded).orElse(HardState.NONE));
+    }
+
+    /// For a protocol that overrides [#encode], and has read the shared part of its hard state.
     @SuppressWarnings("NullAway.Init") // now and out are set before every step
-    RaftState(ReplicaContext context, RecoveredState recovered) {
+    protected RaftState(
+            ReplicaContext context,
+            RecoveredState recovered,
+            LogMessages messages,
+            HardState read) {
+        this.messages = messages;
         self = context.self();
         node = context.node();
         options = context.options();
@@ -88,7 +109,6 @@ final class RaftState {
         random = context.random();
         electionTimeoutNanos = options.electionTimeout().toNanos();
         createdWithGroup = recovered.createdWithGroup();
-        HardState read = recovered.hardState().map(HardState::decoded).orElse(HardState.NONE);
         // A shard that was split off begins with a state, but without entries or a hard state.
         boolean isEmpty = recovered.lastIndex() == recovered.previousIndex();
         HybridTime stateStamp = isEmpty ? context.appliedStamp() : HybridTime.ZERO;
@@ -102,9 +122,11 @@ final class RaftState {
         uninitialized = recovered.descriptor().epoch() == 0;
     }
 
-    void enter(CurrentTime stepNow, Outbox<RaftMessage> stepOut) {
+    /// Begins a step.
+    @SuppressWarnings("unchecked") // `messages` creates only messages of the outbox's protocol
+    void enter(CurrentTime stepNow, Outbox<? extends Message> stepOut) {
         now = stepNow;
-        out = stepOut;
+        out = (Outbox<Message>) stepOut;
     }
 
     long term() {
@@ -124,7 +146,6 @@ final class RaftState {
         return switch (role) {
             case Role.Follower follower -> follower.leader();
             case Leader leader -> self;
-            case Role.PreCandidate p -> ReplicaId.NONE;
             case Role.Candidate c -> ReplicaId.NONE;
         };
     }
@@ -153,8 +174,13 @@ final class RaftState {
     /// Writes term, vote and the rest of the hard state; the ticket covers it.
     long persist(HardState next) {
         hard = next;
-        hardTicket = out.persist(new LogRecord.HardState(next.encoded()));
+        hardTicket = out.persist(new LogRecord.HardState(encode(next)));
         return hardTicket;
+    }
+
+    /// A protocol may store more than the shared parts need.
+    protected Bytes encode(HardState next) {
+        return next.encoded();
     }
 
     void persisted(long ticket) {
@@ -167,7 +193,7 @@ final class RaftState {
 
     /// Sends a message once the hard state and everything up to `ticket` is durable (0: only the
     /// hard state).
-    void respond(long ticket, ActorAddress to, RaftMessage message) {
+    void respond(long ticket, ActorAddress to, Message message) {
         long awaited = Math.max(ticket, hardTicket);
         if (isDurable(awaited)) out.send(to, message);
         else out.sendWhenDurable(awaited, to, message);
@@ -207,13 +233,18 @@ final class RaftState {
     }
 
     /// Publishes a coverage mark the first time it is reached.
-    void mark(RaftMark mark) {
+    void mark(LogMark mark) {
         if (!marked.add(mark)) return;
         out.publish(new ActorEvent.MarkReached(mark));
     }
 
+    /// The same for a protocol's own mark.
+    void mark(CoverageMark mark) {
+        if (protocolMarks.add(mark)) out.publish(new ActorEvent.MarkReached(mark));
+    }
+
     /// Publishes a coverage mark every time it is reached, for marks that a campaign counts.
-    void count(RaftMark mark) {
+    void count(LogMark mark) {
         marked.add(mark);
         out.publish(new ActorEvent.MarkReached(mark));
     }

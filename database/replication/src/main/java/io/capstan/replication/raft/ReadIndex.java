@@ -30,13 +30,13 @@ final class ReadIndex {
 
     private record WaitingRequest(Requester requester, long round, long index) {}
 
-    private final RaftReplica replica;
+    private final LogReplica<?> replica;
     private final RaftState state;
     private final Reads reads;
     private final List<Requester> beforeTermCommit = new ArrayList<>();
     private final ArrayDeque<WaitingRequest> waiting = new ArrayDeque<>();
 
-    ReadIndex(RaftReplica replica, RaftState state, Reads reads) {
+    ReadIndex(LogReplica<?> replica, RaftState state, Reads reads) {
         this.replica = replica;
         this.state = state;
         this.reads = reads;
@@ -48,9 +48,7 @@ final class ReadIndex {
 
     /// Whether a read at the commit index is linearizable now, without a round.
     boolean canServeByLease(Leader leader) {
-        return hasCommittedInTerm(leader)
-                && state.options.leases()
-                && leader.lease.holds(state.now);
+        return hasCommittedInTerm(leader) && state.options.leases() && replica.hasLease(leader);
     }
 
     boolean hasCommittedInTerm(Leader leader) {
@@ -59,7 +57,7 @@ final class ReadIndex {
 
     void read(Leader leader, Requester reader) {
         if (!hasCommittedInTerm(leader)) {
-            state.mark(RaftMark.READ_HELD_UNTIL_TERM_COMMITS);
+            state.mark(LogMark.READ_HELD_UNTIL_TERM_COMMITS);
             beforeTermCommit.add(reader);
             return;
         }
@@ -75,7 +73,7 @@ final class ReadIndex {
     private void grant(Requester reader, long index, ReplicaEvidence evidence) {
         switch (reader) {
             case LocalRead here -> {
-                state.count(RaftMark.READ_BY_INDEX);
+                state.count(LogMark.READ_BY_INDEX);
                 reads.serve(here.read().id(), here.read().seen(), index, evidence);
             }
             case RemoteReplica there -> answer(there, index, true);
@@ -86,11 +84,11 @@ final class ReadIndex {
         state.respond(
                 0,
                 there.from(),
-                new RaftMessage.ReadIndexResponse(
+                state.messages.readIndexResponse(
                         state.term(), there.correlationId(), index, granted));
     }
 
-    void on(ActorAddress from, RaftMessage.ReadIndexRequest request) {
+    void on(ActorAddress from, LogMessage.ReadIndexRequest request) {
         RemoteReplica there = new RemoteReplica(from, request.correlationId());
         boolean room = pending() < state.options.maxPendingReads();
         if (state.role instanceof Leader leader && room) read(leader, there);

@@ -48,7 +48,7 @@ final class Reads {
     private final TimestampReads timestampReads;
     private boolean timerSet;
 
-    Reads(RaftReplica replica, RaftState state) {
+    Reads(LogReplica<?> replica, RaftState state) {
         this.state = state;
         readEvidence = replica.readEvidence;
         readIndex = new ReadIndex(replica, state, this);
@@ -118,7 +118,7 @@ final class Reads {
             case Consistency.MonotonicReads m ->
                     serveIfProven(request, hasPosition(request), hasTime(request));
             case Consistency.Eventual e -> {
-                state.mark(RaftMark.READ_EVENTUAL);
+                state.mark(LogMark.READ_EVENTUAL);
                 serve(request.id(), 0, readEvidence.byLocalState(closed()));
             }
         }
@@ -161,15 +161,15 @@ final class Reads {
 
     private void serveIfProven(Request request, boolean position, boolean time) {
         if (position || time) {
-            state.mark(position ? RaftMark.READ_BY_POSITION : RaftMark.READ_BY_CLOSED_TIMESTAMP);
+            state.mark(position ? LogMark.READ_BY_POSITION : LogMark.READ_BY_CLOSED_TIMESTAMP);
             serve(request.id(), state.applied, readEvidence.byLocalState(closed()));
         } else if (state.role instanceof Leader) {
             linearizable(request);
         } else if (state.leader().isNone()) {
-            state.mark(RaftMark.READ_UNPROVEN);
+            state.mark(LogMark.READ_UNPROVEN);
             state.refuse(request.id(), ErrorCode.LEVEL_UNPROVEN, unproven(request));
         } else {
-            state.mark(RaftMark.READ_REDIRECTED);
+            state.mark(LogMark.READ_REDIRECTED);
             state.redirect(request.id());
         }
     }
@@ -215,7 +215,7 @@ final class Reads {
         }
         long seen = seen(request);
         if (state.role instanceof Leader leader && readIndex.canServeByLease(leader)) {
-            state.count(RaftMark.READ_BY_LEASE);
+            state.count(LogMark.READ_BY_LEASE);
             serve(request.id(), seen, state.commit, readEvidence.byLease());
             return;
         }
@@ -283,7 +283,7 @@ final class Reads {
     /// Refuses the read if it has waited too long; returns whether it did.
     boolean refuseIfExpired(PendingRead read) {
         if (!hasExpired(read)) return false;
-        state.mark(RaftMark.READ_EXPIRED);
+        state.mark(LogMark.READ_EXPIRED);
         ReplicaId leader = state.leader();
         state.refuse(
                 read.id(),

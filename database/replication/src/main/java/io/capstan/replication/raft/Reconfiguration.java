@@ -45,11 +45,11 @@ final class Reconfiguration {
     private record PendingChange(
             RequestId id, HybridTime expiry, List<MemberChange> changes, boolean started) {}
 
-    private final RaftReplica replica;
+    private final LogReplica<?> replica;
     private final RaftState state;
     private @Nullable PendingChange pendingChange;
 
-    Reconfiguration(RaftReplica replica, RaftState state) {
+    Reconfiguration(LogReplica<?> replica, RaftState state) {
         this.replica = replica;
         this.state = state;
     }
@@ -105,7 +105,7 @@ final class Reconfiguration {
     }
 
     private void refuse(Request request, String obstacle) {
-        state.mark(RaftMark.CHANGE_REFUSED);
+        state.mark(LogMark.CHANGE_REFUSED);
         state.refuse(
                 request.id(),
                 ErrorCode.MEMBER_CHANGE_REFUSED,
@@ -163,13 +163,13 @@ final class Reconfiguration {
         if (!replica.reads.readIndex().hasCommittedInTerm(leader)) return;
         Configuration now = state.configurations.configuration();
         if (now.isJoint()) {
-            state.mark(RaftMark.CHANGE_JOINT_LEFT);
+            state.mark(LogMark.CHANGE_JOINT_LEFT);
             append(leader, ConfigurationChange.leaveJoint(now));
         } else if (pendingChange != null) {
             step(leader, now, pendingChange);
         }
         if (isSettled() && pendingChange == null && !now.isVoter(state.self)) {
-            state.mark(RaftMark.LEADER_REMOVED);
+            state.mark(LogMark.LEADER_REMOVED);
             if (!replica.transfer.transferLeadership(leader, "no longer a voter"))
                 replica.leadership.stepDown("no longer a voter");
         }
@@ -183,7 +183,7 @@ final class Reconfiguration {
             return;
         }
         List<ConfigurationChange.Step> steps = MembershipRequest.steps(change.changes());
-        ConfigurationChange.Transition verdict = ConfigurationChange.simpleOrJoint(now, steps);
+        ConfigurationChange.Transition verdict = transition(now, steps);
         if (verdict instanceof ConfigurationChange.Transition.Next(Configuration next)) {
             if (next.equals(now)) {
                 finish(change);
@@ -195,6 +195,17 @@ final class Reconfiguration {
             if (!haveCaughtUp(leader, now, next)) return;
         }
         append(leader, verdict);
+    }
+
+    private ConfigurationChange.Transition transition(
+            Configuration now, List<ConfigurationChange.Step> steps) {
+        ConfigurationChange.Transition shortest = ConfigurationChange.simpleOrJoint(now, steps);
+        boolean changesVoters =
+                shortest instanceof ConfigurationChange.Transition.Next(Configuration next)
+                        && !next.voters().equals(now.voters());
+        return changesVoters && replica.changesVotersJointly()
+                ? ConfigurationChange.enterJoint(now, steps)
+                : shortest;
     }
 
     /// Whether every learner that becomes a voter has almost caught up.
@@ -211,7 +222,7 @@ final class Reconfiguration {
                             && peer.match() + state.options.promotionLag() >= state.log.lastIndex();
             if (!close) return false;
         }
-        if (promotes) state.mark(RaftMark.LEARNER_PROMOTED);
+        if (promotes) state.mark(LogMark.LEARNER_PROMOTED);
         return true;
     }
 
@@ -227,7 +238,7 @@ final class Reconfiguration {
     }
 
     private void append(Leader leader, Configuration next) {
-        state.mark(next.isJoint() ? RaftMark.CHANGE_JOINT_ENTERED : RaftMark.CHANGE_SIMPLE);
+        state.mark(next.isJoint() ? LogMark.CHANGE_JOINT_ENTERED : LogMark.CHANGE_SIMPLE);
         PendingChange one = pendingChange;
         List<MemberChange> changes = one == null ? List.of() : one.changes();
         if (one != null)
@@ -286,7 +297,7 @@ final class Reconfiguration {
     /// Entries from `from` on were truncated, possibly with a configuration.
     void truncated(long from) {
         if (!state.configurations.truncateFrom(from)) return;
-        state.mark(RaftMark.CHANGE_ROLLED_BACK);
+        state.mark(LogMark.CHANGE_ROLLED_BACK);
         publishInForce();
     }
 

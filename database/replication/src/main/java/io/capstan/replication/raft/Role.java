@@ -1,19 +1,27 @@
 package io.capstan.replication.raft;
 
+import io.capstan.core.actor.ReplicaRole;
 import io.capstan.core.id.ReplicaId;
 
 /// The current role of a replica. Each role holds only the data that it needs.
 ///
-/// Raft thesis, figure 3.3; pre-candidates 9.6.
-sealed interface Role permits Role.Follower, Role.PreCandidate, Role.Candidate, Leader {
+/// Raft thesis, figure 3.3.
+sealed interface Role permits Role.Follower, Role.Candidate, Leader {
     /// Follows `leader`, or waits for one ([ReplicaId#NONE]). Learners are followers, too.
     record Follower(ReplicaId leader) implements Role {}
 
-    /// Asks the voters whether they would vote for it in the term `askedTerm`; nothing has changed
-    /// yet.
-    record PreCandidate(long askedTerm, VoteCounter votes) implements Role {}
+    /// Tries to become leader, in the way of its protocol.
+    non-sealed interface Candidate extends Role {
+        /// [ReplicaRole#PRE_CANDIDATE] until it has begun a term of its own.
+        ReplicaRole reportedRole();
+    }
 
-    /// Asks for votes in the current term. Its own vote counts once `voteTicket` is durable.
-    /// `transfer`: the previous leader asked for this election.
-    record Candidate(VoteCounter votes, long voteTicket, boolean transfer) implements Role {}
+    /// Asks the voters whether they would elect it in the term `askedTerm`; nothing has changed
+    /// yet. Raft thesis 9.6.
+    record PreCandidate(long askedTerm, VoteCounter votes) implements Candidate {
+        @Override
+        public ReplicaRole reportedRole() {
+            return ReplicaRole.PRE_CANDIDATE;
+        }
+    }
 }

@@ -5,6 +5,8 @@ import io.capstan.core.actor.ActorEvent;
 import io.capstan.core.log.RecoveredState;
 import io.capstan.core.log.SnapshotChunk;
 import io.capstan.core.time.HybridTime;
+import java.util.function.BiConsumer;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// Receives a snapshot: accepts the chunks of one transfer in order. With the last chunk the host
@@ -23,12 +25,13 @@ import org.jspecify.annotations.Nullable;
 /// Raft thesis 5.3 (figure 5.3).
 final class SnapshotReceiver {
     private record DeferredChunk(
-            ActorAddress from, RaftMessage.SnapshotRequest request, long ticket) {}
+            ActorAddress from, LogMessage.SnapshotRequest request, long ticket) {}
 
     private record PendingInstall(SnapshotChunk chunk, HybridTime floor, ActorAddress from) {}
 
-    private final RaftReplica replica;
     private final RaftState state;
+    private final Applier applier;
+    private final ObjLongConsumer<ActorAddress> acknowledge;
     private long stream;
     private int next;
     private long firstTicket;
@@ -37,9 +40,15 @@ final class SnapshotReceiver {
     private @Nullable DeferredChunk deferredChunk;
     private @Nullable PendingInstall pendingInstall;
 
-    SnapshotReceiver(RaftReplica replica, RaftState state, RecoveredState recovered) {
-        this.replica = replica;
+    /// `acknowledge` tells the sender that everything up to an index is here.
+    SnapshotReceiver(
+            RaftState state,
+            Applier applier,
+            RecoveredState recovered,
+            ObjLongConsumer<ActorAddress> acknowledge) {
         this.state = state;
+        this.applier = applier;
+        this.acknowledge = acknowledge;
         boolean begun = state.hard.stream() != 0 && recovered.partialSnapshot().isPresent();
         stream = begun ? state.hard.stream() : 0;
         resumed = begun;
@@ -52,16 +61,15 @@ final class SnapshotReceiver {
         return pendingInstall != null;
     }
 
-    void on(ActorAddress from, RaftMessage.SnapshotRequest request) {
-        replica.election.leaderHeard(from.replica());
+    void on(ActorAddress from, LogMessage.SnapshotRequest request) {
         if (pendingInstall != null || deferredChunk != null) return;
         SnapshotChunk chunk = request.chunk();
         if (isOld(chunk)) {
-            state.mark(RaftMark.SNAPSHOT_REFUSED_OLD);
+            state.mark(LogMark.SNAPSHOT_REFUSED_OLD);
             long known = Math.max(state.commit, Math.min(chunk.index(), state.log.lastIndex()));
             state.verified = Math.max(state.verified, known);
-            replica.applier.commitTo(known);
-            replica.appendHandler.acknowledge(from, known);
+            applier.commitTo(known);
+            acknowledge.accept(from, known);
         } else if (request.stream() == stream && continuesStream(chunk)) {
             accept(from, request);
         } else if (chunk.number() != 0) {
@@ -87,7 +95,7 @@ final class SnapshotReceiver {
     }
 
     /// Another transfer begins: first the old id must be removed durably.
-    private void beginStream(ActorAddress from, RaftMessage.SnapshotRequest request) {
+    private void beginStream(ActorAddress from, LogMessage.SnapshotRequest request) {
         stream = request.stream();
         next = 0;
         resumed = false;
@@ -99,13 +107,13 @@ final class SnapshotReceiver {
         deferredChunk = new DeferredChunk(from, request, ticket);
     }
 
-    private void accept(ActorAddress from, RaftMessage.SnapshotRequest request) {
+    private void accept(ActorAddress from, LogMessage.SnapshotRequest request) {
         SnapshotChunk chunk = request.chunk();
         if (chunk.number() != next) {
             answer(from, request.stream(), next);
             return;
         }
-        if (resumed) state.mark(RaftMark.SNAPSHOT_RESUMED);
+        if (resumed) state.mark(LogMark.SNAPSHOT_RESUMED);
         if (chunk.last()) {
             // Written before the host resets the log: the timestamps of this leader's later entries
             // must be above those that the snapshot covers.
@@ -120,20 +128,25 @@ final class SnapshotReceiver {
         state.out.sendWhenDurable(
                 ticket,
                 from,
-                new RaftMessage.SnapshotResponse(state.term(), request.stream(), next));
+                state.messages.snapshotResponse(state.term(), request.stream(), next));
     }
 
     private void answer(ActorAddress to, long asked, int nextChunk) {
-        state.respond(0, to, new RaftMessage.SnapshotResponse(state.term(), asked, nextChunk));
+        state.respond(0, to, state.messages.snapshotResponse(state.term(), asked, nextChunk));
+    }
+
+    void persisted() {
+        persisted(this::on);
     }
 
     /// Something became durable: perhaps the removal of the old transfer's id, or the first chunk
     /// of the new one.
-    void persisted() {
+    void persisted(BiConsumer<ActorAddress, LogMessage.SnapshotRequest> receiveAgain) {
         DeferredChunk waiting = deferredChunk;
         if (waiting != null && state.isDurable(waiting.ticket())) {
             deferredChunk = null;
-            if (waiting.request().term() == state.term()) on(waiting.from(), waiting.request());
+            if (waiting.request().term() == state.term())
+                receiveAgain.accept(waiting.from(), waiting.request());
         }
         if (firstTicket != 0 && state.isDurable(firstTicket)) {
             firstTicket = 0;
@@ -148,7 +161,7 @@ final class SnapshotReceiver {
         if (done == null || index < done.chunk().index()) return false;
         pendingInstall = null;
         SnapshotChunk chunk = done.chunk();
-        state.mark(RaftMark.SNAPSHOT_INSTALLED);
+        state.mark(LogMark.SNAPSHOT_INSTALLED);
         state.log.reset(chunk.index(), chunk.term(), done.floor());
         state.configurations.reset(chunk.index(), chunk.descriptor());
         state.commit = chunk.index();
@@ -158,8 +171,8 @@ final class SnapshotReceiver {
         state.uninitialized = false;
         state.trace("snapshot-installed", "index=" + chunk.index());
         state.out.publish(new ActorEvent.DescriptorInForce(chunk.descriptor(), true));
-        replica.applier.reset();
-        replica.appendHandler.acknowledge(done.from(), chunk.index());
+        applier.reset();
+        acknowledge.accept(done.from(), chunk.index());
         return true;
     }
 }

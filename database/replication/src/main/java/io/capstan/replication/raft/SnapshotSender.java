@@ -38,7 +38,7 @@ final class SnapshotSender {
             peer.probing = true;
             return;
         }
-        state.mark(RaftMark.SNAPSHOT_STARTED);
+        state.mark(LogMark.SNAPSHOT_STARTED);
         peer.becomeSnapshot();
         SnapshotStream stream = newStream();
         peer.stream = stream;
@@ -65,7 +65,7 @@ final class SnapshotSender {
         if (stream.fetching != 0 || stream.awaiting) return;
         long wait = freeAtNanos - state.nanos();
         if (throttled && wait > 0) {
-            state.mark(RaftMark.SNAPSHOT_THROTTLED);
+            state.mark(LogMark.SNAPSHOT_THROTTLED);
             state.schedule(RaftState.SNAPSHOT, wait);
             return;
         }
@@ -99,11 +99,11 @@ final class SnapshotSender {
         throttled = true;
         state.out.send(
                 peer.address,
-                new RaftMessage.SnapshotRequest(
+                state.messages.snapshotRequest(
                         state.term(), stream.id, state.log.lastStamp(), chunk));
     }
 
-    void on(ActorAddress from, RaftMessage.SnapshotResponse response) {
+    void on(ActorAddress from, LogMessage.SnapshotResponse response) {
         if (!(state.role instanceof Leader leader)) return;
         Progress peer = leader.peer(from.replica());
         if (peer == null) return;

@@ -28,12 +28,12 @@ final class TimestampReads {
 
     private record WaitingRead(Reads.PendingRead read, HybridTime time, long index) {}
 
-    private final RaftReplica replica;
+    private final LogReplica<?> replica;
     private final RaftState state;
     private final Reads reads;
     private final List<WaitingRead> waiting = new ArrayList<>();
 
-    TimestampReads(RaftReplica replica, RaftState state, Reads reads) {
+    TimestampReads(LogReplica<?> replica, RaftState state, Reads reads) {
         this.replica = replica;
         this.state = state;
         this.reads = reads;

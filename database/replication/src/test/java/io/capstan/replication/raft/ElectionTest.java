@@ -4,6 +4,7 @@ import static io.capstan.replication.raft.TestGroup.r;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.actor.ActorInput;
+import io.capstan.core.actor.ReplicaRole;
 import io.capstan.core.actor.ResourcePressure;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.log.LogRecord;
@@ -61,7 +62,7 @@ final class ElectionTest {
         group.nanos += 3 * group.options.electionTimeout().toNanos();
         candidate.fire("election");
         group.runUntilIdle();
-        assertThat(candidate.raft().role).isInstanceOf(Role.Candidate.class);
+        assertThat(candidate.replica.status().role()).isEqualTo(ReplicaRole.CANDIDATE);
         candidate.sync();
         group.runUntilIdle();
         assertThat(candidate.leads()).isTrue();
@@ -127,8 +128,7 @@ final class ElectionTest {
         while (group.nanos + heartbeat / 4 < promised) {
             group.advance(Duration.ofNanos(heartbeat / 4));
             for (long id = 1; id <= 3; id++)
-                assertThat(group.get(id).raft().role)
-                        .isNotInstanceOfAny(Role.PreCandidate.class, Role.Candidate.class);
+                assertThat(group.get(id).raft().role).isNotInstanceOf(Role.Candidate.class);
         }
     }
 

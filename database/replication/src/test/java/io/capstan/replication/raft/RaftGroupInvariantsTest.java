@@ -17,7 +17,7 @@ final class RaftGroupInvariantsTest {
 
     @Test
     void twoCommittedEntriesAtOneIndexAreDetected() {
-        RaftGroupInvariants watcher = new RaftGroupInvariants();
+        var watcher = new RaftGroupInvariants<RaftMessage>();
         TestMember one = TestGroup.of(3).get(2);
         TestMember other = TestGroup.of(3).get(3);
         watcher.checkAfterStep(r(2), one.replica);
@@ -32,7 +32,7 @@ final class RaftGroupInvariantsTest {
 
     @Test
     void twoLeadersOfOneTermAreDetected() {
-        RaftGroupInvariants watcher = new RaftGroupInvariants();
+        var watcher = new RaftGroupInvariants<RaftMessage>();
         TestGroup one = TestGroup.of(3);
         TestGroup other = TestGroup.of(3);
         watcher.checkAfterStep(r(1), one.elect(1).replica);
@@ -43,7 +43,7 @@ final class RaftGroupInvariantsTest {
 
     @Test
     void aLeaderThatLacksACommittedEntryIsDetected() {
-        RaftGroupInvariants watcher = new RaftGroupInvariants();
+        var watcher = new RaftGroupInvariants<RaftMessage>();
         TestMember member = TestGroup.of(3).get(2);
         watcher.checkAfterStep(r(2), member.replica);
         committed(member, 1, 1, 1, 1);

@@ -93,7 +93,9 @@ final class ShardChangeTest {
                         splitAt,
                         () -> Localities.NONE,
                         Keyring.NONE);
-        assertThat(new RaftState(context, fresh.disk.recovered(r(1))).log.lastStamp())
+        assertThat(
+                        new RaftState(context, fresh.disk.recovered(r(1)), RaftMessages.INSTANCE)
+                                .log.lastStamp())
                 .isEqualTo(splitAt);
     }
 }

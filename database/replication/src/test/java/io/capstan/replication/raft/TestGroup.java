@@ -55,7 +55,7 @@ final class TestGroup {
     final List<SentMessage> network = new ArrayList<>();
     final ReplicationOptions options;
     long nanos = 1_000_000_000L;
-    private final RaftGroupInvariants invariants = new RaftGroupInvariants();
+    private final RaftGroupInvariants<RaftMessage> invariants = new RaftGroupInvariants<>();
     private BiPredicate<SentMessage, TestGroup> dropped = (letter, group) -> false;
     private long requests;
     private long messageCount;
