@@ -5,6 +5,10 @@ import io.capstan.core.actor.ReplicaRole;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.quorum.VoteResult;
 import io.capstan.core.shard.Member;
+import io.capstan.replication.log.ElectionTimer;
+import io.capstan.replication.log.LogState;
+import io.capstan.replication.log.Role;
+import io.capstan.replication.log.VoteCounter;
 
 /// Elects the leader: pre-votes and votes.
 ///
@@ -13,7 +17,7 @@ import io.capstan.core.shard.Member;
 ///    leads in a term that it could forget: it might be elected in that term again, by the same
 ///    votes.
 /// 2. A vote goes only to a candidate whose log is at least as up to date as the voter's.
-/// 3. A replica that is bound to a leader ([ElectionTimer]) neither votes for another one nor
+/// 3. A replica that is bound to a leader (`ElectionTimer`) neither votes for another one nor
 ///    starts an election, unless that leader asked for it.
 /// 4. A replica that is a voter neither of its own configuration nor of the newest committed one
 ///    starts no election. It may vote: a candidate counts the vote only if it knows a newer
@@ -34,10 +38,10 @@ final class Election {
     }
 
     private final RaftReplica replica;
-    private final RaftState state;
+    private final LogState state;
     private final ElectionTimer timer;
 
-    Election(RaftReplica replica, RaftState state) {
+    Election(RaftReplica replica, LogState state) {
         this.replica = replica;
         this.state = state;
         this.timer = replica.electionTimer;

@@ -3,6 +3,8 @@ package io.capstan.replication.raft;
 import io.capstan.core.wire.Codec;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
+import io.capstan.replication.log.LogMessage;
+import io.capstan.replication.log.LogMessageCodec;
 
 /// Encodes Raft's messages: a kind, the sender's term, then the fields of that kind in order. A
 /// number never changes its meaning.

@@ -4,6 +4,7 @@ import io.capstan.core.actor.Message;
 import io.capstan.core.log.Entry;
 import io.capstan.core.log.SnapshotChunk;
 import io.capstan.core.time.HybridTime;
+import io.capstan.replication.log.LogMessage;
 import java.util.List;
 
 /// The messages between the replicas of a shard. `term` is always the sender's.

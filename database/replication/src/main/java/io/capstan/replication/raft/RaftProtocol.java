@@ -7,6 +7,7 @@ import io.capstan.core.protocol.ReplicaContext;
 import io.capstan.core.protocol.ReplicationProtocol;
 import io.capstan.core.trace.CoverageMark;
 import io.capstan.core.wire.Codec;
+import io.capstan.replication.log.LogGroupInvariants;
 import java.util.List;
 
 /// Raft, complete. See the package's documentation.
@@ -28,7 +29,7 @@ public final class RaftProtocol implements ReplicationProtocol<RaftMessage> {
 
     @Override
     public GroupInvariants<RaftMessage> groupInvariants() {
-        return new RaftGroupInvariants<>();
+        return new LogGroupInvariants<>();
     }
 
     @Override

@@ -4,6 +4,9 @@ import io.capstan.core.actor.ActorAddress;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.log.RecoveredState;
 import io.capstan.core.protocol.ReplicaContext;
+import io.capstan.replication.log.LogMessage;
+import io.capstan.replication.log.LogReplica;
+import io.capstan.replication.log.LogState;
 
 /// One replica of a shard with `replication=raft`: the shared parts, with majorities as quorums and
 /// a leader chosen by [Election].
@@ -11,7 +14,7 @@ final class RaftReplica extends LogReplica<RaftMessage> {
     private final Election election;
 
     RaftReplica(ReplicaContext context, RecoveredState recovered) {
-        super(new RaftState(context, recovered, RaftMessages.INSTANCE), recovered);
+        super(new LogState(context, recovered, RaftMessages.INSTANCE), recovered);
         election = new Election(this, state);
     }
 

@@ -5,23 +5,8 @@
 ///
 /// # Reading order
 ///
-/// [RaftReplica] passes each input to the part that handles it, and applies the rule of terms.
-/// [Role], [RaftState] and [RaftLog] are shared by all parts. Then there is one file per
-/// sub-protocol:
-///
-/// | part | subject | thesis |
-/// | --- | --- | --- |
-/// | [Election], [VoteCounter], [Leadership] | who leads | 3.4, 3.6.1, 4.2.3, 6.2, 9.6 |
-/// | [Heartbeats], [Lease] | rounds, check-quorum, the lease | 6.2, 6.4, 6.4.1 |
-/// | [LogReplication], [Progress] | the leader's log, and how it reaches the members | 3.5, 3.6.2, 10.2.1 |
-/// | [AppendHandler] | how a follower handles appends | 3.5 |
-/// | [Applier] | from committed to applied, compaction | 3.5, 5.1 |
-/// | [Reads], [ReadIndex], [ForwardedReadIndex], [ClosedTimestamp], [DigestReads] | reads without the log | 6.4 |
-/// | [ReadEvidence] | which replicas confirm an answer | |
-/// | [SnapshotSender], [SnapshotStream], [SnapshotReceiver] | state instead of entries | 5.3 |
-/// | [Reconfiguration], [ConfigurationChange], [MembershipRequest], [ConfigurationHistory] | members | 4 |
-/// | [LeadershipTransfer] | leadership transfer | 3.10 |
-/// | [Quiescence] | idle shards without timers | |
+/// [RaftReplica] adds [Election] (thesis 3.4, 3.6.1, 9.6) to the parts in
+/// [io.capstan.replication.log], which do everything else.
 ///
 /// # Invariants
 ///
@@ -44,8 +29,8 @@
 ///    entry.
 /// 9. Timestamps rise along the log; no entry gets one at or below a closed timestamp.
 ///
-/// [RaftGroupInvariants] checks 1 and 3 to 5 over all replicas; [RaftReplica#checkInvariants]
-/// checks what one replica can see of the others.
+/// `LogGroupInvariants` checks 1 and 3 to 5 over all replicas; [RaftReplica#checkInvariants] checks
+/// what one replica can see of the others.
 ///
 /// # Transition table
 ///
@@ -65,7 +50,7 @@
 /// | Leader | idle, all members quiescent | | same, quiescent | no timer |
 /// | any, quiescent | request, message, node suspected | | same | follower: a full timeout; leader: a round |
 ///
-/// Each row, each limit and each branch that is easily wrong has a mark in [RaftMark].
+/// Each row, each limit and each branch that is easily wrong has a mark in [RaftMark] or `LogMark`.
 @NullMarked
 package io.capstan.replication.raft;
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.shard.Configuration;
+import io.capstan.replication.log.ConfigurationChange;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

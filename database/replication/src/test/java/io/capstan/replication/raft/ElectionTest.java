@@ -8,6 +8,7 @@ import io.capstan.core.actor.ReplicaRole;
 import io.capstan.core.actor.ResourcePressure;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.log.LogRecord;
+import io.capstan.replication.log.Role;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;

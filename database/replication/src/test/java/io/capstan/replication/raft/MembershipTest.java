@@ -18,6 +18,8 @@ import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Result;
 import io.capstan.core.shard.Configuration;
 import io.capstan.core.shard.Member;
+import io.capstan.replication.log.ConfigurationHistory;
+import io.capstan.replication.log.Role;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -10,13 +10,14 @@ import io.capstan.core.log.Entry;
 import io.capstan.core.log.RecoveredState;
 import io.capstan.core.time.DotSet;
 import io.capstan.core.time.HybridTime;
+import io.capstan.replication.log.EntryLog;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /// Which terms a log knows, and when it reports an entry as durable.
 final class RaftLogTest {
-    private static RaftLog log(long... terms) {
+    private static EntryLog log(long... terms) {
         RecoveredState nothing =
                 new RecoveredState(
                         new ReplicaId(1),
@@ -32,7 +33,7 @@ final class RaftLogTest {
                         Optional.empty(),
                         new DotSet(),
                         true);
-        RaftLog log = new RaftLog(nothing, HybridTime.ZERO);
+        EntryLog log = new EntryLog(nothing, HybridTime.ZERO);
         for (int i = 0; i < terms.length; i++) log.append(entry(i + 1, terms[i]), null);
         return log;
     }
@@ -43,7 +44,7 @@ final class RaftLogTest {
 
     @Test
     void termsAreKnownFromTheEntryBeforeTheFirstToTheLast() {
-        RaftLog log = log(1, 1, 2, 5, 5);
+        EntryLog log = log(1, 1, 2, 5, 5);
         assertThat(log.termAt(0)).isZero();
         assertThat(log.termAt(2)).isEqualTo(1);
         assertThat(log.termAt(3)).isEqualTo(2);
@@ -53,7 +54,7 @@ final class RaftLogTest {
 
     @Test
     void backingOffSkipsWholeTerms() {
-        RaftLog log = log(1, 1, 3, 3, 3, 6);
+        EntryLog log = log(1, 1, 3, 3, 3, 6);
         assertThat(log.backOff(6, 3)).isEqualTo(5);
         assertThat(log.backOff(6, 2)).isEqualTo(2);
         assertThat(log.backOff(4, 9)).isEqualTo(4);
@@ -62,7 +63,7 @@ final class RaftLogTest {
 
     @Test
     void anEntryMustFollowTheLast() {
-        RaftLog log = log(1, 2);
+        EntryLog log = log(1, 2);
         assertThatThrownBy(() -> log.append(entry(4, 2), null))
                 .isInstanceOf(Invariant.Violation.class);
         assertThatThrownBy(() -> log.append(entry(3, 1), null))
@@ -71,7 +72,7 @@ final class RaftLogTest {
 
     @Test
     void aWriteThatWasOverwrittenAcknowledgesOnlyWhatIsLeftOfIt() {
-        RaftLog log = log(1, 1, 1);
+        EntryLog log = log(1, 1, 1);
         log.wrote(10);
         log.truncateFrom(3);
         log.append(entry(3, 2), null);
@@ -86,10 +87,10 @@ final class RaftLogTest {
 
     @Test
     void theCacheIsBoundedButKeepsEntriesNotYetSubmitted() {
-        RaftLog log = log();
-        for (long i = 1; i <= RaftLog.CACHE_ENTRIES + 100; i++) log.append(entry(i, 1), null);
+        EntryLog log = log();
+        for (long i = 1; i <= EntryLog.CACHE_ENTRIES + 100; i++) log.append(entry(i, 1), null);
         log.wrote(1);
-        log.evict(RaftLog.CACHE_ENTRIES);
+        log.evict(EntryLog.CACHE_ENTRIES);
         assertThat(log.isCached(1)).isTrue();
         log.persisted(1);
         log.evict(50);
@@ -103,7 +104,7 @@ final class RaftLogTest {
 
     @Test
     void aCompactedLogKnowsTheTermBeforeItsFirstEntry() {
-        RaftLog log = log(1, 1, 2, 2, 3);
+        EntryLog log = log(1, 1, 2, 2, 3);
         log.wrote(1);
         log.persisted(1);
         log.compact(3);

@@ -16,6 +16,8 @@ import io.capstan.core.request.ReplicaEvidence;
 import io.capstan.core.time.CurrentTime;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.time.TimeInterval;
+import io.capstan.replication.log.Leader;
+import io.capstan.replication.log.Lease;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.TreeMap;

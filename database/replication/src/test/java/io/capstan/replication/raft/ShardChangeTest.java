@@ -21,6 +21,7 @@ import io.capstan.core.shard.ShardChange;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.Attempt;
 import io.capstan.core.transaction.TransactionId;
+import io.capstan.replication.log.LogState;
 import org.junit.jupiter.api.Test;
 
 /// When a leader appends the steps of splits and merges. It is cut off, so they stay uncommitted.
@@ -94,7 +95,7 @@ final class ShardChangeTest {
                         () -> Localities.NONE,
                         Keyring.NONE);
         assertThat(
-                        new RaftState(context, fresh.disk.recovered(r(1)), RaftMessages.INSTANCE)
+                        new LogState(context, fresh.disk.recovered(r(1)), RaftMessages.INSTANCE)
                                 .log.lastStamp())
                 .isEqualTo(splitAt);
     }

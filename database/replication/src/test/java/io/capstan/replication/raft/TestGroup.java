@@ -27,6 +27,8 @@ import io.capstan.core.shard.Partitioning;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.trace.TraceContext;
+import io.capstan.replication.log.Leader;
+import io.capstan.replication.log.LogGroupInvariants;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -55,7 +57,7 @@ final class TestGroup {
     final List<SentMessage> network = new ArrayList<>();
     final ReplicationOptions options;
     long nanos = 1_000_000_000L;
-    private final RaftGroupInvariants<RaftMessage> invariants = new RaftGroupInvariants<>();
+    private final LogGroupInvariants<RaftMessage> invariants = new LogGroupInvariants<>();
     private BiPredicate<SentMessage, TestGroup> dropped = (letter, group) -> false;
     private long requests;
     private long messageCount;
@@ -314,7 +316,7 @@ final class TestGroup {
         return found.size() == 1 && found.getFirst() instanceof Outcome.Done;
     }
 
-    /// `term/index` of every entry in a member's log, as [RaftLog] sees it.
+    /// `term/index` of every entry in a member's log, as its disk has it.
     static String log(TestMember member) {
         StringBuilder text = new StringBuilder();
         for (Entry entry : member.disk.entries()) {

@@ -27,6 +27,8 @@ import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.CurrentTime;
 import io.capstan.core.time.HybridClock;
 import io.capstan.core.time.TimeInterval;
+import io.capstan.replication.log.Leader;
+import io.capstan.replication.log.LogState;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -356,7 +358,7 @@ final class TestMember {
         return up && replica.state.role instanceof Leader;
     }
 
-    RaftState raft() {
+    LogState raft() {
         return replica.state;
     }
 

@@ -1,0 +1,70 @@
+package io.capstan.replication.log;
+
+import io.capstan.core.trace.CoverageMark;
+
+/// The limits of the shared parts, and their branches that are easily wrong. A protocol lists those
+/// that its test campaigns must reach.
+public enum LogMark implements CoverageMark {
+    // Leadership.
+    ELECTION_LOST_TO_LEADER,
+    TERM_LEARNED,
+    STALE_LEADER_TOLD,
+    STEPPED_DOWN_ON_TERM,
+    STEPPED_DOWN_ON_CHECK_QUORUM,
+    STEPPED_DOWN_ON_DISK_STALL,
+    // Replication.
+    APPEND_ACCEPTED,
+    APPEND_DUPLICATE,
+    APPEND_GAP_REFUSED,
+    APPEND_TERM_REFUSED,
+    SUFFIX_TRUNCATED,
+    TRUNCATED_BEFORE_DURABLE,
+    PROBE_TO_REPLICATE,
+    REPLICATE_TO_PROBE,
+    LOSS_SEEN_BY_HEARTBEAT,
+    INFLIGHT_FULL,
+    ENTRIES_FETCHED,
+    COMMITTED_BY_COUNTING,
+    OLD_TERM_NOT_COUNTED,
+    UNCOMMITTED_TAIL_FULL,
+    APPLY_FETCHED,
+    UNKNOWN_ON_STEP_DOWN,
+    LOG_COMPACTED,
+    // Reads.
+    READ_BY_LEASE,
+    READ_BY_INDEX,
+    READ_BY_INDEX_AT_FOLLOWER,
+    READ_HELD_UNTIL_TERM_COMMITS,
+    READ_BY_POSITION,
+    READ_BY_CLOSED_TIMESTAMP,
+    READ_EVENTUAL,
+    READ_REDIRECTED,
+    READ_UNPROVEN,
+    READ_EXPIRED,
+    LEASE_GRANTED,
+    LEASE_LAPSED,
+    LEASE_VOIDED_BY_TRANSFER,
+    // Snapshots.
+    SNAPSHOT_STARTED,
+    SNAPSHOT_RESUMED,
+    SNAPSHOT_REFUSED_OLD,
+    SNAPSHOT_INSTALLED,
+    SNAPSHOT_THROTTLED,
+    // Membership.
+    CHANGE_SIMPLE,
+    CHANGE_JOINT_ENTERED,
+    CHANGE_JOINT_LEFT,
+    CHANGE_ROLLED_BACK,
+    CHANGE_REFUSED,
+    LEARNER_PROMOTED,
+    LEADER_REMOVED,
+    // Transfer.
+    TRANSFER_STARTED,
+    TRANSFER_SENT,
+    TRANSFER_TIMED_OUT,
+    // Quiescence.
+    QUIESCED,
+    WOKEN_BY_REQUEST,
+    WOKEN_BY_MESSAGE,
+    WOKEN_BY_LIVENESS
+}

@@ -1,0 +1,113 @@
+package io.capstan.replication.log;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.id.RequestId;
+import io.capstan.core.request.Command;
+import io.capstan.core.request.Mutation;
+import io.capstan.core.request.ReplicaEvidence;
+import io.capstan.core.request.Request;
+import io.capstan.core.request.TransactionQuery;
+import io.capstan.core.time.HybridTime;
+import io.capstan.core.transaction.RowsToRead;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// Serves reads that name their time. Such a read needs every entry with a timestamp up to that
+/// time, and the certainty that no further one will get such a timestamp, under any leader.
+///
+/// There are three proofs.
+/// 1. At any replica: the time is closed, or a committed entry has a later timestamp.
+/// 2. At the leader: its clock is past the time and its lease lasts beyond it. The next leader
+///    starts after the lease, or receives this clock with the transfer.
+/// 3. Otherwise the leader appends an entry with a later timestamp and waits for the first proof. A
+///    heartbeat round would not do, because a follower that restarts forgets its clock.
+final class TimestampReads {
+    /// The most comparisons of keys that a read spends to avoid waiting for uncommitted entries.
+    private static final int MAX_COMPARISONS = 512;
+
+    private record WaitingRead(Reads.PendingRead read, HybridTime time, long index) {}
+
+    private final LogReplica<?> replica;
+    private final LogState state;
+    private final Reads reads;
+    private final List<WaitingRead> waiting = new ArrayList<>();
+
+    TimestampReads(LogReplica<?> replica, LogState state, Reads reads) {
+        this.replica = replica;
+        this.state = state;
+        this.reads = reads;
+    }
+
+    int pending() {
+        return waiting.size();
+    }
+
+    void read(Request request, TransactionQuery.Read read) {
+        HybridTime time = read.time().time();
+        if (read.time().isExact() && isComplete(time)) serve(request.id(), state.submitted);
+        else if (!(state.role instanceof Leader leader)) state.redirect(request.id());
+        else if (isCoveredByLease(leader, time))
+            serve(request.id(), lastIndexThatMayWrite(read.target()));
+        else if (replica.transfer.isPending()) replica.transfer.refuseProposal(request.id());
+        else if (reads.isFull()) reads.refuseAsFull(request.id());
+        else awaitLaterEntry(leader, request, time);
+    }
+
+    private boolean isComplete(HybridTime time) {
+        return !time.isAfter(HybridTime.max(reads.closed(), replica.applier.submittedStamp()));
+    }
+
+    private boolean isCoveredByLease(Leader leader, HybridTime time) {
+        return reads.readIndex().canServeByLease(leader)
+                && state.now.hybrid().isAfter(time)
+                && time.millis()
+                        < state.now.wall().earliestMillis()
+                                + leader.lease.remainingMillis(
+                                        state.now, state.options.maxClockDrift());
+    }
+
+    private long lastIndexThatMayWrite(RowsToRead target) {
+        long index = state.log.lastIndex();
+        if (!(target instanceof RowsToRead.Keys(List<Bytes> keys))) return index;
+        for (int comparisons = 0; index > state.commit; index--) {
+            Command command = state.log.proposedAt(index);
+            if (command == null) return index;
+            comparisons += 1 + command.writes().size() * keys.size();
+            if (comparisons > MAX_COMPARISONS) return index;
+            for (Mutation write : command.writes()) if (keys.contains(write.key())) return index;
+        }
+        return index;
+    }
+
+    private void awaitLaterEntry(Leader leader, Request request, HybridTime time) {
+        if (time.isAfter(state.log.lastStamp())) replica.replication.appendNoopAfter(leader, time);
+        Reads.PendingRead read =
+                new Reads.PendingRead(request.id(), request.tag().expiry(), state.nanos(), 0);
+        waiting.add(new WaitingRead(read, time, state.log.lastIndex()));
+        serveComplete();
+        reads.scheduleTimer();
+    }
+
+    void serveComplete() {
+        if (waiting.isEmpty()) return;
+        waiting.removeIf(one -> {
+            if (one.index() > state.submitted || !isComplete(one.time())) return false;
+            serve(one.read().id(), state.submitted);
+            return true;
+        });
+    }
+
+    void leaderChanged() {
+        for (WaitingRead one : waiting) state.redirect(one.read().id());
+        waiting.clear();
+    }
+
+    void timerFired() {
+        waiting.removeIf(one -> reads.refuseIfExpired(one.read()));
+    }
+
+    private void serve(RequestId id, long index) {
+        reads.serve(id, index, ReplicaEvidence.of(state.node, Optional.empty()));
+    }
+}
