@@ -1,16 +1,21 @@
 package io.capstan.node;
 
+import io.capstan.core.policy.ProtocolRegistry;
 import io.capstan.core.protocol.ReplicationProtocol;
 import io.capstan.replication.quorum.QuorumProtocol;
 import io.capstan.replication.raft.RaftProtocol;
 import java.util.List;
 import java.util.Optional;
 
-/// Every replication protocol that a table can choose, by the name in its policy. An entry here is
-/// not enough for a new one: `PolicyOptions`, `Guarantees` and others also know each protocol.
+/// Every replication protocol that a table can choose. An entry in [#ALL] is all that a new one
+/// needs outside its package.
 public final class Protocols {
     public static final List<ReplicationProtocol<?>> ALL =
             List.of(new RaftProtocol(), new QuorumProtocol());
+
+    /// Their options and guarantees, for modules that cannot import the protocols.
+    public static final ProtocolRegistry REGISTRY =
+            new ProtocolRegistry(ALL.stream().map(ReplicationProtocol::rules).toList());
 
     private Protocols() {}
 

@@ -125,7 +125,9 @@ record ClusterShards(CapstanClient client, Keyspaces keyspaces, VersionCopies co
     public String placementLines(String keyspace) {
         return keyspaces.call(() ->
                 ClusterPlacements.card(
-                                client.catalog(ReadOptions.DEFAULT), client.table(keyspace).entry())
+                                client.catalog(ReadOptions.DEFAULT),
+                                client.table(keyspace).entry(),
+                                keyspaces.protocols())
                         .lines());
     }
 

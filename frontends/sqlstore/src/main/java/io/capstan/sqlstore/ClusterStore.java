@@ -15,6 +15,7 @@ import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.locality.Placement;
 import io.capstan.core.policy.GuaranteeCard;
 import io.capstan.core.policy.Guarantees;
+import io.capstan.core.policy.ProtocolRegistry;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.Mutation;
@@ -127,10 +128,16 @@ public final class ClusterStore implements KvDatabase {
 
     private String systemGroupLine(String keyspace) {
         TablePolicy policy = keyspaces.table(keyspace).policy();
-        return Guarantees.of(policy) instanceof ParseResult.Value<Guarantees>(Guarantees all)
+        return protocols().guarantees(policy)
+                        instanceof ParseResult.Value<Guarantees>(Guarantees all)
                 ? GuaranteeCard.systemGroupLine(
                         all, SystemGroupGrowth.await(client, policy.replicas()))
                 : "";
+    }
+
+    @Override
+    public ProtocolRegistry protocols() {
+        return keyspaces.protocols();
     }
 
     @Override
@@ -231,7 +238,7 @@ public final class ClusterStore implements KvDatabase {
         Table table = keyspaces.table(keyspace);
         if (table.policy()
                 .quorum()
-                .filter(policy -> policy.conflict() == ConflictRule.SIBLINGS)
+                .filter(policy -> policy.conflict() != ConflictRule.LWW)
                 .isPresent())
             throw new KvException(
                     KvException.Kind.UNSUPPORTED,

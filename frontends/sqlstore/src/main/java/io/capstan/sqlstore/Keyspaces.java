@@ -12,12 +12,14 @@ import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.TableId;
 import io.capstan.core.locality.Placement;
 import io.capstan.core.policy.DirectoryOptions;
 import io.capstan.core.policy.GuaranteeCard;
 import io.capstan.core.policy.Guarantees;
 import io.capstan.core.policy.PolicyCheck;
+import io.capstan.core.policy.ProtocolRegistry;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Row;
@@ -54,10 +56,20 @@ public final class Keyspaces {
     private static final Duration SECOND_ATTEMPT = Duration.ofSeconds(3);
 
     private final CapstanClient client;
+    private final ProtocolRegistry protocols;
     private volatile Map<String, Table> tables = new ConcurrentHashMap<>();
 
     public Keyspaces(CapstanClient client) {
+        this(client, ProtocolRegistry.BUILT_IN);
+    }
+
+    public Keyspaces(CapstanClient client, ProtocolRegistry protocols) {
         this.client = client;
+        this.protocols = protocols;
+    }
+
+    ProtocolRegistry protocols() {
+        return protocols;
     }
 
     Table table(String name) {
@@ -149,7 +161,7 @@ public final class Keyspaces {
                             name, policy, options.containsKey("consistency"));
             boolean grows =
                     !options.containsKey("replicas")
-                            && policy.quorum().isEmpty()
+                            && policy.has(Trait.ONE_ORDER)
                             && policy.replicas() < TablePolicy.DEFAULT.replicas();
             if (directory.isPresent())
                 new Directories(client).create(table, placement.options(), directory.get());
@@ -164,7 +176,7 @@ public final class Keyspaces {
         Table table = client.table(name);
         forgetUnlessIn(client.tables());
         table.scan(Bytes.EMPTY, Bytes.wrap(new byte[1]), _ -> {});
-        return switch (Guarantees.of(table.policy())) {
+        return switch (protocols.guarantees(table.policy())) {
             case ParseResult.Value<Guarantees>(Guarantees guarantees) ->
                     GuaranteeCard.format(name, guarantees);
             case ParseResult.Invalid<Guarantees>(String message) -> message;
@@ -174,10 +186,12 @@ public final class Keyspaces {
     /// In a cluster of one or two nodes, the default is a replica on each.
     private TablePolicy policy(Map<String, String> options) {
         TreeMap<String, String> all = new TreeMap<>(options);
-        all.computeIfAbsent(
-                "replicas",
-                _ -> Integer.toString(Math.min(nodeCount(), TablePolicy.DEFAULT.replicas())));
-        return switch (DirectoryOptions.parse(all)) {
+        if (!all.containsKey("replicas")) {
+            int nodes = nodeCount();
+            if (nodes < TablePolicy.DEFAULT.replicas())
+                all.put("replicas", Integer.toString(nodes));
+        }
+        return switch (DirectoryOptions.parse(all, protocols)) {
             case PolicyCheck.Accepted accepted -> accepted.policy();
             case PolicyCheck.Refused refused ->
                     throw new KvException(KvException.Kind.UNSUPPORTED, refused.toString());

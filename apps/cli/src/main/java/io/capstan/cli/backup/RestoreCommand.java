@@ -16,6 +16,7 @@ import io.capstan.cli.common.ServerOptions;
 import io.capstan.cli.common.Terminal;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
+import io.capstan.node.Protocols;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -156,7 +157,9 @@ final class RestoreCommand implements Callable<Integer> {
             throw new BackupException(
                     "nothing was restored; use another backup, choose other tables with --table, or"
                             + " restore the rest with --skip-damaged");
-        var options = new RestoreOptions(newNames, replicas, shards, replace, skipPlacement);
+        var options =
+                new RestoreOptions(
+                        newNames, replicas, shards, replace, skipPlacement, Protocols.REGISTRY);
         Progress progress = rate.progress(terminal);
         RestoreJob job =
                 RateOption.showing(

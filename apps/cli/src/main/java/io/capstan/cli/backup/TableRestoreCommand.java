@@ -17,6 +17,8 @@ import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.Transaction;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.Durations;
+import io.capstan.core.consistency.Trait;
+import io.capstan.node.Protocols;
 import io.capstan.server.port.IoErrorText;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -141,7 +143,8 @@ public final class TableRestoreCommand implements Callable<Integer> {
                 Optional.empty(),
                 Optional.empty(),
                 newName.isEmpty(),
-                skipPlacement);
+                skipPlacement,
+                Protocols.REGISTRY);
     }
 
     private void requireRestorable(CapstanClient client) {
@@ -150,11 +153,11 @@ public final class TableRestoreCommand implements Callable<Integer> {
             if (newName.equals(Optional.of(table.name())))
                 throw new BackupException("table %s exists; give --as a new name", table.name());
             if (!table.name().equals(name)) continue;
-            if (table.policy().quorum().isPresent())
+            if (!table.policy().has(Trait.TRANSACTIONS))
                 throw new BackupException(
-                        "table %s has replication=quorum and keeps no old versions; restore a"
+                        "table %s has replication=%s and keeps no old versions; restore a"
                                 + " backup",
-                        name);
+                        name, table.policy().replication());
             requireWithinVersionAge(client, table.policy().versionAge());
         }
     }

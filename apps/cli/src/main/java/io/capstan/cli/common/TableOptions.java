@@ -5,6 +5,7 @@ import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
 import io.capstan.client.net.Table;
 import io.capstan.core.consistency.Consistency;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.quorum.ReplicaCount;
 import io.capstan.core.request.ErrorCode;
 import java.util.Optional;
@@ -54,7 +55,7 @@ public final class TableOptions {
     /// shards may still have one.
     public Table openTable(CapstanClient client) {
         return findKnown(client)
-                .filter(found -> found.policy().quorum().isPresent())
+                .filter(found -> !found.policy().has(Trait.LEADER))
                 .orElseGet(() -> client.table(table, NEWEST))
                 .withReplicas(replies);
     }

@@ -5,6 +5,7 @@ import io.capstan.cli.common.TextTable;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.shard.KeyRange;
@@ -30,7 +31,7 @@ public final class ShardFormatter {
     public ShardFormatter(List<TableEntry> tables, List<NodeEntry> nodes) {
         for (TableEntry table : tables) {
             this.tables.put(table.id(), table.name());
-            if (table.policy().quorum().isPresent()) leaderlessTables.add(table.id());
+            if (!table.policy().has(Trait.LEADER)) leaderlessTables.add(table.id());
         }
         nodes.forEach(node -> this.nodes.put(node.id(), node.name()));
     }

@@ -20,6 +20,7 @@ import io.capstan.core.catalog.SystemGroupSize;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.locality.Locality;
+import io.capstan.node.Protocols;
 import io.capstan.server.Addresses;
 import io.capstan.server.ProgramClasses;
 import io.capstan.server.RestartableNode;
@@ -281,7 +282,8 @@ public final class DemoCommand implements Callable<Integer> {
                                 TableCommand.card(table.entry(), SystemGroupSize.forNodes(nodes))
                                         + ClusterPlacements.card(
                                                         client.catalog(ReadOptions.DEFAULT),
-                                                        table.entry())
+                                                        table.entry(),
+                                                        Protocols.REGISTRY)
                                                 .lines());
                 terminal.out().println();
             }

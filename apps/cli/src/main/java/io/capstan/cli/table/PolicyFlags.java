@@ -1,27 +1,41 @@
 package io.capstan.cli.table;
 
+import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.policy.AlterRules;
+import io.capstan.core.policy.OptionValues;
+import io.capstan.core.policy.ProtocolOption;
+import io.capstan.core.policy.ProtocolRules;
+import io.capstan.node.Protocols;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /// A table's policy as command-line options, with the usual keys: `version_age` is `--version-age`.
-/// [io.capstan.core.policy.PolicyOptions] validates the values.
+/// Each protocol declares its own, and validates the values.
 public final class PolicyFlags {
-    private record Flag(String key, String label, String description) {
+    private record Flag(String key, String label, String description, boolean isFixed) {
+        Flag(String key, String label, String description) {
+            this(key, label, description, AlterRules.isFixed(key));
+        }
+
         String option() {
             return "--" + key.replace('_', '-');
         }
     }
 
-    private static final List<Flag> ALL =
+    private static final List<Flag> COMMON =
             List.of(
                     new Flag(
                             "replication",
                             "PROTOCOL",
-                            "The replication protocol: raft or quorum (default: raft)."),
+                            "The replication protocol: "
+                                    + OptionValues.alternatives(Protocols.REGISTRY.names())
+                                    + " (default: "
+                                    + TablePolicy.DEFAULT.replication()
+                                    + ")."),
                     new Flag("replicas", "N", "Replicas of each shard (default: 3)."),
                     new Flag(
                             "shards",
@@ -35,8 +49,8 @@ public final class PolicyFlags {
                     new Flag(
                             "consistency",
                             "LEVEL",
-                            "The level of reads that name none (default: linearizable; with"
-                                    + " replication=quorum eventual)."),
+                            "The level of reads that name none (default: the protocol's, such"
+                                    + " as linearizable)."),
                     new Flag(
                             "consistency_floor",
                             "LEVEL",
@@ -44,40 +58,16 @@ public final class PolicyFlags {
                     new Flag(
                             "commit_wait",
                             "HOW",
-                            "With replication=raft: on gives external consistency; each write waits"
-                                    + " twice clock.max_error (default: off)."),
-                    new Flag(
-                            "read_quorum",
-                            "N",
-                            "With replication=quorum: how many replicas must answer a read; one,"
-                                    + " local_majority, majority, all or a number (default: majority)."),
-                    new Flag(
-                            "write_quorum",
-                            "N",
-                            "With replication=quorum: how many replicas must store a write before"
-                                    + " it is acknowledged (default: majority)."),
-                    new Flag(
-                            "conflict",
-                            "HOW",
-                            "With replication=quorum: how to resolve concurrent writes to a row."
-                                    + " lww: the later one wins; siblings: both are kept until a"
-                                    + " client"
-                                    + " merges them. Required."),
-                    new Flag(
-                            "conditional",
-                            "HOW",
-                            "With replication=quorum: on supports kv cas on every row (default:"
-                                    + " off)."),
-                    new Flag(
-                            "sloppy",
-                            "HOW",
-                            "With replication=quorum: on lets other nodes accept writes for"
-                                    + " replicas that are down (default: off)."),
-                    new Flag(
-                            "ttl",
-                            "TIME",
-                            "With replication=quorum: the lifetime of a value (default:"
-                                    + " unlimited)."));
+                            "For tables with transactions: on gives external consistency; each write waits"
+                                    + " twice clock.max_error (default: off)."));
+
+    private static final List<Flag> ALL =
+            Stream.concat(
+                            COMMON.stream(),
+                            Protocols.REGISTRY.optionNames().stream()
+                                    .filter(name -> !Protocols.REGISTRY.withOption(name).isEmpty())
+                                    .map(PolicyFlags::ofProtocols))
+                    .toList();
 
     private final CommandSpec spec = CommandSpec.create();
 
@@ -98,8 +88,25 @@ public final class PolicyFlags {
                                             ? flag.description()
                                                     .replaceAll(" \\(default: .*\\)", "")
                                             : flag.description())
-                            .hidden(tableExists && AlterRules.isFixed(flag.key()))
+                            .hidden(tableExists && flag.isFixed())
                             .build());
+    }
+
+    private static Flag ofProtocols(String name) {
+        List<ProtocolRules> owners = Protocols.REGISTRY.withOption(name);
+        ProtocolOption option =
+                owners.getFirst().options().stream()
+                        .filter(own -> own.name().equals(name))
+                        .findFirst()
+                        .orElseThrow();
+        String protocols =
+                OptionValues.alternatives(owners.stream().map(ProtocolRules::name).toList());
+        String help = Character.toLowerCase(option.help().charAt(0)) + option.help().substring(1);
+        return new Flag(
+                name,
+                option.label(),
+                "With replication=" + protocols + ": " + help,
+                option.whyFixed().isPresent());
     }
 
     /// The options, to be mixed into a command.

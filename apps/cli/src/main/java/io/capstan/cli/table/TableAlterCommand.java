@@ -16,12 +16,12 @@ import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.directory.Directory;
 import io.capstan.core.id.TableId;
-import io.capstan.core.policy.AlterRules;
 import io.capstan.core.policy.DirectoryOptions;
 import io.capstan.core.policy.PolicyCheck;
 import io.capstan.core.policy.PolicyOptions;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
+import io.capstan.node.Protocols;
 import io.capstan.node.control.TableCreation;
 import java.util.List;
 import java.util.Optional;
@@ -100,7 +100,7 @@ final class TableAlterCommand implements Callable<Integer> {
                         TableCommand.describe(
                                 table,
                                 catalog.systemVoters(),
-                                ClusterPlacements.card(catalog, table),
+                                ClusterPlacements.card(catalog, table, Protocols.REGISTRY),
                                 json));
         terminal.err()
                 .println(
@@ -112,7 +112,7 @@ final class TableAlterCommand implements Callable<Integer> {
 
     private int alter(CapstanClient client) {
         TableEntry old = client.table(name).entry();
-        PolicyCheck check = AlterRules.apply(old.policy(), flags.given());
+        PolicyCheck check = Protocols.REGISTRY.alter(old.policy(), flags.given());
         if (!(check instanceof PolicyCheck.Accepted(TablePolicy policy, List<String> notices)))
             throw server.usage(check.toString());
         int oldVoters = client.catalog(ReadOptions.DEFAULT).systemVoters();
@@ -187,7 +187,7 @@ final class TableAlterCommand implements Callable<Integer> {
 
     /// The options that differ, such as `replicas 3 -> 5`.
     static String difference(TablePolicy from, TablePolicy to) {
-        return PolicyOptions.names().stream()
+        return Protocols.REGISTRY.optionNames().stream()
                 .filter(option -> !value(from, option).equals(value(to, option)))
                 .map(option -> option + " " + value(from, option) + " -> " + value(to, option))
                 .collect(Collectors.joining(", "));

@@ -30,6 +30,7 @@ import io.capstan.core.policy.PolicyOptions;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.shard.PartitionLayout;
+import io.capstan.node.Protocols;
 import io.capstan.sqlstore.SqlTableNames;
 import java.time.Duration;
 import java.util.List;
@@ -87,7 +88,7 @@ public final class TableCommand implements Runnable {
             @Option(names = "--json", description = "Print JSON.") boolean json) {
         SortedMap<String, String> placement = placementFlags.given(server);
         TablePolicy policy =
-                switch (DirectoryOptions.parse(flags.given())) {
+                switch (DirectoryOptions.parse(flags.given(), Protocols.REGISTRY)) {
                     case PolicyCheck.Refused refused -> throw server.usage(refused.toString());
                     case PolicyCheck.Accepted accepted -> {
                         accepted.notices().forEach(n -> terminal.err().println("note: " + n));
@@ -133,7 +134,8 @@ public final class TableCommand implements Runnable {
     /// The table exists, so a catalog that cannot be read must not make the command fail.
     private static PlacementCard placementOfNew(CapstanClient client, TableEntry table) {
         try {
-            return ClusterPlacements.card(client.catalog(ReadOptions.DEFAULT), table);
+            return ClusterPlacements.card(
+                    client.catalog(ReadOptions.DEFAULT), table, Protocols.REGISTRY);
         } catch (CapstanException unavailable) {
             return new PlacementCard(
                     Localities.NONE, table.id(), table.policy(), Placement.NONE, List.of());
@@ -194,7 +196,7 @@ public final class TableCommand implements Runnable {
                                     describe(
                                             table,
                                             map.systemVoters(),
-                                            ClusterPlacements.card(map, table),
+                                            ClusterPlacements.card(map, table, Protocols.REGISTRY),
                                             json));
                     map.policyChange(table.id())
                             .filter(PolicyChange::isRunning)
@@ -247,7 +249,7 @@ public final class TableCommand implements Runnable {
 
     /// The table's guarantees, as text, with a system group of so many voters.
     public static String card(TableEntry table, int systemVoters) {
-        return switch (Guarantees.of(table.policy())) {
+        return switch (Protocols.REGISTRY.guarantees(table.policy())) {
             case ParseResult.Value<Guarantees>(Guarantees all) ->
                     GuaranteeCard.format(table.name(), all, systemVoters);
             case ParseResult.Invalid<Guarantees>(String message) -> table.name() + ": " + message;

@@ -2,13 +2,14 @@ package io.capstan.server.health;
 
 import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.policy.Guarantees;
-import io.capstan.core.quorum.VoteResult;
 import io.capstan.core.shard.Configuration;
 import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.node.Protocols;
 import java.util.Collections;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -18,9 +19,10 @@ import java.util.TreeSet;
 
 /// Which nodes keep up in one shard, why the others do not, and what the shard can still lose.
 ///
-/// A shard serves while reads and writes at its table's default level succeed: with a majority of
-/// its voters if it has a leader, and otherwise with as many replicas as R and W ask for. Working
-/// spares count towards W. During a change of members both the old and the new ones must suffice.
+/// A shard serves while reads and writes at its table's default level succeed: with as many voters
+/// as its protocol needs if it has a leader, and otherwise with as many replicas as R and W ask
+/// for. Working spares count towards W. During a change of members both the old and the new ones
+/// must suffice.
 public record ShardHealth(
         ShardDescriptor shard,
         Optional<TablePolicy> policy,
@@ -66,19 +68,22 @@ public record ShardHealth(
 
     /// How many of them the shard needs now.
     public long needed() {
+        SortedSet<ReplicaId> voters = shard.configuration().voters();
+        if (isLeaderless()) return needed(guarantees().orElseThrow(), voters, keepingUp);
         return guarantees()
-                .map(all -> needed(all, shard.configuration().voters(), keepingUp))
-                .orElse(shard.configuration().voters().size() / 2 + 1L);
+                .filter(all -> all.policy().describesProtocol())
+                .map(all -> Math.max(1L, all.policy().replicas() - all.writeFaultTolerance()))
+                .orElse(voters.size() / 2 + 1L);
     }
 
     private boolean serves(SortedSet<NodeId> working) {
         Configuration members = shard.configuration();
-        Optional<Guarantees> leaderless = guarantees();
-        if (leaderless.isEmpty())
-            return members.quorum().voteResult(replica -> works(replica, working))
-                    == VoteResult.WON;
-        return suffices(leaderless.get(), members.voters(), working)
-                && (!members.isJoint() || suffices(leaderless.get(), members.outgoing(), working));
+        if (!isLeaderless())
+            return Protocols.REGISTRY.serves(
+                    policy.orElse(TablePolicy.DEFAULT), shard, working::contains);
+        Guarantees all = guarantees().orElseThrow();
+        return suffices(all, members.voters(), working)
+                && (!members.isJoint() || suffices(all, members.outgoing(), working));
     }
 
     private boolean suffices(
@@ -100,10 +105,13 @@ public record ShardHealth(
         return shard.nodeOf(replica).filter(working::contains).isPresent();
     }
 
-    /// Empty if a majority decides.
+    private boolean isLeaderless() {
+        return guarantees().filter(all -> !all.policy().has(Trait.LEADER)).isPresent();
+    }
+
+    /// Empty if the table or its protocol is unknown.
     private Optional<Guarantees> guarantees() {
-        return policy.filter(each -> each.quorum().isPresent())
-                .map(Guarantees::of)
+        return policy.map(Protocols.REGISTRY::guarantees)
                 .flatMap(found ->
                         found instanceof ParseResult.Value<Guarantees>(Guarantees all)
                                 ? Optional.of(all)

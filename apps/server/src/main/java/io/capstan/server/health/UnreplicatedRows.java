@@ -3,17 +3,20 @@ package io.capstan.server.health;
 import io.capstan.client.net.ClusterCatalog;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.policy.QuorumSizes;
 import io.capstan.core.shard.Configuration;
 import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.node.Protocols;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 
 /// Finds tables of which a node may hold acknowledged rows that no other node has. They are lost if
-/// the node is given up. Only tables without a leader can have such rows.
+/// the node is given up. Only tables that merge writes, or whose failover can lose some, have such
+/// rows.
 public final class UnreplicatedRows {
     private UnreplicatedRows() {}
 
@@ -21,7 +24,9 @@ public final class UnreplicatedRows {
     public static List<String> tablesAtRisk(NodeId node, ClusterCatalog catalog) {
         List<ShardDescriptor> shards = catalog.shards();
         return catalog.tables().stream()
-                .filter(table -> table.policy().quorum().isPresent())
+                .filter(table ->
+                        !table.policy().has(Trait.ONE_ORDER)
+                                || table.policy().has(Trait.LOSSY_FAILOVER))
                 .filter(table ->
                         shards.stream()
                                 .filter(shard -> shard.table().equals(table.id()))
@@ -39,7 +44,13 @@ public final class UnreplicatedRows {
                 holders.stream()
                         .filter(holder -> !shard.replicaOn(node).equals(Optional.of(holder)))
                         .count();
-        return staying < holders.size()
-                && new QuorumSizes(policy).guaranteedHolders() + staying <= policy.replicas();
+        int written =
+                policy.has(Trait.ONE_ORDER)
+                        ? Protocols.REGISTRY
+                                .named(policy.replication())
+                                .map(rules -> rules.guarantees(policy).writeQuorum())
+                                .orElse(1)
+                        : new QuorumSizes(policy).guaranteedHolders();
+        return staying < holders.size() && written + staying <= policy.replicas();
     }
 }

@@ -4,6 +4,7 @@ import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.LocalNode;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.trace.TraceContext;
+import io.capstan.node.Protocols;
 import io.capstan.server.listener.SessionSocket;
 import io.capstan.server.security.Caller;
 import io.capstan.server.security.NodeSecurity;
@@ -58,7 +59,7 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
                 security.map(secure -> secure.access().actingAs(Caller.INTERNAL, node))
                         .orElse(node);
         client = CapstanClient.builder().buildFor(trusted, () -> SESSION_TRACE.get().get());
-        Keyspaces keyspaces = new Keyspaces(client);
+        Keyspaces keyspaces = new Keyspaces(client, Protocols.REGISTRY);
         copies = VersionCopies.of(client);
         Thread.ofVirtual().name("sql-version-copies").start(copies::maintain);
         cleanup = new StorageCleanup(engine, new ClusterStore(client, keyspaces, copies, () -> {}));

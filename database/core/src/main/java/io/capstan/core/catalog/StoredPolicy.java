@@ -37,7 +37,7 @@ record StoredPolicy(TablePolicy base, int marks) {
         QuorumPolicy quorum = policy.quorum().orElse(null);
         if (quorum == null || marks == 0) return policy;
         return new TablePolicy(
-                policy.replication(),
+                policy.protocolText(),
                 policy.replicas(),
                 policy.shards(),
                 policy.partitioning(),

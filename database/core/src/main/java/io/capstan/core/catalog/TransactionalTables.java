@@ -1,5 +1,7 @@
 package io.capstan.core.catalog;
 
+import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
@@ -16,12 +18,21 @@ public final class TransactionalTables {
                     new Outcome.Refused(
                             ErrorCode.SYSTEM_TABLE,
                             "the system table cannot take part in a transaction; read it outside"));
-        if (table.policy().quorum().isEmpty()) return Optional.empty();
+        TablePolicy policy = table.policy();
+        if (policy.has(Trait.TRANSACTIONS)) return Optional.empty();
+        String why =
+                policy.has(Trait.ONE_ORDER)
+                        ? "its guarantees do not extend to other tables and shards"
+                        : "its replicas accept writes in any order";
         return Optional.of(
                 new Outcome.Refused(
                         ErrorCode.NOT_TRANSACTIONAL,
                         "table "
                                 + table.name()
-                                + " has replication=quorum: its replicas accept writes in any order, so it cannot take part in a transaction; use a table with replication=raft"));
+                                + " has replication="
+                                + policy.replication()
+                                + ": "
+                                + why
+                                + ", so it cannot take part in a transaction; use a table with replication=raft"));
     }
 }

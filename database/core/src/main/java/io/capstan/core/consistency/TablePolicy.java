@@ -1,22 +1,28 @@
 package io.capstan.core.consistency;
 
+import io.capstan.core.Internal;
 import io.capstan.core.Invariant;
 import io.capstan.core.shard.Partitioning;
 import java.time.Duration;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
 
 /// The policy of a table: its replication protocol, how many copies it has, how its keys are
 /// partitioned, and how recent its answers are.
 ///
-/// - `replication`: the protocol's name.
+/// - `replication`: the protocol's name. Protocols other than `raft` and `quorum` also keep their
+///   [own options][#protocolOptions] in this component. The `with` methods preserve them; a policy
+///   that is constructed from the name alone has their defaults.
 /// - `replicas`: voters per shard, at least 1.
 /// - `shards`: how many shards the table has when it is created, at least 1.
 /// - `versionAge`: how long old versions of a row stay readable. In a leaderless table: how old a
 ///   write may be when it arrives; tombstones are kept for twice as long.
 /// - `consistency`: the level of requests that name none.
 /// - `floor`: the weakest level that a request may ask for; empty if any level is allowed.
-/// - `quorum`: the options of `replication=quorum`; present only there.
+/// - `quorum`: the options of `replication=quorum`; present wherever concurrent writes are merged.
 /// - `commitWait`: writes wait out the clocks' error, so their timestamps follow real time.
 public record TablePolicy(
         String replication,
@@ -85,6 +91,68 @@ public record TablePolicy(
         Invariant.check(replicas > 0, "%s replicas of %s shards", replicas, shards);
         Invariant.check(shards > 0, "%s shards of %s replicas", shards, replicas);
         Invariant.check(!versionAge.isNegative(), "versions stay %s", versionAge);
+    }
+
+    /// The protocol's name.
+    @Override
+    public String replication() {
+        return ProtocolText.name(replication);
+    }
+
+    /// The options that the protocol declares, such as `ack`. Empty for `raft` and `quorum`.
+    public SortedMap<String, String> protocolOptions() {
+        return ProtocolText.options(replication);
+    }
+
+    /// The whole component `replication`, for codecs and copies (decision 29).
+    @Internal
+    public String protocolText() {
+        return replication;
+    }
+
+    /// Whether the policy lists its protocol's traits and options, which needs cluster version 9.
+    @Internal
+    public boolean describesProtocol() {
+        return !ProtocolText.isName(replication);
+    }
+
+    @Internal
+    public boolean has(Trait trait) {
+        if (describesProtocol()) return ProtocolText.has(replication, trait);
+        return switch (trait) {
+            case ONE_ORDER, LEADER, LEADER_TRANSFER, LEADER_CHANGES_MEMBERS, TRANSACTIONS, SPLITS ->
+                    quorum.isEmpty();
+            case REQUEST_QUORUMS -> quorum.isPresent();
+            case LINEARIZABLE ->
+                    supportsConditions() || consistency instanceof Consistency.Linearizable;
+            case EPOCHS, LOSSY_FAILOVER, BYZANTINE -> false;
+        };
+    }
+
+    /// Whether writes may have conditions.
+    @Internal
+    public boolean supportsConditions() {
+        return quorum.isEmpty() || quorum.get().conditional();
+    }
+
+    /// The same policy with another protocol. No option may contain a semicolon.
+    @Internal
+    public TablePolicy withProtocol(String name, Set<Trait> traits, Map<String, String> options) {
+        return withProtocolText(ProtocolText.of(name, traits, options), quorum);
+    }
+
+    @Internal
+    public TablePolicy withProtocolText(String text, Optional<QuorumPolicy> merging) {
+        return new TablePolicy(
+                text,
+                replicas,
+                shards,
+                partitioning,
+                versionAge,
+                consistency,
+                floor,
+                merging,
+                commitWait);
     }
 
     /// @deprecated use [#withConsistency]

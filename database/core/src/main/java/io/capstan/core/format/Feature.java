@@ -62,7 +62,14 @@ public enum Feature {
     REGIONS(8),
 
     /// Tables with `partitioning=directory`. An older node would divide their partitions.
-    DIRECTORIES(8);
+    DIRECTORIES(8),
+
+    /// Tables of other protocols than Raft and quorums, with their messages, records and rows in
+    /// the catalog. An older node could not open their replicas.
+    MORE_PROTOCOLS(9),
+
+    /// Tables with `conflict=crdt`, and their operations. An older node could not merge their rows.
+    CRDTS(9);
 
     private final int since;
 

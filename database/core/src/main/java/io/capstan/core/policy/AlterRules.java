@@ -3,99 +3,131 @@ package io.capstan.core.policy;
 import io.capstan.core.consistency.Durations;
 import io.capstan.core.consistency.QuorumPolicy;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.consistency.Trait;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Decides which options of an existing table can change, and what users must know about a change.
 public final class AlterRules {
-    /// An option that keeps the value that the table was created with.
-    private record Fixed(String option, String why, String howToCopy) {}
-
-    private static final String RESTORE = "capstan backup create and backup restore --rename";
+    static final String RESTORE = "capstan backup create and backup restore --rename";
 
     /// A backup fits only a table with the same form of rows.
-    private static final String EXPORT = "capstan kv export and kv import, or INSERT ... SELECT";
+    static final String EXPORT = "capstan kv export and kv import, or INSERT ... SELECT";
+
+    /// An option that keeps the value that the table was created with.
+    private record Fixed(String option, String why) {}
 
     private static final List<Fixed> FIXED =
             List.of(
-                    new Fixed("replication", "each protocol stores rows in its own form", EXPORT),
-                    new Fixed("partitioning", "it decides which shard holds a row", EXPORT),
+                    new Fixed(
+                            "replication",
+                            withAdvice("each protocol stores rows in its own form", EXPORT)),
+                    new Fixed(
+                            "partitioning",
+                            withAdvice("it decides which shard holds a row", EXPORT)),
                     new Fixed(
                             "shards",
-                            "it only says how many the table began with, and capstan shard split"
-                                    + " and shard merge change those of a table with a log",
-                            RESTORE),
-                    new Fixed(
-                            "conflict",
-                            "replicas with different rules would keep different values",
-                            EXPORT),
-                    new Fixed(
-                            "conditional",
-                            "plain writes would bypass the consensus of a row",
-                            RESTORE),
-                    new Fixed(
-                            "sloppy",
-                            "a node must know from the start whether a table has spares",
-                            RESTORE));
+                            withAdvice(
+                                    "it only says how many the table began with, and capstan shard split"
+                                            + " and shard merge change those of a table with a log",
+                                    RESTORE)));
 
     private AlterRules() {}
 
+    /// Whether one of the options that all tables have is fixed.
     public static boolean isFixed(String option) {
         return FIXED.stream().anyMatch(fixed -> fixed.option().equals(option));
     }
 
-    /// The policy with these options changed; `consistency_floor=none` removes the floor.
+    /// As [ProtocolRegistry#alter], for a client: unless the protocol is built in, the result is a
+    /// [draft][PolicyOptions#draft].
     public static PolicyCheck apply(TablePolicy policy, Map<String, String> changes) {
+        if (!policy.describesProtocol()) return ProtocolRegistry.BUILT_IN.alter(policy, changes);
+        Map<String, String> options = changed(policy, changes);
+        return fixedRefusal(FIXED, policy, options).orElseGet(() -> PolicyOptions.draft(options));
+    }
+
+    /// Whether a table can get from one policy to the other, which may be a draft. A policy that
+    /// has only the name of its protocol leaves the protocol's options as they are.
+    public static PolicyCheck check(ProtocolRegistry protocols, TablePolicy from, TablePolicy to) {
+        Map<String, String> options = PolicyOptions.toOptions(to);
+        if (!to.describesProtocol()) from.protocolOptions().forEach(options::putIfAbsent);
+        return check(protocols, from, options);
+    }
+
+    static Map<String, String> changed(TablePolicy policy, Map<String, String> changes) {
         Map<String, String> options = PolicyOptions.toOptions(policy);
         options.putAll(changes);
         if (value(options, "consistency_floor").equals("none")) options.remove("consistency_floor");
-        return check(policy, options);
+        return options;
     }
 
-    /// Whether a table can get from one policy to the other.
-    public static PolicyCheck check(TablePolicy from, TablePolicy to) {
-        return check(from, PolicyOptions.toOptions(to));
-    }
-
-    private static PolicyCheck check(TablePolicy from, Map<String, String> options) {
-        Map<String, String> old = PolicyOptions.toOptions(from);
-        for (Fixed fixed : FIXED) {
-            String name = fixed.option();
-            boolean applies = old.containsKey(name) || from.quorum().isPresent();
-            if (applies && !value(old, name).equals(value(options, name)))
-                return needsCopy(
-                        name + " cannot change: " + fixed.why(),
-                        fixed.howToCopy(),
-                        name + "=" + value(old, name));
-        }
-        PolicyCheck check = PolicyOptions.parse(options);
+    static PolicyCheck check(
+            ProtocolRegistry protocols, TablePolicy from, Map<String, String> options) {
+        ProtocolRules rules = protocols.named(from.replication()).orElse(null);
+        if (rules == null) return protocols.parse(PolicyOptions.toOptions(from));
+        PolicyCheck check =
+                fixedRefusal(fixedOptions(rules), from, options)
+                        .orElseGet(() -> protocols.parse(options));
         if (!(check instanceof PolicyCheck.Accepted(TablePolicy to, List<String> notices)))
             return check;
-        if (from.quorum().isPresent()
-                && new QuorumSizes(from).supportsLinearizable()
-                        != new QuorumSizes(to).supportsLinearizable())
-            return needsCopy(
-                    "the consistency of a quorum table cannot change to or from linearizable: that"
-                            + " level needs another kind of write",
-                    RESTORE,
-                    "consistency=" + from.consistency());
+        Optional<PolicyCheck.Refused> refusal =
+                rules.refusalToAlter(from, to).or(() -> traitsRefusal(from, to));
+        if (refusal.isPresent()) return refusal.get();
         List<String> all = new ArrayList<>(notices);
         all.addAll(notices(from, to));
         return new PolicyCheck.Accepted(to, all);
+    }
+
+    private static List<Fixed> fixedOptions(ProtocolRules rules) {
+        List<Fixed> all = new ArrayList<>(FIXED);
+        for (ProtocolOption own : rules.options())
+            own.whyFixed().ifPresent(why -> all.add(new Fixed(own.name(), why)));
+        return all;
+    }
+
+    private static Optional<PolicyCheck> fixedRefusal(
+            List<Fixed> all, TablePolicy from, Map<String, String> options) {
+        Map<String, String> old = PolicyOptions.toOptions(from);
+        for (Fixed fixed : all) {
+            String name = fixed.option();
+            if (!value(old, name).equals(value(options, name)))
+                return Optional.of(
+                        new PolicyCheck.Refused(
+                                name + " cannot change: " + fixed.why(),
+                                name + "=" + value(old, name)));
+        }
+        return Optional.empty();
+    }
+
+    /// Clients and SQL catalogs keep what they have learnt from a table's traits.
+    private static Optional<PolicyCheck.Refused> traitsRefusal(TablePolicy from, TablePolicy to) {
+        if (Stream.of(Trait.values()).allMatch(trait -> from.has(trait) == to.has(trait)))
+            return Optional.empty();
+        Map<String, String> wanted = PolicyOptions.toOptions(to);
+        String before =
+                PolicyOptions.toOptions(from).entrySet().stream()
+                        .filter(old -> !old.getValue().equals(wanted.get(old.getKey())))
+                        .map(Map.Entry::toString)
+                        .collect(Collectors.joining(" "));
+        return Optional.of(
+                new PolicyCheck.Refused(
+                        withAdvice("this would change what kind of table it is", EXPORT), before));
     }
 
     private static String value(Map<String, String> options, String name) {
         return options.getOrDefault(name, "off").strip().toLowerCase(Locale.ROOT);
     }
 
-    private static PolicyCheck needsCopy(String reason, String how, String nearest) {
-        return new PolicyCheck.Refused(
-                reason
-                        + "; create another table with the new policy, and copy the rows with "
-                        + how,
-                nearest);
+    static String withAdvice(String reason, String howToCopy) {
+        return reason
+                + "; create another table with the new policy, and copy the rows with "
+                + howToCopy;
     }
 
     private static List<String> notices(TablePolicy from, TablePolicy to) {

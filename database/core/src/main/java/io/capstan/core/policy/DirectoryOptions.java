@@ -1,9 +1,11 @@
 package io.capstan.core.policy;
 
 import io.capstan.core.Internal;
+import io.capstan.core.consistency.Trait;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 
 /// Reads and prints `partitioning=directory`. The policy of such a table is that of a range table,
 /// and its [io.capstan.core.directory.Directory] is stored beside it. [PolicyOptions#parse] refuses
@@ -21,18 +23,33 @@ public final class DirectoryOptions {
 
     /// Like [PolicyOptions#parse], for callers that also ask [#namesDirectory].
     public static PolicyCheck parse(Map<String, String> options) {
-        if (!namesDirectory(options)) return PolicyOptions.parse(options);
-        if (has(options, "replication", "quorum"))
+        return parse(options, ProtocolRegistry.BUILT_IN);
+    }
+
+    public static PolicyCheck parse(Map<String, String> options, ProtocolRegistry protocols) {
+        if (!namesDirectory(options)) return protocols.parse(options);
+        PolicyCheck check = asRangeTable(options, protocols::parse);
+        if (check instanceof PolicyCheck.Accepted accepted && !accepted.policy().has(Trait.SPLITS))
             return new PolicyCheck.Refused(
                     "partitioning=directory gives partitions shards of their own, and only tables"
-                            + " with a log can split",
+                            + " with a log and transactions can split",
                     "replication=raft");
+        return check;
+    }
+
+    /// The policy of a directory table that a client sends to a node ([PolicyOptions#draft]).
+    public static PolicyCheck draft(Map<String, String> options) {
+        return asRangeTable(options, PolicyOptions::draft);
+    }
+
+    private static PolicyCheck asRangeTable(
+            Map<String, String> options, Function<Map<String, String>, PolicyCheck> parser) {
         if (options.containsKey("shards") && !has(options, "shards", "1"))
             return new PolicyCheck.Refused(
                     "a directory table starts with one shard, and a partition gets its own with"
                             + " capstan directory move",
                     "shards=1");
-        return PolicyOptions.parse(with(options, "range"));
+        return parser.apply(with(options, "range"));
     }
 
     /// The options of a directory table whose policy has these.

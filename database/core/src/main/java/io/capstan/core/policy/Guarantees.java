@@ -3,11 +3,12 @@ package io.capstan.core.policy;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.consistency.Trait;
 import java.time.Duration;
 import java.util.List;
 
-/// What a table guarantees, derived from its policy by one pure function ([#of]). The card that
-/// people read, the router's refusals and the simulator's checks all use it.
+/// What a table guarantees, derived from its policy by [its protocol][ProtocolRules#guarantees].
+/// The card that people read, the router's refusals and the simulator's checks all use it.
 ///
 /// - `writeQuorum`: how many replicas must hold a write before it is acknowledged.
 /// - `readQuorum`: how many replicas answer a read that names no level; 1 if a single replica can
@@ -22,6 +23,7 @@ import java.util.List;
 ///
 /// Abadi, "Consistency Tradeoffs in Modern Distributed Database System Design" (2012): PACELC.
 public record Guarantees(
+        ProtocolRules rules,
         TablePolicy policy,
         int writeQuorum,
         int readQuorum,
@@ -51,35 +53,43 @@ public record Guarantees(
         levels = List.copyOf(levels);
     }
 
-    /// The guarantees of a table with this policy. Invalid if this release does not have the
-    /// policy's protocol.
+    /// Invalid for all but the [built-in protocols][ProtocolRegistry#BUILT_IN].
     public static ParseResult<Guarantees> of(TablePolicy policy) {
-        return switch (policy.replication()) {
-            case "raft" -> new ParseResult.Value<>(raft(policy));
-            case "quorum" -> new ParseResult.Value<>(QuorumGuarantees.of(policy));
-            default ->
-                    new ParseResult.Invalid<>(
-                            "this release does not support replication="
-                                    + policy.replication()
-                                    + "; use raft or quorum");
-        };
+        return ProtocolRegistry.BUILT_IN.guarantees(policy);
     }
 
-    private static Guarantees raft(TablePolicy policy) {
-        int quorum = policy.replicas() / 2 + 1;
-        return new Guarantees(
+    /// For a log with a leader that supports every level.
+    public static Guarantees ofLog(
+            ProtocolRules rules, TablePolicy policy, int writeQuorum, int writeFaultTolerance) {
+        return ofLog(
+                rules,
                 policy,
-                quorum,
-                1,
-                policy.replicas() - quorum,
-                policy.replicas() - 1,
+                writeQuorum,
+                writeFaultTolerance,
                 List.of(
                         Consistency.LINEARIZABLE,
                         new Consistency.Bounded(Duration.ZERO),
                         Consistency.CAUSAL,
                         Consistency.READ_YOUR_WRITES,
                         Consistency.MONOTONIC_READS,
-                        Consistency.EVENTUAL),
+                        Consistency.EVENTUAL));
+    }
+
+    /// For a log with a leader, of which any replica answers reads at `eventual`.
+    public static Guarantees ofLog(
+            ProtocolRules rules,
+            TablePolicy policy,
+            int writeQuorum,
+            int writeFaultTolerance,
+            List<Consistency> levels) {
+        return new Guarantees(
+                rules,
+                policy,
+                writeQuorum,
+                1,
+                writeFaultTolerance,
+                policy.replicas() - 1,
+                levels,
                 duringPartition(policy.consistency()),
                 policy.consistency() instanceof Consistency.Linearizable
                         ? PacelcChoice.CONSISTENCY
@@ -142,7 +152,7 @@ public record Guarantees(
     /// Whether a read that `asked` replicas answer sees every write that was acknowledged before
     /// it.
     public boolean readOfMeetsWrites(int asked) {
-        return policy.quorum().isEmpty()
+        return policy.has(Trait.ONE_ORDER)
                 || asked + new QuorumSizes(policy).guaranteedHolders() > policy.replicas();
     }
 

@@ -9,10 +9,10 @@ public final class LevelReplicas {
     /// The replicas that answer a read at this level on such a table, in words, or `refused`.
     public static String describe(Guarantees table, Consistency level) {
         if (!table.supports(level)) return "refused";
-        return table.policy().quorum().isPresent() ? describeQuorum(level) : describeLog(level);
+        return table.rules().readers(level);
     }
 
-    private static String describeLog(Consistency level) {
+    static String describeLog(Consistency level) {
         String session =
                 "any replica past the token's position, or with a closed timestamp at or past"
                         + " the token's time";
@@ -29,7 +29,7 @@ public final class LevelReplicas {
         };
     }
 
-    private static String describeQuorum(Consistency level) {
+    static String describeQuorum(Consistency level) {
         String session = "replicas that together hold what the token names";
         return switch (level) {
             case Consistency.Linearizable unused ->

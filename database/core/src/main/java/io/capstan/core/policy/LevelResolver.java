@@ -23,13 +23,18 @@ public final class LevelResolver {
     /// default level if such a table supports that level and its floor allows it.
     public static TablePolicy withClusterDefault(
             TablePolicy defaults, Optional<Consistency> cluster) {
-        return cluster.filter(level -> allows(defaults, level))
+        return withClusterDefault(defaults, cluster, ProtocolRegistry.BUILT_IN);
+    }
+
+    public static TablePolicy withClusterDefault(
+            TablePolicy defaults, Optional<Consistency> cluster, ProtocolRegistry protocols) {
+        return cluster.filter(level -> allows(protocols.guarantees(defaults), level))
                 .map(defaults::withConsistency)
                 .orElse(defaults);
     }
 
-    private static boolean allows(TablePolicy policy, Consistency level) {
-        return Guarantees.of(policy) instanceof ParseResult.Value<Guarantees>(Guarantees its)
+    private static boolean allows(ParseResult<Guarantees> table, Consistency level) {
+        return table instanceof ParseResult.Value<Guarantees>(Guarantees its)
                 && its.checkLevel("", level) instanceof LevelCheck.Allowed;
     }
 }

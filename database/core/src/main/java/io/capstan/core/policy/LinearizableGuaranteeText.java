@@ -8,7 +8,6 @@ import java.util.Locale;
 /// The guarantee card of a table with `replication=quorum` that supports `linearizable`
 /// ([QuorumSizes]).
 final class LinearizableGuaranteeText {
-    private final String table;
     private final Guarantees guarantees;
     private final TablePolicy policy;
     private final boolean conditional;
@@ -16,8 +15,7 @@ final class LinearizableGuaranteeText {
     private final int read;
     private final int write;
 
-    LinearizableGuaranteeText(String table, Guarantees guarantees) {
-        this.table = table;
+    LinearizableGuaranteeText(Guarantees guarantees) {
         this.guarantees = guarantees;
         policy = guarantees.policy();
         conditional = new QuorumSizes(policy).isConditional();
@@ -26,28 +24,26 @@ final class LinearizableGuaranteeText {
         write = guarantees.writeQuorum();
     }
 
-    String text() {
-        return GuaranteeCard.lines(
+    CardText text() {
+        return new CardText(
                 headLine(),
                 readsLine(),
                 survivesLine(),
                 partitionLine(),
                 normalLine(),
-                GuaranteeCard.NO_TRANSACTIONS);
+                CardText.NO_TRANSACTIONS);
     }
 
     private String headLine() {
         return String.format(
                 Locale.ROOT,
-                "%s: quorum N=%d R=%d W=%d, %s; %s",
-                table,
+                "quorum N=%d R=%d W=%d, %s",
                 replicas,
                 new QuorumSizes(policy).timestampQuorum(),
                 write,
                 conditional
                         ? "each row a register with conditional writes"
-                        : "one order of writes for each row",
-                GuaranteeCard.shardLayout(policy));
+                        : "one order of writes for each row");
     }
 
     private String readsLine() {

@@ -2,7 +2,6 @@ package io.capstan.core.policy;
 
 import io.capstan.core.consistency.QuorumPolicy;
 import io.capstan.core.consistency.TablePolicy;
-import io.capstan.core.policy.PolicyOptions.InvalidOptionException;
 import io.capstan.core.version.ConflictRule;
 import java.util.Locale;
 

@@ -7,9 +7,9 @@ import io.capstan.core.version.ConflictRule;
 import java.util.Locale;
 
 /// The guarantee card of a quorum table that reads or writes with `local_majority`.
-record LocalGuaranteeText(String table, Guarantees guarantees, QuorumPolicy quorum) {
-    String text() {
-        return GuaranteeCard.lines(
+record LocalGuaranteeText(Guarantees guarantees, QuorumPolicy quorum) {
+    CardText text() {
+        return new CardText(
                 headLine(),
                 readsLine(),
                 survivesLine(),
@@ -18,7 +18,7 @@ record LocalGuaranteeText(String table, Guarantees guarantees, QuorumPolicy quor
                         + describe(quorum.writeQuorum())
                         + ", a read for "
                         + describe(quorum.readQuorum()),
-                GuaranteeCard.NO_TRANSACTIONS);
+                CardText.NO_TRANSACTIONS);
     }
 
     private TablePolicy policy() {
@@ -32,14 +32,12 @@ record LocalGuaranteeText(String table, Guarantees guarantees, QuorumPolicy quor
     private String headLine() {
         return String.format(
                 Locale.ROOT,
-                "%s: quorum N=%d R=%s W=%s%s, %s; %s",
-                table,
+                "quorum N=%d R=%s W=%s%s, %s",
                 policy().replicas(),
                 size(quorum.readQuorum()),
                 size(quorum.writeQuorum()),
                 quorum.sloppy() ? " sloppy" : "",
-                quorum.conflict() == ConflictRule.LWW ? "last writer wins" : "siblings",
-                GuaranteeCard.shardLayout(policy()));
+                quorum.conflict() == ConflictRule.LWW ? "last writer wins" : "siblings");
     }
 
     private String readsLine() {

@@ -2,6 +2,7 @@ package io.capstan.core.policy;
 
 import io.capstan.core.Internal;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.directory.Directory;
 import io.capstan.core.id.TableId;
 import io.capstan.core.locality.LocalMajority;
@@ -25,14 +26,22 @@ public record PlacementCard(
         TablePolicy policy,
         Placement placement,
         List<ShardDescriptor> allShards,
-        Optional<Directory> directory) {
+        Optional<Directory> directory,
+        ProtocolRegistry protocols) {
     public PlacementCard(
             Localities localities,
             TableId table,
             TablePolicy policy,
             Placement placement,
             List<ShardDescriptor> allShards) {
-        this(localities, table, policy, placement, allShards, Optional.empty());
+        this(
+                localities,
+                table,
+                policy,
+                placement,
+                allShards,
+                Optional.empty(),
+                ProtocolRegistry.BUILT_IN);
     }
 
     /// The table's [GuaranteeCard] with the [#lines], and with its directory if it has one.
@@ -98,7 +107,7 @@ public record PlacementCard(
     }
 
     private Survival survival(TableId id, TablePolicy its) {
-        return new Survival(localities, its, shardsOf(id));
+        return new Survival(protocols, localities, its, shardsOf(id));
     }
 
     private List<ShardDescriptor> shardsOf(TableId id) {
@@ -127,7 +136,7 @@ public record PlacementCard(
     private String verdict(String area, List<Locality> fatal, List<Locality> fatalToSystem) {
         if (fatal.contains(Locality.NONE)) return "unknown: its nodes name no " + area;
         if (!fatal.isEmpty())
-            return policy.quorum().isEmpty()
+            return policy.has(Trait.ONE_ORDER) && !policy.has(Trait.LOSSY_FAILOVER)
                     ? "does not survive the loss of " + oneOf(fatal)
                     : "may refuse requests or lose writes with the loss of " + oneOf(fatal);
         String survives = "survives the loss of any one " + area + " with every acknowledged write";

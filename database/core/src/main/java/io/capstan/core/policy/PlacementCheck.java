@@ -3,6 +3,7 @@ package io.capstan.core.policy;
 import io.capstan.core.Internal;
 import io.capstan.core.consistency.QuorumPolicy;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.locality.Localities;
 import io.capstan.core.locality.Locality;
@@ -21,9 +22,14 @@ public record PlacementCheck(Localities localities, List<NodeId> takers) {
     /// Why a table with this policy cannot have the placement; empty if it can.
     public Optional<Outcome.Refused> refusal(TablePolicy policy, Placement placement) {
         if (placement.isNone()) return Optional.empty();
-        if (policy.quorum().isPresent() && !placement.leaderPreference().isNone())
+        if (!policy.has(Trait.LEADER_TRANSFER) && !placement.leaderPreference().isNone())
             return impossible(
-                    "a table with replication=quorum has no leaders; omit leader_preference");
+                    "a table with replication="
+                            + policy.replication()
+                            + (policy.has(Trait.LEADER)
+                                    ? " cannot choose its leaders"
+                                    : " has no leaders")
+                            + "; omit leader_preference");
         if (policy.quorum().filter(QuorumPolicy::sloppy).isPresent())
             return impossible(
                     "with sloppy=on any node may store the table's writes; use either that or a placement");

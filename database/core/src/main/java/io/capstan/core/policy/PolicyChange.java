@@ -2,6 +2,7 @@ package io.capstan.core.policy;
 
 import io.capstan.core.consistency.QuorumPolicy;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.TableId;
 import io.capstan.core.quorum.ReplicaCount;
 import io.capstan.core.time.HybridTime;
@@ -99,7 +100,7 @@ public record PolicyChange(
     /// Whether N, R or W of a leaderless table is between its old and its new value.
     public boolean isChangingQuorums() {
         return !isPublished()
-                && from.quorum().isPresent()
+                && !from.has(Trait.ONE_ORDER)
                 && (isResizing()
                         || read(from) != read(to)
                         || write(from) != write(to)
@@ -128,7 +129,7 @@ public record PolicyChange(
     public TablePolicy replicaPolicy() {
         if (isPublished()) return to;
         return new TablePolicy(
-                from.replication(),
+                from.protocolText(),
                 Math.max(from.replicas(), to.replicas()),
                 from.shards(),
                 from.partitioning(),

@@ -7,7 +7,6 @@ import java.util.Locale;
 
 /// The guarantee card of a table with `replication=quorum`.
 final class QuorumGuaranteeText {
-    private final String table;
     private final Guarantees guarantees;
     private final QuorumPolicy quorum;
     private final int replicas;
@@ -17,8 +16,7 @@ final class QuorumGuaranteeText {
     /// How many of the nodes that hold a write may be spares.
     private final int spares;
 
-    QuorumGuaranteeText(String table, Guarantees guarantees, QuorumPolicy quorum) {
-        this.table = table;
+    QuorumGuaranteeText(Guarantees guarantees, QuorumPolicy quorum) {
         this.guarantees = guarantees;
         this.quorum = quorum;
         replicas = guarantees.policy().replicas();
@@ -27,28 +25,25 @@ final class QuorumGuaranteeText {
         spares = write - new QuorumSizes(guarantees.policy()).guaranteedHolders();
     }
 
-    String text() {
-        return GuaranteeCard.lines(
+    CardText text() {
+        return new CardText(
                 headLine(),
                 readsLine(),
                 survivesLine(),
                 partitionLine(),
                 normalLine(),
-                GuaranteeCard.NO_TRANSACTIONS);
+                CardText.NO_TRANSACTIONS);
     }
 
     private String headLine() {
-        TablePolicy policy = guarantees.policy();
         return String.format(
                 Locale.ROOT,
-                "%s: quorum N=%d R=%d W=%d%s, %s; %s",
-                table,
+                "quorum N=%d R=%d W=%d%s, %s",
                 replicas,
                 read,
                 write,
                 quorum.sloppy() ? " sloppy" : "",
-                quorum.conflict() == ConflictRule.LWW ? "last writer wins" : "siblings",
-                GuaranteeCard.shardLayout(policy));
+                quorum.conflict() == ConflictRule.LWW ? "last writer wins" : "siblings");
     }
 
     private String readsLine() {

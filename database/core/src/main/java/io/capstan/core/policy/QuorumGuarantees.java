@@ -49,6 +49,7 @@ final class QuorumGuarantees {
         List<Consistency> levels = new ArrayList<>(LEVELS);
         levels.addFirst(Consistency.LINEARIZABLE);
         return new Guarantees(
+                QuorumRules.INSTANCE,
                 policy,
                 sizes.writeQuorum(ReplicaCount.AS_TABLE),
                 sizes.readQuorum(policy.consistency(), ReplicaCount.AS_TABLE),
@@ -67,6 +68,7 @@ final class QuorumGuarantees {
         int written = new QuorumSizes(policy).guaranteedHolders();
         int read = quorum.readQuorum().resolve(replicas);
         return new Guarantees(
+                QuorumRules.INSTANCE,
                 policy,
                 quorum.writeQuorum().resolve(replicas),
                 read,

@@ -3,43 +3,70 @@ package io.capstan.core.policy;
 import io.capstan.core.consistency.Durations;
 import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.consistency.QuorumPolicy;
-import io.capstan.core.policy.PolicyOptions.InvalidOptionException;
 import io.capstan.core.quorum.ReplicaCount;
 import io.capstan.core.version.ConflictRule;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.SortedMap;
 
 /// The options that only tables with `replication=quorum` have.
 ///
 /// Such a table must say how it resolves conflicts, so that no write is lost silently.
-final class QuorumOptions {
+public final class QuorumOptions {
     /// The shortest time to live of a value.
     static final Duration MIN_TTL = Duration.ofSeconds(1);
 
     static final Duration MAX_TTL = Duration.ofDays(365);
 
-    private static final List<String> KEYS =
-            List.of("read_quorum", "write_quorum", "conflict", "sloppy", "conditional", "ttl");
+    /// Other protocols that merge writes declare it too, and read it with [#conflict].
+    public static final ProtocolOption CONFLICT =
+            new ProtocolOption(
+                            "conflict",
+                            "HOW",
+                            "How to resolve concurrent writes to a row. lww: the later one wins;"
+                                    + " siblings: both are kept until a client merges them. Required.")
+                    .fixed("replicas with different rules would keep different values");
 
-    private final SortedMap<String, String> options;
+    public static final ProtocolOption TTL =
+            new ProtocolOption("ttl", "TIME", "The lifetime of a value (default: unlimited).");
+
+    static final List<ProtocolOption> ALL =
+            List.of(
+                    new ProtocolOption(
+                            "read_quorum",
+                            "N",
+                            "How many replicas must answer a read; one, local_majority, majority,"
+                                    + " all or a number (default: majority)."),
+                    new ProtocolOption(
+                            "write_quorum",
+                            "N",
+                            "How many replicas must store a write before it is acknowledged"
+                                    + " (default: majority)."),
+                    CONFLICT,
+                    new ProtocolOption(
+                                    "sloppy",
+                                    "HOW",
+                                    "on lets other nodes accept writes for replicas that are down"
+                                            + " (default: off).")
+                            .fixed(
+                                    "a node must know from the start whether a table has spares",
+                                    AlterRules.RESTORE),
+                    new ProtocolOption(
+                                    "conditional",
+                                    "HOW",
+                                    "on supports kv cas on every row (default: off).")
+                            .fixed(
+                                    "plain writes would bypass the consensus of a row",
+                                    AlterRules.RESTORE),
+                    TTL);
+
+    private final OptionValues given;
     private final int replicas;
 
-    QuorumOptions(SortedMap<String, String> given, int replicas) {
-        this.options = given;
+    QuorumOptions(OptionValues given, int replicas) {
+        this.given = given;
         this.replicas = replicas;
-    }
-
-    /// Refuses these options for tables with another protocol.
-    static Optional<QuorumPolicy> requireAbsent(SortedMap<String, String> given) {
-        for (String key : KEYS)
-            if (given.containsKey(key))
-                throw new InvalidOptionException(
-                        key + " is only valid with replication=quorum",
-                        "replication=quorum, or omit " + key);
-        return Optional.empty();
     }
 
     static void addTo(QuorumPolicy policy, SortedMap<String, String> options) {
@@ -56,15 +83,11 @@ final class QuorumOptions {
                 new QuorumPolicy(
                         replicaCount("read_quorum"),
                         replicaCount("write_quorum"),
-                        conflict(),
-                        ttl(),
-                        isOn("conditional"),
-                        isOn("sloppy"));
-        if (policy.conflict() == ConflictRule.SIBLINGS && !policy.ttl().isZero())
-            throw new InvalidOptionException(
-                    "this release does not support ttl with conflict=siblings: expired values would"
-                            + " remain beside the live ones",
-                    "ttl=none, or conflict=lww");
+                        conflict(given),
+                        ttl(given),
+                        given.isOn("conditional"),
+                        given.isOn("sloppy"));
+
         if (policy.sloppy() && policy.writeQuorum().isLocal())
             throw new InvalidOptionException(
                     "write_quorum=local_majority counts the replicas of one region, and spares"
@@ -73,19 +96,8 @@ final class QuorumOptions {
         return policy;
     }
 
-    private boolean isOn(String key) {
-        String value = value(key).orElse("off");
-        return switch (value) {
-            case "on" -> true;
-            case "off" -> false;
-            default ->
-                    throw new InvalidOptionException(
-                            key + " cannot be '" + value + "'; it is on or off", key + "=off");
-        };
-    }
-
     private ReplicaCount replicaCount(String key) {
-        String value = value(key).orElse("majority");
+        String value = given.value(key).orElse("majority");
         return switch (value) {
             case "one" -> ReplicaCount.ONE;
             case "majority" -> ReplicaCount.MAJORITY;
@@ -110,12 +122,14 @@ final class QuorumOptions {
                 key + "=" + Math.clamp(number, 1, replicas));
     }
 
-    private ConflictRule conflict() {
+    public static ConflictRule conflict(OptionValues given) {
         String value =
-                value("conflict")
+                given.value("conflict")
                         .orElseThrow(() ->
                                 new InvalidOptionException(
-                                        "with replication=quorum two clients may write the same row"
+                                        "with replication="
+                                                + given.value("replication").orElse("")
+                                                + " two clients may write the same row"
                                                 + " concurrently; the option conflict must say how"
                                                 + " to resolve this",
                                         "conflict=lww (the later write wins)"));
@@ -132,8 +146,18 @@ final class QuorumOptions {
         };
     }
 
-    private Duration ttl() {
-        Optional<String> text = value("ttl");
+    /// [Duration#ZERO] if values live until they are replaced.
+    public static Duration ttl(OptionValues given) {
+        Duration ttl = parseTtl(given);
+        if (ttl.isZero() || conflict(given) != ConflictRule.SIBLINGS) return ttl;
+        throw new InvalidOptionException(
+                "this release does not support ttl with conflict=siblings: expired values would"
+                        + " remain beside the live ones",
+                "ttl=none, or conflict=lww");
+    }
+
+    private static Duration parseTtl(OptionValues given) {
+        Optional<String> text = given.value("ttl");
         if (text.isEmpty() || text.get().equals("none")) return Duration.ZERO;
         return switch (Durations.parse(text.get())) {
             case ParseResult.Invalid<Duration>(String message) ->
@@ -151,10 +175,5 @@ final class QuorumOptions {
                         "ttl=" + Durations.format(nearest));
             }
         };
-    }
-
-    private Optional<String> value(String key) {
-        return Optional.ofNullable(options.get(key))
-                .map(value -> value.strip().toLowerCase(Locale.ROOT));
     }
 }

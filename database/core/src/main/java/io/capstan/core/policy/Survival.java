@@ -2,6 +2,7 @@ package io.capstan.core.policy;
 
 import io.capstan.core.Internal;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.locality.LocalMajority;
 import io.capstan.core.locality.Localities;
@@ -18,7 +19,11 @@ import java.util.function.UnaryOperator;
 /// It survives if every shard goes on reading and writing, and keeps every acknowledged write. A
 /// node without a locality counts as lost with every zone and region.
 @Internal
-public record Survival(Localities localities, TablePolicy policy, List<ShardDescriptor> shards) {
+public record Survival(
+        ProtocolRegistry protocols,
+        Localities localities,
+        TablePolicy policy,
+        List<ShardDescriptor> shards) {
     /// The regions whose loss the table does not survive; empty if it survives that of any one.
     /// Without known regions, that is [Locality#NONE]: all nodes may be in one.
     public List<Locality> fatalRegions() {
@@ -52,7 +57,9 @@ public record Survival(Localities localities, TablePolicy policy, List<ShardDesc
     }
 
     private boolean survives(ShardDescriptor shard, Predicate<NodeId> remains) {
-        if (policy.quorum().isEmpty()) return shard.hasMajority(remains);
+        if (policy.has(Trait.LOSSY_FAILOVER))
+            return shard.holders().stream().allMatch(member -> remains.test(member.node()));
+        if (policy.has(Trait.ONE_ORDER)) return protocols.serves(policy, shard, remains);
         QuorumSizes sizes = new QuorumSizes(policy);
         long lost = shard.holders().stream().filter(member -> !remains.test(member.node())).count();
         int needed =

@@ -3,6 +3,7 @@ package io.capstan.core.protocol;
 import io.capstan.core.actor.Message;
 import io.capstan.core.actor.Replica;
 import io.capstan.core.log.RecoveredState;
+import io.capstan.core.policy.ProtocolRules;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.trace.CoverageMark;
 import io.capstan.core.wire.Codec;
@@ -12,8 +13,13 @@ import java.util.function.Supplier;
 /// A protocol by which the replicas of a shard agree. Each has its own package and is listed in
 /// `node.Protocols`.
 public interface ReplicationProtocol<M extends Message> {
+    /// Its options, traits and guarantees.
+    ProtocolRules rules();
+
     /// The name in the table policy, such as `raft`.
-    String name();
+    default String name() {
+        return rules().name();
+    }
 
     Codec<M> codec();
 

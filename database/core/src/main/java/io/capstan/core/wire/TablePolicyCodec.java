@@ -16,7 +16,7 @@ public enum TablePolicyCodec implements Codec<TablePolicy> {
 
     @Override
     public void write(TablePolicy value, WireWriter out) {
-        out.text(value.replication()).varint(value.replicas()).varint(value.shards());
+        out.text(value.protocolText()).varint(value.replicas()).varint(value.shards());
         PartitioningCodec.INSTANCE.write(value.partitioning(), out);
         out.varint(value.versionAge().toMillis());
         ConsistencyCodec.INSTANCE.write(value.consistency(), out);

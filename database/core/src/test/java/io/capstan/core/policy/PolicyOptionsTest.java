@@ -55,8 +55,7 @@ class PolicyOptionsTest {
             delimiter = '|',
             quoteCharacter = '"',
             value = {
-                "replication=pbft | does not support replication=pbft; use raft or quorum |"
-                        + " replication=raft",
+                "replication=qorum | it is raft or quorum | replication=quorum",
                 "replication=magic | replication cannot be 'magic' | replication=raft",
                 "durability=memory | does not support durability=memory | durability=log",
                 "commit_wait=yes | must be on or off | commit_wait=off",

@@ -77,7 +77,7 @@ public final class BootstrapRows {
                 TableId.SYSTEM,
                 SYSTEM_NAME,
                 new TablePolicy(
-                        "raft",
+                        TablePolicy.DEFAULT.replication(),
                         replicas,
                         1,
                         Partitioning.RANGE,

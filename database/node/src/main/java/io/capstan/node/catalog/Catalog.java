@@ -15,6 +15,7 @@ import io.capstan.core.catalog.VersionHold;
 import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.consistency.QuorumPolicy;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.format.ClusterVersion;
 import io.capstan.core.format.Feature;
 import io.capstan.core.id.NodeId;
@@ -27,6 +28,7 @@ import io.capstan.core.request.Outcome;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.wire.MalformedDataException;
 import io.capstan.core.wire.ShardDescriptorCodec;
+import io.capstan.node.Protocols;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -35,6 +37,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /// The catalog as this node knows it: tables, shards, nodes, jobs. It may be old, but every row
 /// once was in the system table (or in the bootstrap rows).
@@ -192,9 +195,22 @@ public final class Catalog {
         return Collections.unmodifiableCollection(tables.values());
     }
 
-    /// Whether the shard has no log that decides its members: then the system group decides them.
-    public boolean isLeaderless(ShardDescriptor shard) {
-        return table(shard.table()).filter(its -> its.policy().quorum().isPresent()).isPresent();
+    /// Whether the shard's table is known, and does not have the trait.
+    public boolean lacks(ShardDescriptor shard, Trait trait) {
+        TableEntry table = tablesById.get(shard.table());
+        return table != null && !table.policy().has(trait);
+    }
+
+    /// Whether the shard's table is known, and has the trait.
+    public boolean has(ShardDescriptor shard, Trait trait) {
+        TableEntry table = tablesById.get(shard.table());
+        return table != null && table.policy().has(trait);
+    }
+
+    /// Whether the replicas on these nodes can choose a leader and acknowledge writes.
+    public boolean serves(ShardDescriptor shard, Predicate<NodeId> up) {
+        Guarantees its = guarantees.get(shard.table());
+        return its == null ? shard.hasMajority(up) : its.rules().serves(its.policy(), shard, up);
     }
 
     /// Whether the shard's table has spares.
@@ -432,7 +448,8 @@ public final class Catalog {
                 stored.withCommitWait(rows.containsKey(CatalogKeys.commitWait(stored.name())));
         tables.put(table.name(), table);
         tablesById.put(table.id(), table);
-        if (Guarantees.of(table.policy()) instanceof ParseResult.Value<Guarantees>(Guarantees its))
+        if (Protocols.REGISTRY.guarantees(table.policy())
+                instanceof ParseResult.Value<Guarantees>(Guarantees its))
             guarantees.put(table.id(), its);
         else guarantees.remove(table.id());
     }

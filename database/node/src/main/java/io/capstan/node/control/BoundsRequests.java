@@ -6,6 +6,7 @@ import io.capstan.core.catalog.Job;
 import io.capstan.core.catalog.JobCodec;
 import io.capstan.core.catalog.JobKeys;
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.format.Feature;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
@@ -47,12 +48,14 @@ record BoundsRequests(Catalog catalog, CurrentTime now) {
                     "this node's catalog lacks table "
                             + request.table()
                             + " or one of its shards; unless it was dropped, try again soon");
-        if (table.policy().quorum().isPresent())
+        if (!table.policy().has(Trait.SPLITS))
             return refused(
                     ErrorCode.IMPOSSIBLE_POLICY,
                     "table '"
                             + table.name()
-                            + "' has replication=quorum, and only tables with a log split or"
+                            + "' has replication="
+                            + table.policy().replication()
+                            + ", and only tables with a log and transactions split or"
                             + " merge; create a table with other shards and copy the rows");
         if (request instanceof SplitTable split && split.key().isEmpty())
             return refused(ErrorCode.MALFORMED, "the key is empty; it needs at least one byte");

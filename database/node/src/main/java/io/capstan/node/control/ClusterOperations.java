@@ -32,6 +32,7 @@ import io.capstan.core.request.Result;
 import io.capstan.core.request.Row;
 import io.capstan.core.time.CurrentTime;
 import io.capstan.core.time.HybridTime;
+import io.capstan.node.Protocols;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.catalog.CatalogActor;
 import io.capstan.node.catalog.MemberVersions;
@@ -77,7 +78,7 @@ public final class ClusterOperations implements CatalogActor {
 
     private final Catalog catalog;
     private final SystemTableRequests calls;
-    private final List<String> protocols;
+
     private final Function<NodeId, Liveness> liveness;
     private final Predicate<NodeId> alive;
     private final Optional<Consistency> defaultLevel;
@@ -85,19 +86,17 @@ public final class ClusterOperations implements CatalogActor {
     private final SortedMap<RequestId, PendingOperation> pending = new TreeMap<>();
     private final Map<RequestId, Outcome> completed = new LinkedHashMap<>();
 
-    /// `protocols`: the names of the existing ones. `liveness`: this node's view of the others.
-    /// `defaultLevel`: the default level of tables created without one, if the cluster has chosen
-    /// one.
+    /// `liveness`: this node's view of the others. `defaultLevel`: the default level of tables
+    /// created without one, if the cluster has chosen one.
     public ClusterOperations(
             Catalog catalog,
             SystemTableRequests calls,
-            List<String> protocols,
             Function<NodeId, Liveness> liveness,
             Optional<Consistency> usualLevel,
             MemberVersions members) {
         this.catalog = catalog;
         this.calls = calls;
-        this.protocols = List.copyOf(protocols);
+
         this.liveness = liveness;
         alive = node -> liveness.apply(node) == Liveness.ALIVE;
         this.defaultLevel = usualLevel;
@@ -226,13 +225,14 @@ public final class ClusterOperations implements CatalogActor {
     }
 
     private TableCreation creation(AdminOperation.CreateTable create, Placement placement) {
-        TablePolicy policy = create.policy();
+        TablePolicy policy = TableCreation.policyOf(create).orElseThrow();
         return TableCreation.of(
                 catalog,
                 create.name(),
                 create.levelExplicit()
                         ? policy
-                        : LevelResolver.withClusterDefault(policy, defaultLevel),
+                        : LevelResolver.withClusterDefault(
+                                policy, defaultLevel, Protocols.REGISTRY),
                 placement,
                 nodesForNewTable(policy.replicas(), placement));
     }
@@ -243,21 +243,13 @@ public final class ClusterOperations implements CatalogActor {
                 .or(() ->
                         new Placements(catalog)
                                 .refusal(
-                                        create.table().policy(),
+                                        TableCreation.policyOf(create.table()).orElseThrow(),
                                         Placement.NONE.with(create.options())));
     }
 
     private Optional<Outcome.Refused> creationRefusal(AdminOperation.CreateTable create) {
-        return TableCreation.refusal(
-                        create.name(), create.policy(), protocols, placementTargets().size())
-                .or(() -> versionRefusal(create.policy()))
+        return TableCreation.refusal(catalog, create, placementTargets().size())
                 .or(() -> new Placements(catalog).localQuorumRefusal(create.policy()));
-    }
-
-    private Optional<Outcome.Refused> versionRefusal(TablePolicy policy) {
-        return policy.commitWait()
-                ? catalog.versionRefusal(Feature.COMMIT_WAIT, "commit_wait=on")
-                : Optional.empty();
     }
 
     /// If the same job is running already, it is the answer.

@@ -7,14 +7,15 @@ import io.capstan.core.catalog.JobKeys;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.QuorumPolicy;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.TableId;
-import io.capstan.core.policy.AlterRules;
 import io.capstan.core.policy.PolicyChange;
 import io.capstan.core.policy.PolicyCheck;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.node.Protocols;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.catalog.MemberVersions;
 import io.capstan.node.catalog.SystemTableRequests;
@@ -102,7 +103,8 @@ final class ClusterUpkeep {
         var resize =
                 new ShardResize(
                         change.to().replicas(), ReplicaPlacement.of(catalog, nodes::isAlive));
-        if (change.stage() == PolicyChange.Stage.RESIZE && change.to().quorum().isEmpty())
+        if (change.stage() == PolicyChange.Stage.RESIZE
+                && change.to().has(Trait.LEADER_CHANGES_MEMBERS))
             for (ShardDescriptor shard : shards)
                 if (changes.canChange(shard))
                     resize.of(shard).ifPresent(request -> changes.ask(turn, shard, request, false));
@@ -130,8 +132,8 @@ final class ClusterUpkeep {
     private void grow(Turn turn, TableEntry table) {
         Map<String, String> options = new TreeMap<>();
         options.put("replicas", Integer.toString(TablePolicy.DEFAULT.replicas()));
-        if (!(AlterRules.apply(table.policy(), options) instanceof PolicyCheck.Accepted grown))
-            return;
+        if (!(Protocols.REGISTRY.alter(table.policy(), options)
+                instanceof PolicyCheck.Accepted grown)) return;
         var alteration =
                 TableAlteration.of(
                         catalog,

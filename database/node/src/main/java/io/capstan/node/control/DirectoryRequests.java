@@ -3,9 +3,11 @@ package io.capstan.node.control;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.directory.Directory;
 import io.capstan.core.format.Feature;
 import io.capstan.core.id.TableId;
+import io.capstan.core.policy.PolicyCheck;
 import io.capstan.core.request.AdminOperation.CreateDirectoryTable;
 import io.capstan.core.request.AdminOperation.DirectoryChange;
 import io.capstan.core.request.AdminOperation.MovePartition;
@@ -28,7 +30,11 @@ import java.util.Optional;
 record DirectoryRequests(Catalog catalog, CurrentTime now) {
     static Optional<Outcome.Refused> refusal(Catalog catalog, CreateDirectoryTable create) {
         return versionRefusal(catalog)
-                .or(() -> refusal(create.placed().table().policy(), create.layout()));
+                .or(() ->
+                        TableCreation.policyOf(create.placed().table())
+                                        instanceof PolicyCheck.Accepted table
+                                ? refusal(table.policy(), create.layout())
+                                : Optional.empty());
     }
 
     /// The refusals that do not depend on the present directory.
@@ -49,7 +55,7 @@ record DirectoryRequests(Catalog catalog, CurrentTime now) {
     }
 
     private static Optional<Outcome.Refused> refusal(TablePolicy policy, PartitionLayout layout) {
-        if (policy.quorum().isPresent() || policy.partitioning() != Partitioning.RANGE)
+        if (!policy.has(Trait.SPLITS) || policy.partitioning() != Partitioning.RANGE)
             return refused(
                     ErrorCode.IMPOSSIBLE_POLICY,
                     "only a table with a log whose keys are in order can have a directory");

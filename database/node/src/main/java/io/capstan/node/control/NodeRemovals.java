@@ -9,6 +9,7 @@ import io.capstan.core.catalog.JobEntry.Work;
 import io.capstan.core.catalog.JobKeys;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.NodeEntryCodec;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.locality.Localities;
 import io.capstan.core.request.AdminOperation;
@@ -77,7 +78,7 @@ record NodeRemovals(Catalog catalog, NodeWatch nodes, MemberChanges changes, Pen
             if (other.isPresent()) obstacle = waitingFor(other.get());
             if (other.isPresent() || changes.isChanging(shard)) continue;
             if (JobCreation.isShrinking(catalog, shard, leaving)) continue;
-            boolean leaderless = catalog.isLeaderless(shard);
+            boolean leaderless = catalog.lacks(shard, Trait.LEADER_CHANGES_MEMBERS);
             NodeId from =
                     leaderless
                             ? ReplicaMove.nodeToMoveFirst(shard, leaving, this::isDead)
@@ -125,7 +126,7 @@ record NodeRemovals(Catalog catalog, NodeWatch nodes, MemberChanges changes, Pen
         boolean alone = catalog.jobs().stream().filter(JobEntry::isRunning).count() <= 1;
         boolean hopeless = changes.hasFailedTooOften(shard);
         Optional<AdminOperation.ChangeMembers> change =
-                catalog.isLeaderless(shard)
+                catalog.lacks(shard, Trait.LEADER_CHANGES_MEMBERS)
                         ? ReplicaMove.ofLeaderless(shard, leaving, to, givesUp)
                         : ReplicaMove.removeLearner(shard, to)
                                 .filter(_ -> hopeless)

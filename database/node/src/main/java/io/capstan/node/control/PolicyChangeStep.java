@@ -5,6 +5,8 @@ import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.PolicyChangeCodec;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.catalog.TableEntryCodec;
+import io.capstan.core.consistency.Trait;
+import io.capstan.core.members.MembershipTransition;
 import io.capstan.core.policy.PolicyChange;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.Mutation;
@@ -13,7 +15,6 @@ import io.capstan.core.time.HybridTime;
 import io.capstan.core.wire.ShardDescriptorCodec;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.catalog.SystemTableRequests;
-import io.capstan.replication.quorum.membership.MembershipTransition;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -26,7 +27,7 @@ record PolicyChangeStep(Catalog catalog, PolicyChange change, ShardResize resize
     /// Empty while the change waits for nodes or shards.
     List<Mutation> mutations(HybridTime now) {
         if (isStageComplete()) return begin(change.next(now));
-        if (change.to().quorum().isEmpty()) return List.of();
+        if (change.to().has(Trait.LEADER_CHANGES_MEMBERS)) return List.of();
         return nextDescriptors()
                 .limit(MAX_SHARDS)
                 .<Mutation>map(shard ->
@@ -56,7 +57,7 @@ record PolicyChangeStep(Catalog catalog, PolicyChange change, ShardResize resize
                     .allMatch(node -> catalog.confirmedBy(node.id()).contains(change));
         boolean trimsLater =
                 change.stage() == PolicyChange.Stage.RESIZE
-                        && change.to().quorum().isPresent()
+                        && !change.to().has(Trait.LEADER_CHANGES_MEMBERS)
                         && !grows();
         return shards().allMatch(shard ->
                 resize.hasSize(shard) && (trimsLater || !shard.configuration().isJoint()));

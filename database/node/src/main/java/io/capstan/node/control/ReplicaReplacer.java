@@ -4,6 +4,7 @@ import io.capstan.core.Invariant;
 import io.capstan.core.actor.ActorStatus;
 import io.capstan.core.actor.Outbox;
 import io.capstan.core.actor.Timer;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.RequestId;
@@ -85,7 +86,7 @@ public final class ReplicaReplacer implements CatalogActor {
         if (changedEpochs.getOrDefault(row.shard(), 0L) > row.epoch() || !calls.hasRoom()) return;
         Predicate<ReplicaId> dead = replica -> localReplicas.isUnusable(row.shard(), replica);
         Optional<AdminOperation.ChangeMembers> change =
-                catalog.isLeaderless(row)
+                catalog.lacks(row, Trait.LEADER_CHANGES_MEMBERS)
                         ? ReplicaReplacement.ofLeaderless(row, self, dead)
                         : ReplicaReplacement.of(row, self, dead);
         if (change.isEmpty()) return;

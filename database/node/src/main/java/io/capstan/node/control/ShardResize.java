@@ -2,13 +2,13 @@ package io.capstan.node.control;
 
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
+import io.capstan.core.members.MembershipTransition;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.AdminOperation.MemberChange;
 import io.capstan.core.shard.Member;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.node.control.job.ReplicaMove;
 import io.capstan.placement.PlacementRule;
-import io.capstan.replication.quorum.membership.MembershipTransition;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -18,6 +18,7 @@ import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.time.HybridTime;
+import io.capstan.node.Protocols;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.catalog.SystemTableRequests;
 import java.util.ArrayList;
@@ -38,7 +39,14 @@ record TableAlteration(
 
     /// `nodes`: how many nodes can hold replicas.
     static TableAlteration of(
-            Catalog catalog, AdminOperation.AlterTable alter, int nodes, Predicate<NodeId> alive) {
+            Catalog catalog, AdminOperation.AlterTable asked, int nodes, Predicate<NodeId> alive) {
+        PolicyCheck check = AlterRules.check(Protocols.REGISTRY, asked.from(), asked.to());
+        // A client that does not know the protocol has left out its defaults and traits.
+        var alter =
+                check instanceof PolicyCheck.Accepted complete
+                        ? new AdminOperation.AlterTable(
+                                asked.name(), asked.from(), complete.policy())
+                        : asked;
         Condition sameTable =
                 SystemTableRequests.unchanged(catalog, CatalogKeys.table(alter.name()));
         TableEntry table = catalog.table(alter.name()).orElse(null);
@@ -58,7 +66,7 @@ record TableAlteration(
             return new TableAlteration(
                     key, catalog.row(key).orElseThrow(), conditions, List.of(), Optional.empty());
         Optional<Outcome.Refused> refusal =
-                tableRefusal(table, last, alter)
+                tableRefusal(table, last, alter, check)
                         .or(() -> nodeRefusal(catalog, alter.to(), nodes, alive))
                         .or(() -> new Placements(catalog).localQuorumRefusal(alter.to()))
                         .or(() -> new Placements(catalog).refusalToAlter(table.id(), alter.to()));
@@ -81,7 +89,10 @@ record TableAlteration(
     }
 
     private static Optional<Outcome.Refused> tableRefusal(
-            TableEntry table, Optional<PolicyChange> last, AdminOperation.AlterTable alter) {
+            TableEntry table,
+            Optional<PolicyChange> last,
+            AdminOperation.AlterTable alter,
+            PolicyCheck check) {
         if (table.id().equals(TableId.SYSTEM))
             return refused(ErrorCode.SYSTEM_TABLE, "the system table cannot be altered");
         if (last.filter(PolicyChange::isRunning).isPresent())
@@ -97,7 +108,7 @@ record TableAlteration(
                     "table '"
                             + table.name()
                             + "' was altered meanwhile; check its policy, then try again");
-        return AlterRules.check(alter.from(), alter.to()) instanceof PolicyCheck.Refused why
+        return check instanceof PolicyCheck.Refused why
                 ? refused(ErrorCode.IMPOSSIBLE_POLICY, why.toString())
                 : Optional.empty();
     }

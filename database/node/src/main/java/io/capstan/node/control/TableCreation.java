@@ -7,6 +7,7 @@ import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.catalog.TableEntryCodec;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.directory.Directory;
+import io.capstan.core.format.Feature;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
@@ -14,6 +15,7 @@ import io.capstan.core.locality.Localities;
 import io.capstan.core.locality.Placement;
 import io.capstan.core.policy.PolicyCheck;
 import io.capstan.core.policy.PolicyOptions;
+import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
@@ -23,6 +25,7 @@ import io.capstan.core.shard.PartitionLayout;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.wire.PartitionLayoutCodec;
 import io.capstan.core.wire.ShardDescriptorCodec;
+import io.capstan.node.Protocols;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.catalog.SystemTableRequests;
 import io.capstan.placement.PlacementRule;
@@ -31,6 +34,7 @@ import io.capstan.placement.ring.HashRing;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /// A new table as one conditional change of the system table: the table's row, the rows of all its
@@ -45,25 +49,37 @@ public record TableCreation(TableEntry table, List<Condition> conditions, List<M
         mutations = List.copyOf(mutations);
     }
 
-    /// Why the table cannot be created; empty if it can. `protocols`: the names of the existing
-    /// ones.
-    public static Optional<Outcome.Refused> refusal(
-            String name, TablePolicy policy, List<String> protocols, int nodes) {
-        Optional<Outcome.Refused> misnamed = RequestLimits.nameRefusal(name);
+    /// The requested policy as the catalog stores it. A client that does not know the protocol has
+    /// left out its defaults and traits.
+    static PolicyCheck policyOf(AdminOperation.CreateTable create) {
+        Map<String, String> options = PolicyOptions.toOptions(create.policy());
+        if (create.policy().describesProtocol() && !create.levelExplicit())
+            options.remove("consistency");
+        return Protocols.REGISTRY.parse(options);
+    }
+
+    /// Why the table cannot be created on so many nodes; empty if it can.
+    static Optional<Outcome.Refused> refusal(
+            Catalog catalog, AdminOperation.CreateTable create, int nodes) {
+        Optional<Outcome.Refused> misnamed = RequestLimits.nameRefusal(create.name());
         if (misnamed.isPresent()) return misnamed;
-        if (!protocols.contains(policy.replication()))
-            return refused(
-                    ErrorCode.IMPOSSIBLE_POLICY,
-                    "replication='"
-                            + policy.replication()
-                            + "' does not exist; the nearest is replication='"
-                            + protocols.getFirst()
-                            + "'");
-        if (PolicyOptions.parse(PolicyOptions.toOptions(policy))
-                instanceof PolicyCheck.Refused(String reason, String nearest))
-            return refused(
-                    ErrorCode.IMPOSSIBLE_POLICY, reason + "; the nearest possible is " + nearest);
-        return nodeCountRefusal(policy, nodes);
+        return switch (policyOf(create)) {
+            case PolicyCheck.Refused(String reason, String nearest) ->
+                    refused(
+                            ErrorCode.IMPOSSIBLE_POLICY,
+                            reason + "; the nearest possible is " + nearest);
+            case PolicyCheck.Accepted(TablePolicy policy, List<String> _) ->
+                    nodeCountRefusal(policy, nodes).or(() -> versionRefusal(catalog, policy));
+        };
+    }
+
+    private static Optional<Outcome.Refused> versionRefusal(Catalog catalog, TablePolicy policy) {
+        if (policy.describesProtocol())
+            return catalog.versionRefusal(
+                    Feature.MORE_PROTOCOLS, "replication=" + policy.replication());
+        return policy.commitWait()
+                ? catalog.versionRefusal(Feature.COMMIT_WAIT, "commit_wait=on")
+                : Optional.empty();
     }
 
     public static Optional<Outcome.Refused> nodeCountRefusal(TablePolicy policy, int nodes) {
@@ -73,9 +89,19 @@ public record TableCreation(TableEntry table, List<Condition> conditions, List<M
                     policy.replicas()
                             + " replicas need as many nodes, "
                             + (policy.replicas() - nodes)
-                            + " more than there are; add nodes or use replicas="
-                            + nodes);
+                            + " more than there are; add nodes"
+                            + fewerReplicas(policy, nodes));
         return Optional.empty();
+    }
+
+    /// Some protocols are impossible with so few.
+    private static String fewerReplicas(TablePolicy policy, int nodes) {
+        Map<String, String> options = PolicyOptions.toOptions(policy);
+        options.put("replicas", Integer.toString(nodes));
+        boolean impossible =
+                policy.describesProtocol()
+                        && Protocols.REGISTRY.parse(options) instanceof PolicyCheck.Refused;
+        return impossible ? "" : " or use replicas=" + nodes;
     }
 
     public static TableCreation of(

@@ -5,6 +5,7 @@ import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.JobKeys;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.catalog.TableEntryCodec;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.directory.Directory;
 import io.capstan.core.format.Feature;
 import io.capstan.core.id.TableId;
@@ -77,7 +78,7 @@ record TableRemoval(TableEntry table, List<Condition> conditions, List<Mutation>
         List<Condition> conditions = new ArrayList<>();
         conditions.add(new Condition.Exists(CatalogKeys.CLUSTER_VERSION));
         conditions.add(SystemTableRequests.unchanged(catalog, CatalogKeys.table(table.name())));
-        if (catalog.wantedVersion() >= Feature.SPLITS.since() && table.policy().quorum().isEmpty())
+        if (catalog.wantedVersion() >= Feature.SPLITS.since() && table.policy().has(Trait.SPLITS))
             conditions.add(BoundsRows.sameShards(catalog, table.id()));
         return conditions;
     }

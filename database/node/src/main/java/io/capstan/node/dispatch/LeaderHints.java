@@ -1,6 +1,7 @@
 package io.capstan.node.dispatch;
 
 import io.capstan.core.consistency.BoundsVersion;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.format.Feature;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.locality.Localities;
@@ -57,7 +58,8 @@ final class LeaderHints {
     }
 
     private boolean mayName(ShardDescriptor shard, NodeId leader) {
-        return !catalog.isLeaderless(shard)
+        return !catalog.lacks(shard, Trait.LEADER)
+                && !catalog.has(shard, Trait.BYZANTINE)
                 && catalog.clusterVersion() >= Feature.LEADER_HINTS.since()
                 && mayShareRegion(leader);
     }

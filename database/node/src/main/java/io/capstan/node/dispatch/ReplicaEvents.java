@@ -9,6 +9,7 @@ import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Result;
 import io.capstan.core.shard.Position;
 import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.node.Protocols;
 import io.capstan.node.actor.ActorOutbox.Step;
 import io.capstan.node.actor.ActorSlot;
 import io.capstan.node.actor.HostObserver;
@@ -99,10 +100,12 @@ public final class ReplicaEvents implements ReplicaSlot.ApplyListener, SnapshotT
         Predicate<NodeId> alive = node -> actors.liveness.liveness(node) == Liveness.ALIVE;
         boolean lost =
                 replicas.all().stream()
-                        .map(slot -> slot.store)
-                        .filter(store ->
-                                !store.mergesConcurrentWrites() && !store.isUninitialized())
-                        .anyMatch(store -> !store.descriptor().hasMajority(alive));
+                        .filter(slot ->
+                                !slot.store.mergesConcurrentWrites()
+                                        && !slot.store.isUninitialized())
+                        .anyMatch(slot ->
+                                !Protocols.REGISTRY.serves(
+                                        slot.policy(), slot.store.descriptor(), alive));
         if (lost && storeWriter.unflushedBytes() > 0) storeWriter.requestFlush();
     }
 

@@ -3,6 +3,7 @@ package io.capstan.node.dispatch;
 import io.capstan.core.actor.ActorInput;
 import io.capstan.core.actor.Liveness;
 import io.capstan.core.actor.Timer;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.ClientId;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.RequestId;
@@ -263,7 +264,7 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
                             + slot.actor.address
                             + "; try again later");
         if (request.operation().isTransactional()
-                && (slot.store.mergesConcurrentWrites() || slot.shard().equals(ShardId.SYSTEM)))
+                && (!slot.policy().has(Trait.TRANSACTIONS) || slot.shard().equals(ShardId.SYSTEM)))
             return TransactionValidator.notTransactional(slot.shard());
         // Replicas that merge concurrent writes need no majority; each refuses for itself.
         if (slot.store.mergesConcurrentWrites()) return null;

@@ -9,7 +9,6 @@ import io.capstan.core.id.ClusterId;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.random.Randomness;
 import io.capstan.membership.liveness.LivenessActor;
-import io.capstan.node.Protocols;
 import io.capstan.node.actor.HostObserver;
 import io.capstan.node.actor.HostPart;
 import io.capstan.node.actor.RunQueue;
@@ -384,12 +383,7 @@ final class HostWiring {
                         program.rowsOfNewCluster()),
                 new CatalogFetcher(catalog, calls),
                 new ClusterOperations(
-                        catalog,
-                        calls,
-                        Protocols.names(),
-                        liveness::liveness,
-                        options.defaultLevel(),
-                        members),
+                        catalog, calls, liveness::liveness, options.defaultLevel(), members),
                 new JobRunner(
                         catalog,
                         moves,

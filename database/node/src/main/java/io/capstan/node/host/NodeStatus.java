@@ -5,6 +5,7 @@ import io.capstan.core.actor.ActorStatus;
 import io.capstan.core.actor.Liveness;
 import io.capstan.core.actor.ResourcePressure;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.ClusterId;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
@@ -85,7 +86,7 @@ public record NodeStatus(
 
         /// Whether its table is known to work without leaders.
         public boolean isLeaderless() {
-            return policy.flatMap(TablePolicy::quorum).isPresent();
+            return policy.filter(its -> !its.has(Trait.LEADER)).isPresent();
         }
 
         /// Whether it needs a leader and knows none.

@@ -12,14 +12,15 @@ import io.capstan.core.catalog.PolicyChangeCodec;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.catalog.TableEntryCodec;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.TableId;
-import io.capstan.core.policy.AlterRules;
 import io.capstan.core.policy.PolicyChange;
 import io.capstan.core.policy.PolicyCheck;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.wire.ShardDescriptorCodec;
+import io.capstan.node.Protocols;
 import io.capstan.node.catalog.BootstrapRows;
 import io.capstan.node.catalog.BoundsIntent;
 import io.capstan.node.catalog.BoundsKeys;
@@ -93,7 +94,7 @@ final class CatalogRewrite {
                             .findFirst()
                             .orElseThrow();
             rows.remove(CatalogKeys.shard(gone.shard()));
-            if (!old.isLeaderless(gone))
+            if (!old.lacks(gone, Trait.ONE_ORDER))
                 rows.put(
                         BoundsKeys.merged(gone.shard()),
                         Bytes.ofLong(heir.shard().value()).concat(Bytes.ofLong(table.value())));
@@ -106,7 +107,7 @@ final class CatalogRewrite {
 
     /// The policy says what is true, so that its guarantees are, and an alteration can raise it.
     void setOneReplica(TableEntry table, int wanted) {
-        if (!(AlterRules.apply(
+        if (!(Protocols.REGISTRY.alter(
                         table.policy(), new TreeMap<>(Collections.singletonMap("replicas", "1")))
                 instanceof PolicyCheck.Accepted one))
             throw new RecoveryException(

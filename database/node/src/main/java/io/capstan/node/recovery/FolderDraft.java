@@ -2,6 +2,7 @@ package io.capstan.node.recovery;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.consistency.BoundsVersion;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.log.Entry;
@@ -114,7 +115,7 @@ final class FolderDraft {
     private boolean hasLog(ShardStore state) {
         return state.shard().equals(ShardId.SYSTEM)
                 || catalog.table(state.descriptor().table())
-                        .filter(table -> table.policy().quorum().isEmpty())
+                        .filter(table -> table.policy().has(Trait.ONE_ORDER))
                         .isPresent();
     }
 
@@ -140,7 +141,7 @@ final class FolderDraft {
         ShardStore state = open(shard);
         if (hasLog(state)) {
             if (!state.isUninitialized()) replay(state);
-        } else if (catalog.isLeaderless(state.descriptor()) && isIntact(state)) {
+        } else if (catalog.lacks(state.descriptor(), Trait.ONE_ORDER) && isIntact(state)) {
             add(state, newestDescriptor(state), List.of());
         }
     }

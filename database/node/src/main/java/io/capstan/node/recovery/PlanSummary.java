@@ -3,6 +3,7 @@ package io.capstan.node.recovery;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.shard.KeyRange;
@@ -77,7 +78,7 @@ public record PlanSummary(
                         .toList();
         return new Table(
                 table.name(),
-                table.policy().quorum().isPresent(),
+                !table.policy().has(Trait.ONE_ORDER),
                 plan.wantedReplicas(table),
                 shards.size(),
                 behind.size(),

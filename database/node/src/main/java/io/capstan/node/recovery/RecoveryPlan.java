@@ -4,6 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.policy.PolicyChange;
@@ -132,9 +133,9 @@ final class RecoveryPlan {
         boolean serves =
                 old.shards().stream()
                         .allMatch(shard ->
-                                old.isLeaderless(shard)
+                                old.lacks(shard, Trait.ONE_ORDER)
                                         ? nodes.stream().anyMatch(shard::holdsRowsOn)
-                                        : shard.hasMajority(nodes::contains));
+                                        : old.serves(shard, nodes::contains));
         if (serves)
             throw new RecoveryException(
                     "no majority is lost: these nodes can serve every shard. Start them, and give up the others with capstan node remove or node replace");
@@ -152,6 +153,7 @@ final class RecoveryPlan {
                                         .map(ShardCopy::descriptor)
                                         .filter(shard -> shard.table().equals(table.id())))
                         .toList());
-        if (table.policy().quorum().isEmpty()) rewrite.setOneReplica(table, wantedReplicas(table));
+        if (table.policy().has(Trait.ONE_ORDER))
+            rewrite.setOneReplica(table, wantedReplicas(table));
     }
 }

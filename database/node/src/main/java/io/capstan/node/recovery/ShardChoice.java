@@ -3,11 +3,13 @@ package io.capstan.node.recovery;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.BoundsVersion;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.format.Feature;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
+import io.capstan.core.members.MembershipTransition;
 import io.capstan.core.shard.Configuration;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.Member;
@@ -16,7 +18,6 @@ import io.capstan.core.shard.ShardChange;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.control.job.ReplicaMove;
-import io.capstan.replication.quorum.membership.MembershipTransition;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -66,7 +67,7 @@ final class ShardChoice {
     /// In the order of their keys.
     List<RecoveredShard> of(TableEntry table) {
         List<ShardCopy> own = copiesOf(table.id());
-        if (table.policy().quorum().isEmpty()) return withLog(table, own);
+        if (table.policy().has(Trait.ONE_ORDER)) return withLog(table, own);
         if (!catalog.hasAllShards(table.id()))
             throw new RecoveryException(
                     "no survivor knows all shards of table '"
@@ -151,7 +152,8 @@ final class ShardChoice {
                 .toList();
     }
 
-    /// Whether the voters without an intact copy are too few to have committed anything.
+    /// Whether the voters without an intact copy are too few to have committed anything. With
+    /// epochs, the survivors may not know which of them were in sync.
     private boolean hasAllWrites(ShardCopy copy, List<ShardCopy> own) {
         ShardDescriptor shard = copy.descriptor();
         List<NodeId> witnesses =
@@ -164,7 +166,8 @@ final class ShardChoice {
                         .toList();
         return catalog.shard(copy.shard()).equals(Optional.of(shard))
                 && !shard.configuration().isJoint()
-                && !shard.hasMajority(node -> !witnesses.contains(node));
+                && !catalog.has(shard, Trait.EPOCHS)
+                && !catalog.serves(shard, node -> !witnesses.contains(node));
     }
 
     /// The parts of `range` outside `taken`, which are in the order of their keys.

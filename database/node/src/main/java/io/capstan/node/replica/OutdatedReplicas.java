@@ -1,5 +1,6 @@
 package io.capstan.node.replica;
 
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.ShardId;
@@ -59,7 +60,9 @@ public final class OutdatedReplicas {
                                 : shard);
         if (row.isEmpty()) return true;
         int voters = row.get().configuration().voters().size();
-        return catalog.isLeaderless(row.get()) ? voters > 1 : voters > 2 && !keepRaftReplicas;
+        if (catalog.lacks(row.get(), Trait.ONE_ORDER)) return voters > 1;
+        // A leader that the system group appoints needs no majority of the shard.
+        return voters > (catalog.has(row.get(), Trait.EPOCHS) ? 1 : 2) && !keepRaftReplicas;
     }
 
     /// Every id counts as outdated until [#limitToExisting].

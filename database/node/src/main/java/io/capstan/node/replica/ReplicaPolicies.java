@@ -1,6 +1,7 @@
 package io.capstan.node.replica;
 
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.policy.PolicyChange;
 import io.capstan.core.shard.ShardDescriptor;
@@ -44,7 +45,7 @@ public final class ReplicaPolicies {
     private static boolean needsRestart(ReplicaSlot<?> slot, PolicyChange change) {
         TablePolicy next = change.replicaPolicy();
         boolean wasResizing = slot.policyChange != null && slot.policyChange.isResizing();
-        return next.quorum().isPresent()
+        return !next.has(Trait.ONE_ORDER)
                 && (wasResizing != change.isResizing()
                         || next.replicas() != slot.policy.replicas()
                         || !next.quorum().equals(slot.policy.quorum())

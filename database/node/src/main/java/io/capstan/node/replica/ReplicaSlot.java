@@ -464,4 +464,8 @@ public final class ReplicaSlot<M extends Message> {
             for (NodeId origin : entry.origins)
                 outcomes.replicaAnswered(origin, entry.request.id(), outcome);
     }
+
+    public TablePolicy policy() {
+        return policy;
+    }
 }

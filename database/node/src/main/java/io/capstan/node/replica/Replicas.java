@@ -6,6 +6,7 @@ import io.capstan.core.actor.ActorInput;
 import io.capstan.core.actor.Liveness;
 import io.capstan.core.actor.ResourcePressure;
 import io.capstan.core.consistency.BoundsVersion;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.ShardId;
@@ -234,7 +235,7 @@ public final class Replicas implements ReplicaReplacer.LocalReplicas {
         for (ShardDescriptor row : ownRows()) {
             for (Member member : row.members())
                 if (member.node().equals(self)) createReplica(row, member.replica());
-            sendDescriptorToLeaderless(row);
+            sendDescriptor(row);
         }
         return closed;
     }
@@ -247,11 +248,12 @@ public final class Replicas implements ReplicaReplacer.LocalReplicas {
         return own.values();
     }
 
-    /// Replicas without a log of their own take their members from the catalog.
-    private void sendDescriptorToLeaderless(ShardDescriptor row) {
+    /// Replicas without a log of their own take their members from the catalog. Where replicas may
+    /// lie, a new or lagging one learns from the catalog whom to believe.
+    private void sendDescriptor(ShardDescriptor row) {
         ReplicaSlot<?> slot = running(row.shard());
         if (slot != null
-                && slot.store.mergesConcurrentWrites()
+                && (slot.store.mergesConcurrentWrites() || slot.policy.has(Trait.BYZANTINE))
                 && slot.activeDescriptor.epoch() < row.epoch())
             slot.actor.offer(new ActorInput.DescriptorChanged<>(row));
     }

@@ -2,6 +2,7 @@ package io.capstan.node.router;
 
 import io.capstan.core.actor.Liveness;
 import io.capstan.core.consistency.Consistency;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.locality.LocalMajority;
 import io.capstan.core.policy.QuorumSizes;
@@ -57,7 +58,7 @@ final class ReplicaSelector {
     }
 
     private boolean isLocal(Request request, ShardDescriptor shard) {
-        if (!catalog.isLeaderless(shard)) return false;
+        if (!catalog.has(shard, Trait.REQUEST_QUORUMS)) return false;
         QuorumSizes sizes = new QuorumSizes(catalog.table(shard.table()).orElseThrow().policy());
         return switch (request.operation()) {
             case Query.Get _, Query.Scan _ -> sizes.readsLocally(request.replicaCount());
@@ -87,7 +88,8 @@ final class ReplicaSelector {
         boolean here =
                 context.hasReplica(shard.shard()) && !each.askedNodes.contains(context.self());
         boolean widened = each.askedNodes.size() > shard.holders().size();
-        if (here && (weak || leader.isNone() || catalog.isLeaderless(shard))) return context.self();
+        if (here && (weak || leader.isNone() || catalog.lacks(shard, Trait.LEADER)))
+            return context.self();
         if (!leader.isNone() && (!weak || widened)) return leader;
         return nextUnasked(each, shard);
     }
@@ -96,7 +98,7 @@ final class ReplicaSelector {
     /// keep all writes after a single failure here.
     private NodeId presumedLeader(ShardDescriptor shard) {
         NodeId leader = leaders.of(shard.shard());
-        if (leader.isNone() || localities.get().isEmpty() || !catalog.isLeaderless(shard))
+        if (leader.isNone() || localities.get().isEmpty() || !catalog.lacks(shard, Trait.LEADER))
             return leader;
         LocalMajority local = localMajority(shard);
         return local.region().isEmpty() || local.includes(leader) ? leader : NodeId.NONE;
@@ -126,7 +128,7 @@ final class ReplicaSelector {
 
     /// Whether enough members are alive to elect a leader, as far as this node knows.
     boolean canElectLeader(ShardDescriptor shard) {
-        return shard.hasMajority(node -> context.liveness(node) != Liveness.DEAD);
+        return catalog.serves(shard, node -> context.liveness(node) != Liveness.DEAD);
     }
 
     /// Whether a member that could answer has not been asked yet.

@@ -2,6 +2,7 @@ package io.capstan.node.router;
 
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.catalog.VersionHold;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.format.Feature;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
@@ -132,13 +133,16 @@ public final class RequestValidator {
     private static Optional<Outcome.Refused> replicaCountRefusal(
             TableEntry table, Request request) {
         if (request.replicaCount().equals(ReplicaCount.AS_TABLE)
-                || table.policy().quorum().isPresent()) return Optional.empty();
+                || table.policy().has(Trait.REQUEST_QUORUMS)) return Optional.empty();
         return Optional.of(
                 new Outcome.Refused(
                         ErrorCode.LEVEL_UNAVAILABLE,
                         "table "
                                 + table.name()
-                                + " always uses a majority, and a request cannot choose the number"
+                                + (table.policy().describesProtocol()
+                                        ? " has replication=" + table.policy().replication()
+                                        : " always uses a majority")
+                                + ", and a request cannot choose the number"
                                 + " of replicas; omit it, or use a table with replication=quorum"));
     }
 

@@ -3,6 +3,7 @@ package io.capstan.node.router;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.BoundsVersion;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.request.AdminOperation;
@@ -132,7 +133,7 @@ sealed interface RouteResolution {
     private static boolean wasSplit(ShardDescriptor first, Request request, Catalog catalog) {
         return BoundsVersion.of(first) > 0
                 && !request.operation().isTransactional()
-                && !catalog.isLeaderless(first);
+                && !catalog.lacks(first, Trait.SPLITS);
     }
 
     private static RouteResolution resolveRoutingKey(

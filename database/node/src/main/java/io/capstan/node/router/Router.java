@@ -1,6 +1,7 @@
 package io.capstan.node.router;
 
 import io.capstan.core.consistency.BoundsVersion;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.id.ShardId;
@@ -261,7 +262,7 @@ public final class Router implements HostPart {
     private boolean hasBoundsOf(ShardDescriptor shard, Outcome.Done done) {
         return BoundsVersion.isAnswerOf(shard, done.shard(), done.position())
                 || shard.shard().equals(ShardId.SYSTEM)
-                || catalog.isLeaderless(shard);
+                || catalog.lacks(shard, Trait.SPLITS);
     }
 
     private void continueScan(

@@ -32,7 +32,7 @@ public final class TransactionValidator {
         return catalog.table(id).flatMap(TransactionalTables::refusal);
     }
 
-    /// The refusal of a replica of the system table or of a leaderless table.
+    /// The refusal of a replica of the system table or of a table without transactions.
     public static Outcome.Refused notTransactional(ShardId shard) {
         return new Outcome.Refused(
                 ErrorCode.NOT_TRANSACTIONAL,

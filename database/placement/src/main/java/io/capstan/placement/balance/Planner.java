@@ -1,6 +1,7 @@
 package io.capstan.placement.balance;
 
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.locality.Localities;
 import io.capstan.core.locality.Placement;
@@ -102,7 +103,7 @@ public final class Planner {
         }
         for (Tally tally : shard.leaderTallies) {
             if (shard.leader >= 0) tally.add(shard.leader, view);
-            else if (view.hasLog()) tally.addUnassigned(view);
+            else if (view.has(Trait.LEADER_TRANSFER)) tally.addUnassigned(view);
         }
         resizing.add(shard);
         repairs.add(shard);

@@ -3,6 +3,7 @@ package io.capstan.placement.balance;
 import io.capstan.core.Bytes;
 import io.capstan.core.consistency.Durations;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.TableId;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.placement.ShardRanges;
@@ -54,7 +55,7 @@ final class Resizing {
     }
 
     void add(PlannedShard shard) {
-        if (!shard.view.hasLog()) return;
+        if (!shard.view.has(Trait.SPLITS)) return;
         shardCounts.merge(shard.view.table().id(), 1, Integer::sum);
         if (isLarge(shard.view.usage()) || isHot(shard.view.usage())) oversized.add(shard);
         if (previous != null && mayMerge(previous, shard))

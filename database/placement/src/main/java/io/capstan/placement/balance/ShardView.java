@@ -2,6 +2,7 @@ package io.capstan.placement.balance;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.locality.Placement;
@@ -51,8 +52,8 @@ public record ShardView(
         }
     }
 
-    boolean hasLog() {
-        return table.policy().quorum().isEmpty();
+    boolean has(Trait trait) {
+        return table.policy().has(trait);
     }
 
     Optional<Placement> ownPlacement() {

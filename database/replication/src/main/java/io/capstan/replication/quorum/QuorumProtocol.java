@@ -2,6 +2,8 @@ package io.capstan.replication.quorum;
 
 import io.capstan.core.actor.Replica;
 import io.capstan.core.log.RecoveredState;
+import io.capstan.core.policy.ProtocolRules;
+import io.capstan.core.policy.QuorumRules;
 import io.capstan.core.protocol.GroupInvariants;
 import io.capstan.core.protocol.ReplicaContext;
 import io.capstan.core.protocol.ReplicationProtocol;
@@ -18,8 +20,8 @@ import java.util.function.Supplier;
 /// Leaderless replication by quorums. See the package's documentation.
 public final class QuorumProtocol implements ReplicationProtocol<QuorumMessage> {
     @Override
-    public String name() {
-        return "quorum";
+    public ProtocolRules rules() {
+        return QuorumRules.INSTANCE;
     }
 
     @Override

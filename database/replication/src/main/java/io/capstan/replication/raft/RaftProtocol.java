@@ -2,6 +2,8 @@ package io.capstan.replication.raft;
 
 import io.capstan.core.actor.Replica;
 import io.capstan.core.log.RecoveredState;
+import io.capstan.core.policy.ProtocolRules;
+import io.capstan.core.policy.RaftRules;
 import io.capstan.core.protocol.GroupInvariants;
 import io.capstan.core.protocol.ReplicaContext;
 import io.capstan.core.protocol.ReplicationProtocol;
@@ -13,8 +15,8 @@ import java.util.List;
 /// Raft, complete. See the package's documentation.
 public final class RaftProtocol implements ReplicationProtocol<RaftMessage> {
     @Override
-    public String name() {
-        return "raft";
+    public ProtocolRules rules() {
+        return RaftRules.INSTANCE;
     }
 
     @Override

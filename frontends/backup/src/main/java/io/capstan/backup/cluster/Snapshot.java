@@ -13,6 +13,7 @@ import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.Durations;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.directory.Directory;
 import io.capstan.core.format.Feature;
 import io.capstan.core.id.TableId;
@@ -36,8 +37,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/// Some tables of a cluster as of one timestamp. Quorum tables keep no old versions, so their
-/// current rows are read.
+/// Some tables of a cluster as of one timestamp. Tables without transactions cannot be read as of a
+/// time, so their current rows are read.
 ///
 /// If a shard has dropped the versions of that time, reading goes on with newer ones, and the
 /// snapshot is no longer [consistent][#inconsistency]. With a time that the user chose, it fails.
@@ -72,14 +73,14 @@ public final class Snapshot {
                 client.tables().stream()
                         .filter(table -> !table.id().equals(TableId.SYSTEM))
                         .sorted(
-                                Comparator.comparing(Snapshot::isQuorum)
+                                Comparator.comparing(Snapshot::hasOnlyCurrentRows)
                                         .thenComparing(table -> table.policy().versionAge()))
                         .toList();
         return selection.select(all, TableEntry::name, "the cluster");
     }
 
-    private static boolean isQuorum(TableEntry table) {
-        return table.policy().quorum().isPresent();
+    private static boolean hasOnlyCurrentRows(TableEntry table) {
+        return !table.policy().has(Trait.TRANSACTIONS);
     }
 
     /// Asks the catalog, because nodes of the first release do not answer requests they do not
@@ -101,7 +102,7 @@ public final class Snapshot {
     private HybridTime newestTime() {
         Set<TableId> ids =
                 tables.stream()
-                        .filter(table -> !isQuorum(table))
+                        .filter(table -> !hasOnlyCurrentRows(table))
                         .map(TableEntry::id)
                         .collect(Collectors.toSet());
         HybridTime newest = clusterTime(client);
@@ -152,7 +153,7 @@ public final class Snapshot {
 
     /// Whether the table is read as of [#time].
     public boolean isPointInTime(TableEntry table) {
-        return hasTransactions && !isQuorum(table);
+        return hasTransactions && !hasOnlyCurrentRows(table);
     }
 
     /// Why the rows read so far may have only a part of some transaction.
@@ -165,7 +166,7 @@ public final class Snapshot {
     public RowCursor read(TableEntry table) {
         return isPointInTime(table)
                 ? new TableCursor(table.name(), table.policy(), start -> page(table, start))
-                : new CurrentRows(client.table(table.name())).read();
+                : new CurrentRows(client, client.table(table.name())).read();
     }
 
     private CapstanClient.Page page(TableEntry table, Bytes start) {

@@ -6,6 +6,7 @@ import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.Table;
 import io.capstan.core.Bytes;
 import io.capstan.core.consistency.QuorumPolicy;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.request.Expiry;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.shard.ShardDescriptor;
@@ -45,9 +46,9 @@ public final class TableWriter {
 
     /// `database` is the one to which the table belongs.
     public TableWriter(CapstanClient client, Table table, Optional<SqlDatabase> database) {
-        this.database = database.filter(_ -> table.policy().quorum().isEmpty());
+        this.database = database.filter(_ -> table.policy().has(Trait.TRANSACTIONS));
         this.table = table;
-        currentRows = new CurrentRows(table);
+        currentRows = new CurrentRows(client, table);
         Optional<QuorumPolicy> quorum = table.policy().quorum();
         keepsSiblings =
                 quorum.filter(policy -> policy.conflict() == ConflictRule.SIBLINGS).isPresent();

@@ -18,6 +18,7 @@ import io.capstan.client.net.HeldVersions;
 import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.catalog.VersionHold;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.sql.table.transaction.StoredCatalog;
@@ -86,7 +87,7 @@ public final class BackupJob {
                 snapshot = new Snapshot(client, selection, at);
             }
             saved.keySet().retainAll(snapshot.tables().stream().map(TableEntry::name).toList());
-            leaveOutUnusable(selection, at);
+            leaveOutUnusable(snapshot, selection, at);
             if (selection.equals(TableSelection.ALL)) saveUsers(writer);
             return writer.commit(snapshot.time(), List.copyOf(saved.values()));
         }
@@ -95,14 +96,16 @@ public final class BackupJob {
     private void reportExceptions(Snapshot snapshot, boolean isTimeChosen) {
         for (TableEntry table : snapshot.tables()) {
             if (snapshot.isPointInTime(table)) continue;
-            if (table.policy().quorum().isEmpty())
+            if (table.policy().has(Trait.TRANSACTIONS))
                 progress.notice(
                         table.name()
                                 + " is not saved as of one time: that needs cluster version 4");
             else if (isTimeChosen)
                 progress.notice(
                         table.name()
-                                + " is taken as it is now: quorum tables keep no old versions");
+                                + " is taken as it is now: "
+                                + table.policy().replication()
+                                + " tables keep no old versions");
         }
     }
 
@@ -179,10 +182,12 @@ public final class BackupJob {
     }
 
     /// A restore would take such a table for an empty one.
-    private void leaveOutUnusable(TableSelection selection, Optional<Instant> at) {
+    private void leaveOutUnusable(
+            Snapshot snapshot, TableSelection selection, Optional<Instant> at) {
         for (SavedTable table : List.copyOf(saved.values())) {
             Optional<String> why =
-                    at.flatMap(time -> absence(table, time)).or(() -> runningRestore(table));
+                    at.flatMap(time -> absence(snapshot, table, time))
+                            .or(() -> runningRestore(table));
             if (why.isEmpty() || !saved.containsKey(table.name())) continue;
             if (selection.names().contains(table.name()))
                 throw new BackupException("%s", why.get());
@@ -194,9 +199,12 @@ public final class BackupJob {
     }
 
     /// The table's row in the catalog was written at its creation, or by a later change.
-    private Optional<String> absence(SavedTable table, Instant at) {
-        boolean isQuorum = "quorum".equals(table.options().get("replication"));
-        if (table.rows() > 0 || isQuorum) return Optional.empty();
+    private Optional<String> absence(Snapshot snapshot, SavedTable table, Instant at) {
+        boolean isAsOfNow =
+                snapshot.tables().stream()
+                        .anyMatch(its ->
+                                its.name().equals(table.name()) && !snapshot.isPointInTime(its));
+        if (table.rows() > 0 || isAsOfNow) return Optional.empty();
         return client.systemTable()
                 .get(CatalogKeys.table(table.name()))
                 .map(row -> Instant.ofEpochMilli(row.version().millis()))

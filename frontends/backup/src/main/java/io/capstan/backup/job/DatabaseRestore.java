@@ -8,6 +8,7 @@ import io.capstan.backup.row.SavedRow;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.shard.PartitionLayout;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.sql.schema.SqlCatalog;
@@ -112,7 +113,7 @@ final class DatabaseRestore {
     /// Nothing can stop its deletes there, so the table needs a new id. Returns whether it was
     /// dropped.
     boolean dropIfClaimable(TableEntry table) {
-        if (table.policy().quorum().isEmpty() || !hasOtherStorage(table.name())) return false;
+        if (table.policy().has(Trait.TRANSACTIONS) || !hasOtherStorage(table.name())) return false;
         live().drop(table);
         return true;
     }

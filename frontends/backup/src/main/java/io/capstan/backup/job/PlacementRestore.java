@@ -12,6 +12,7 @@ import io.capstan.client.net.Directories;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.directory.Directory;
 import io.capstan.core.format.Feature;
 import io.capstan.core.id.NodeId;
@@ -68,7 +69,7 @@ final class PlacementRestore {
     }
 
     void planExisting(TableEntry table, String shown, SavedPlacement saved) {
-        if (saved.equals(SavedPlacement.NONE) && table.policy().quorum().isEmpty()) return;
+        if (saved.equals(SavedPlacement.NONE) && table.policy().has(Trait.TRANSACTIONS)) return;
         SavedPlacement present = read(table);
         boolean sameKind = present.layout().equals(saved.layout());
         if (!sameKind && KeyspaceNames.belongsToSql(table.name()))
@@ -109,7 +110,7 @@ final class PlacementRestore {
     }
 
     private boolean isEmpty(TableEntry table) {
-        return new CurrentRows(client.table(table.name())).read().next() == null;
+        return new CurrentRows(client, client.table(table.name())).read().next() == null;
     }
 
     private SavedPlacement read(TableEntry table) {

@@ -16,6 +16,7 @@ import io.capstan.client.net.CapstanException;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.policy.PolicyOptions;
 import io.capstan.sql.table.transaction.StoredCatalog;
 import io.capstan.sql.table.transaction.VersionCopy;
@@ -248,7 +249,7 @@ public final class RestoreJob {
     private boolean canBeUndone(String name) {
         TableEntry table = existing.get(name);
         return table != null
-                && table.policy().quorum().isEmpty()
+                && table.policy().has(Trait.TRANSACTIONS)
                 && TableSelection.nameFor(name).equals(name)
                 && databaseOf(name).map(DatabaseRestore::isConsistent).orElse(true);
     }
@@ -319,7 +320,7 @@ public final class RestoreJob {
         boolean isSql = databaseOf(name).isPresent();
         RowCursor current =
                 existing.containsKey(name)
-                        ? new CurrentRows(client.table(name)).read()
+                        ? new CurrentRows(client, client.table(name)).read()
                         : RowCursor.empty();
         current.compareWith(
                 saved.read(target),

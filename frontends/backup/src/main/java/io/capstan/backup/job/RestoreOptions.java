@@ -6,7 +6,7 @@ import io.capstan.backup.cluster.TableSelection;
 import io.capstan.backup.format.SavedTable;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.policy.PolicyCheck;
-import io.capstan.core.policy.PolicyOptions;
+import io.capstan.core.policy.ProtocolRegistry;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.RequestLimits;
 import io.capstan.core.shard.Partitioning;
@@ -25,18 +25,29 @@ import java.util.TreeSet;
 /// @param shards for the hash tables that it creates
 /// @param replace whether it may overwrite and delete rows
 /// @param skipPlacement whether it creates tables without their placements and directory entries
+/// @param protocols those that the tables may have
 public record RestoreOptions(
         Map<String, String> newNames,
         Optional<Integer> replicas,
         Optional<Integer> shards,
         boolean replace,
-        boolean skipPlacement) {
+        boolean skipPlacement,
+        ProtocolRegistry protocols) {
     public RestoreOptions(
             Map<String, String> newNames,
             Optional<Integer> replicas,
             Optional<Integer> shards,
             boolean replace) {
         this(newNames, replicas, shards, replace, false);
+    }
+
+    public RestoreOptions(
+            Map<String, String> newNames,
+            Optional<Integer> replicas,
+            Optional<Integer> shards,
+            boolean replace,
+            boolean skipPlacement) {
+        this(newNames, replicas, shards, replace, skipPlacement, ProtocolRegistry.BUILT_IN);
     }
 
     String newName(String table) {
@@ -75,7 +86,7 @@ public record RestoreOptions(
         if (table.partitioning() == Partitioning.HASH)
             shards.ifPresent(count -> options.put("shards", count.toString()));
         TablePolicy policy =
-                switch (PolicyOptions.parse(options)) {
+                switch (protocols.parse(options)) {
                     case PolicyCheck.Accepted accepted -> accepted.policy();
                     case PolicyCheck.Refused refused ->
                             throw new BackupException(

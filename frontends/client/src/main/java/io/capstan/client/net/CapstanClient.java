@@ -214,6 +214,12 @@ public final class CapstanClient implements AutoCloseable {
         administration.run(request);
     }
 
+    /// Creates a table with the options of `capstan table create`, such as `replication` and `ack`.
+    /// Impossible ones are refused with `CAP-1303` and the nearest valid setting.
+    public void createTable(String name, Map<String, String> options) {
+        administration.createTable(name, options);
+    }
+
     /// Changes options of a table's policy, such as `replicas`, while the table is in use. Returns
     /// once every node uses the new policy, however long that takes. Refused with `CAP-1303` if an
     /// option cannot change, and with `CAP-1309` while a node is down or another change runs.

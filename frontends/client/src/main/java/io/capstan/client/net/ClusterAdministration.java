@@ -13,6 +13,7 @@ import io.capstan.core.id.TableId;
 import io.capstan.core.policy.AlterRules;
 import io.capstan.core.policy.PolicyChange;
 import io.capstan.core.policy.PolicyCheck;
+import io.capstan.core.policy.PolicyOptions;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
@@ -48,14 +49,23 @@ record ClusterAdministration(CapstanClient client) {
         throw NotFoundErrors.node(name, known.stream().map(NodeEntry::name).sorted().toList());
     }
 
+    void createTable(String name, Map<String, String> options) {
+        PolicyCheck check = PolicyOptions.draft(options);
+        if (!(check instanceof PolicyCheck.Accepted accepted))
+            throw CapstanException.refused(ErrorCode.IMPOSSIBLE_POLICY, check.toString());
+        run(
+                new AdminOperation.CreateTable(
+                        name, accepted.policy(), options.containsKey("consistency")));
+    }
+
     Table alterTable(String name, Map<String, String> options, Consumer<String> progress) {
         Table table = client.table(name);
         TablePolicy from = table.policy();
         PolicyCheck check = AlterRules.apply(from, options);
         if (!(check instanceof PolicyCheck.Accepted accepted))
             throw CapstanException.refused(ErrorCode.IMPOSSIBLE_POLICY, check.toString());
-        if (accepted.policy().equals(from) && catalog().policyChange(table.id()).isEmpty())
-            return table;
+        if (PolicyOptions.toOptions(accepted.policy()).equals(PolicyOptions.toOptions(from))
+                && catalog().policyChange(table.id()).isEmpty()) return table;
         new FeatureCheck(client, Feature.POLICY_CHANGES).require("altering a table");
         PolicyChange change =
                 PolicyChangeCodec.INSTANCE.decode(

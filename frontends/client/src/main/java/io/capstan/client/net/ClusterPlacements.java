@@ -7,6 +7,7 @@ import io.capstan.core.id.TableId;
 import io.capstan.core.locality.Localities;
 import io.capstan.core.locality.Placement;
 import io.capstan.core.policy.PlacementCard;
+import io.capstan.core.policy.ProtocolRegistry;
 import io.capstan.core.request.AdminOperation;
 import java.util.List;
 import java.util.SortedMap;
@@ -22,7 +23,8 @@ public record ClusterPlacements(CapstanClient client) {
         return Placement.in(catalog.rows(Placement.key(table)), table);
     }
 
-    public static PlacementCard card(ClusterCatalog catalog, TableEntry table) {
+    public static PlacementCard card(
+            ClusterCatalog catalog, TableEntry table, ProtocolRegistry protocols) {
         Localities localities = localities(catalog);
         Placement placement = placement(catalog, table.id());
         boolean hasLines = !localities.isEmpty() || !placement.isNone();
@@ -32,7 +34,8 @@ public record ClusterPlacements(CapstanClient client) {
                 table.policy(),
                 placement,
                 hasLines ? catalog.shards() : List.of(),
-                Directories.find(catalog, table.id()));
+                Directories.find(catalog, table.id()),
+                protocols);
     }
 
     /// `options`: those of a [Placement], perhaps none.

@@ -63,7 +63,7 @@ public record Directories(CapstanClient client, Consumer<Job> progress) {
         placement.keySet().retainAll(List.of(Placement.PLACES, Placement.LEADER_PREFERENCE));
         SortedMap<String, String> others = DirectoryOptions.ofDirectoryTable(options);
         others.keySet().removeAll(placement.keySet());
-        PolicyCheck check = DirectoryOptions.parse(others);
+        PolicyCheck check = DirectoryOptions.draft(others);
         if (!(check instanceof PolicyCheck.Accepted accepted))
             throw CapstanException.refused(ErrorCode.IMPOSSIBLE_POLICY, check.toString());
         create(

@@ -4,6 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.locality.Placement;
+import io.capstan.core.policy.ProtocolRegistry;
 import io.capstan.core.shard.PartitionLayout;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.sql.store.Keyspace;
@@ -46,6 +47,11 @@ public record TrackedStore(KvDatabase store, SessionActivity session) implements
     @Override
     public KvShards shards() {
         return store.shards();
+    }
+
+    @Override
+    public ProtocolRegistry protocols() {
+        return store.protocols();
     }
 
     @Override

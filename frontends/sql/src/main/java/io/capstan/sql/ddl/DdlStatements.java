@@ -1,5 +1,6 @@
 package io.capstan.sql.ddl;
 
+import io.capstan.core.policy.ProtocolRegistry;
 import io.capstan.sql.access.SessionAccess;
 import io.capstan.sql.error.Notice;
 import io.capstan.sql.syntax.Ddl;
@@ -32,11 +33,12 @@ public final class DdlStatements {
     }
 
     /// Whether a rollback undoes the statement. It does not for whole databases and policies.
-    public static boolean isTransactional(Ddl statement) {
+    public static boolean isTransactional(Ddl statement, ProtocolRegistry protocols) {
         return !(statement instanceof Ddl.CreateDatabase
                 || (statement instanceof Ddl.Rename rename
                         && rename.kind() == Ddl.ObjectKind.DATABASE)
-                || (statement instanceof Ddl.AlterTable alter && PolicyAlteration.handles(alter))
+                || (statement instanceof Ddl.AlterTable alter
+                        && PolicyAlteration.handles(alter, protocols))
                 || (statement instanceof Ddl.Drop drop && drop.kind() == Ddl.ObjectKind.DATABASE));
     }
 

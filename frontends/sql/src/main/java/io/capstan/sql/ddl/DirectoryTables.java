@@ -65,7 +65,9 @@ record DirectoryTables(SchemaEdit edit) {
         if (KeyspaceNames.isDirectory(from)) requireNoEntries(table);
         TableOptions written = TableOptions.of(storage.options());
         Map<String, String> policy =
-                isNew ? written.ofNewPolicy() : PolicyOptions.toOptions(store().policy(from));
+                isNew
+                        ? written.ofNewPolicy(edit.protocols())
+                        : PolicyOptions.toOptions(store().policy(from));
         Placement placement =
                 isNew ? written.change(Placement.NONE) : store().shards().placement(from);
         var keyspace =

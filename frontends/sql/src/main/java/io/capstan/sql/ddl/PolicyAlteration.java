@@ -3,12 +3,12 @@ package io.capstan.sql.ddl;
 import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.locality.Placement;
-import io.capstan.core.policy.AlterRules;
 import io.capstan.core.policy.DirectoryOptions;
 import io.capstan.core.policy.GuaranteeCard;
 import io.capstan.core.policy.Guarantees;
 import io.capstan.core.policy.PolicyCheck;
 import io.capstan.core.policy.PolicyOptions;
+import io.capstan.core.policy.ProtocolRegistry;
 import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.schema.TableDefinition;
@@ -36,18 +36,18 @@ record PolicyAlteration(SchemaEdit edit) {
 
     /// Whether the statement does nothing but set or reset options, and one of them is for this
     /// class.
-    static boolean handles(Ddl.AlterTable alter) {
+    static boolean handles(Ddl.AlterTable alter, ProtocolRegistry protocols) {
         if (alter.actions().size() != 1 || alter.kind() != Ddl.ObjectKind.TABLE) return false;
         AlterAction action = alter.actions().getFirst();
         if (action instanceof AlterAction.SetOptions set)
-            return concernsPolicy(set.options()) || concernsPlacement(set.options());
+            return concernsPolicy(set.options(), protocols) || concernsPlacement(set.options());
         return action instanceof AlterAction.ResetOptions reset
                 && concernsPlacement(reset.options())
-                && !concernsPolicy(reset.options());
+                && !concernsPolicy(reset.options(), protocols);
     }
 
-    static boolean concernsPolicy(List<Option> options) {
-        return options.stream().anyMatch(option -> PolicyOptions.names().contains(option.name()));
+    static boolean concernsPolicy(List<Option> options, ProtocolRegistry protocols) {
+        return options.stream().anyMatch(option -> protocols.optionNames().contains(option.name()));
     }
 
     static boolean concernsPlacement(List<Option> options) {
@@ -87,7 +87,7 @@ record PolicyAlteration(SchemaEdit edit) {
         TableOptions changes = withoutDirectory(table, TableOptions.of(written));
         TablePolicy from = store().policy(name);
         PolicyCheck.Accepted accepted =
-                TableOptions.require(AlterRules.apply(from, changes.ofPolicy()));
+                TableOptions.require(edit.protocols().alter(from, changes.ofPolicy()));
         TablePolicy to = accepted.policy();
         boolean shares = !storage.isKeyValueTable() && KeyspaceNames.isShared(name);
         // The placement of a shared keyspace is not the table's to remove.
@@ -191,15 +191,15 @@ record PolicyAlteration(SchemaEdit edit) {
 
     /// The options that create a table with this policy: those that were ever written, and those
     /// that `capstan table alter` has changed.
-    private static List<String> options(
-            List<String> before, List<String> written, TablePolicy policy) {
+    private List<String> options(List<String> before, List<String> written, TablePolicy policy) {
         Map<String, String> options = new LinkedHashMap<>();
         Stream.concat(before.stream(), written.stream())
                 .map(option -> option.split("=", 2))
                 .forEach(parts -> options.put(parts[0], parts[1]));
-        Map<String, String> implied = PolicyOptions.toOptions(TablePlacement.policyOf(before));
+        Map<String, String> implied =
+                PolicyOptions.toOptions(new TablePlacement(edit).policyOf(before));
         Map<String, String> actual = PolicyOptions.toOptions(policy);
-        for (String name : PolicyOptions.names()) {
+        for (String name : edit.protocols().optionNames()) {
             String value = actual.get(name);
             if (value == null) options.remove(name);
             else if (!value.equals(implied.get(name))) options.put(name, value);
@@ -212,7 +212,8 @@ record PolicyAlteration(SchemaEdit edit) {
     }
 
     private void showCard(String title, TablePolicy policy, String moreLines) {
-        if (Guarantees.of(policy) instanceof ParseResult.Value<Guarantees>(Guarantees guarantees))
+        if (edit.protocols().guarantees(policy)
+                instanceof ParseResult.Value<Guarantees>(Guarantees guarantees))
             edit.notice(
                     Notice.of(
                             GuaranteeCard.format(title, guarantees, store().systemVoters())

@@ -1,5 +1,6 @@
 package io.capstan.sql.ddl;
 
+import io.capstan.core.policy.ProtocolRegistry;
 import io.capstan.sql.access.SessionAccess;
 import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlErrors;
@@ -224,5 +225,9 @@ final class SchemaEdit {
                         command,
                         table.name())
                 .withHint("Run SET CONSTRAINTS ALL IMMEDIATE first.");
+    }
+
+    ProtocolRegistry protocols() {
+        return database().store().protocols();
     }
 }

@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 /// @param table the definition before one action
 record TableAlteration(SchemaEdit edit, TableDefinition table) {
     static void run(Ddl.AlterTable alter, SchemaEdit edit) {
-        if (PolicyAlteration.handles(alter)) {
+        if (PolicyAlteration.handles(alter, edit.protocols())) {
             new PolicyAlteration(edit).run(alter);
             return;
         }
@@ -123,16 +123,17 @@ record TableAlteration(SchemaEdit edit, TableDefinition table) {
     }
 
     private void setOptions(List<Option> options) {
-        if (PolicyAlteration.concernsPolicy(options) || PolicyAlteration.concernsPlacement(options))
+        if (PolicyAlteration.concernsPolicy(options, edit.protocols())
+                || PolicyAlteration.concernsPlacement(options))
             throw SqlException.unsupported("SET (...) together with other actions")
                     .withHint("Change the policy or placement in a statement of its own.");
         // This refuses unknown names, and suggests the nearest option of a policy.
-        var _ = TablePlacement.policyOf(TableOptions.asText(options));
+        var _ = new TablePlacement(edit).policyOf(TableOptions.asText(options));
         new StorageOptions(edit).setOnTable(table.oid(), options);
     }
 
     private void resetOptions(List<Option> options) {
-        if (PolicyAlteration.concernsPolicy(options))
+        if (PolicyAlteration.concernsPolicy(options, edit.protocols()))
             throw SqlException.unsupported("RESET of an option of the table's policy")
                     .withHint("Name the value that you want with ALTER TABLE ... SET (...).");
         if (PolicyAlteration.concernsPlacement(options))

@@ -1,9 +1,13 @@
 package io.capstan.sql.ddl;
 
 import io.capstan.core.consistency.ParseResult;
+import io.capstan.core.consistency.QuorumPolicy;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.locality.Placement;
 import io.capstan.core.policy.DirectoryOptions;
 import io.capstan.core.policy.PolicyCheck;
+import io.capstan.core.policy.ProtocolRegistry;
+import io.capstan.core.version.ConflictRule;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.schema.TableStorage;
@@ -41,22 +45,26 @@ record TableOptions(Map<String, String> ofPolicy, SortedMap<String, String> ofPl
         return new TableOptions(ofPolicy, ofPlacement);
     }
 
-    /// Those of the policy, with SQL's default for the partitioning.
-    Map<String, String> ofNewPolicy() {
+    /// Those of the policy, with SQL's default for the partitioning: a table without transactions
+    /// cannot split, so it begins with several shards.
+    Map<String, String> ofNewPolicy(ProtocolRegistry protocols) {
         Map<String, String> byName = new TreeMap<>(ofPolicy);
         boolean hashed =
                 byName.containsKey("shards")
-                        || "quorum".equalsIgnoreCase(byName.get("replication"));
+                        || (protocols.parse(byName) instanceof PolicyCheck.Accepted accepted
+                                && !accepted.policy().has(Trait.SPLITS));
         byName.putIfAbsent("partitioning", hashed ? "hash" : "range");
         return byName;
     }
 
-    PolicyCheck.Accepted newPolicy() {
-        if ("siblings".equalsIgnoreCase(ofPolicy.get("conflict"))) {
-            throw SqlException.unsupported("conflict='siblings' in a SQL table")
-                    .withHint("A row has one value in SQL. Use conflict='lww'.");
-        }
-        return require(DirectoryOptions.parse(ofNewPolicy()));
+    PolicyCheck.Accepted newPolicy(ProtocolRegistry protocols) {
+        PolicyCheck.Accepted accepted =
+                require(DirectoryOptions.parse(ofNewPolicy(protocols), protocols));
+        ConflictRule conflict =
+                accepted.policy().quorum().map(QuorumPolicy::conflict).orElse(ConflictRule.LWW);
+        if (conflict == ConflictRule.LWW) return accepted;
+        throw SqlException.unsupported("conflict='" + conflict.optionValue() + "' in a SQL table")
+                .withHint("A row has one value in SQL. Use conflict='lww'.");
     }
 
     static PolicyCheck.Accepted require(PolicyCheck check) {

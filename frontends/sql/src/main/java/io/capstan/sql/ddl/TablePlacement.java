@@ -1,6 +1,7 @@
 package io.capstan.sql.ddl;
 
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.locality.Placement;
 import io.capstan.core.policy.DirectoryOptions;
 import io.capstan.core.policy.PolicyCheck;
@@ -17,13 +18,13 @@ import java.util.Optional;
 /// Chooses the keyspace of a new table from the options in its `WITH (...)`.
 ///
 /// Range tables with equal policies share a keyspace, so that a small schema commits in one shard.
-/// A hash or quorum table gets its own. So does a table with a placement, which can then change
-/// without copying rows.
+/// A hash table gets its own, as does one without transactions. So does a table with a placement,
+/// which can then change without copying rows.
 record TablePlacement(SchemaEdit edit) {
     TableStorage place(int oid, String table, List<Option> written) {
         List<String> texts = TableOptions.asText(written);
         TableOptions options = TableOptions.of(texts);
-        PolicyCheck.Accepted accepted = options.newPolicy();
+        PolicyCheck.Accepted accepted = options.newPolicy(edit.protocols());
         TablePolicy policy = accepted.policy();
         Placement placement = options.change(Placement.NONE);
         accepted.notices().forEach(text -> edit.notice(Notice.of(text)));
@@ -32,7 +33,7 @@ record TablePlacement(SchemaEdit edit) {
             return new TableStorage(mainKeyspace(), edit.newId(), texts);
         boolean shares =
                 policy.partitioning() == Partitioning.RANGE
-                        && policy.quorum().isEmpty()
+                        && policy.has(Trait.TRANSACTIONS)
                         && placement.isNone();
         Optional<Keyspace> existing = shares ? sharedKeyspace(policy) : Optional.empty();
         Keyspace keyspace = existing.orElseGet(() -> Keyspace.of(newName(oid, shares), policy));
@@ -44,7 +45,7 @@ record TablePlacement(SchemaEdit edit) {
                             .store()
                             .createKeyspace(
                                     keyspace.name(),
-                                    options.ofNewPolicy(),
+                                    options.ofNewPolicy(edit.protocols()),
                                     placement,
                                     Optional.empty());
             edit.notice(Notice.of(card.replace(keyspace.name(), table).stripTrailing()));
@@ -73,7 +74,7 @@ record TablePlacement(SchemaEdit edit) {
                 : KeyspaceNames.ofTable(database, oid);
     }
 
-    static TablePolicy policyOf(List<String> options) {
-        return TableOptions.of(options).newPolicy().policy();
+    TablePolicy policyOf(List<String> options) {
+        return TableOptions.of(options).newPolicy(edit.protocols()).policy();
     }
 }

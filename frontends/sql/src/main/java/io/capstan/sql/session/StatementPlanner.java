@@ -127,7 +127,7 @@ record StatementPlanner(EngineSession session, @Nullable List<SqlType> parameter
     private StatementResult changeSchema(Ddl ddl) {
         SessionContext context = session.context();
         context.requireReadWrite(DdlStatements.command(ddl));
-        if (!DdlStatements.isTransactional(ddl))
+        if (!DdlStatements.isTransactional(ddl, context.database().store().protocols()))
             context.state().requireNoBlock(DdlStatements.command(ddl));
         String tag = DdlStatements.run(ddl, context, context.access(), context.settings()::notice);
         context.state().cursors().requireRowsInPlace(context.transaction().catalog(), tag);

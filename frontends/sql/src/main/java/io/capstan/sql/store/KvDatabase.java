@@ -4,6 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.locality.Placement;
+import io.capstan.core.policy.ProtocolRegistry;
 import io.capstan.core.shard.PartitionLayout;
 import io.capstan.core.transaction.Isolation;
 import java.util.List;
@@ -33,6 +34,9 @@ public interface KvDatabase {
     default String createKeyspace(String name, Map<String, String> options) {
         return createKeyspace(name, options, Placement.NONE, Optional.empty());
     }
+
+    /// The protocols that keyspaces can have.
+    ProtocolRegistry protocols();
 
     /// The keyspace's present policy.
     TablePolicy policy(String keyspace);

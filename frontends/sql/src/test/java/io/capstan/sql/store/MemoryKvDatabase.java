@@ -11,6 +11,7 @@ import io.capstan.core.policy.DirectoryOptions;
 import io.capstan.core.policy.GuaranteeCard;
 import io.capstan.core.policy.Guarantees;
 import io.capstan.core.policy.PolicyCheck;
+import io.capstan.core.policy.ProtocolRegistry;
 import io.capstan.core.request.RequestLimits;
 import io.capstan.core.shard.PartitionLayout;
 import io.capstan.core.transaction.Isolation;
@@ -99,6 +100,11 @@ public final class MemoryKvDatabase implements KvDatabase {
     @Override
     public MemoryShards shards() {
         return shards;
+    }
+
+    @Override
+    public ProtocolRegistry protocols() {
+        return ProtocolRegistry.BUILT_IN;
     }
 
     @Override

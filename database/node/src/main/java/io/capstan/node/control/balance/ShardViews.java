@@ -2,6 +2,7 @@ package io.capstan.node.control.balance;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.directory.Directory;
 import io.capstan.core.directory.DirectoryEntry;
 import io.capstan.core.id.NodeId;
@@ -82,15 +83,16 @@ final class ShardViews {
         jobs.pinChoices(shard.shard(), past);
         List<NodeId> holders = jobs.futureHolders(shard.shard(), voters);
         NodeId leader = jobs.futureLeader(shard.shard()).orElse(past.leader);
-        boolean hasLog = table.policy().quorum().isEmpty();
+        // A leader that cannot be chosen is of no interest to the balancer.
+        boolean hasLeader = table.policy().has(Trait.LEADER_TRANSFER);
         boolean known =
-                hasLog ? !reported.isNone() && reported.equals(leader) : figures.isPresent();
+                hasLeader ? !reported.isNone() && reported.equals(leader) : figures.isPresent();
         return new ShardView(
                 shard.shard(),
                 table,
                 shard.range(),
                 holders,
-                hasLog && holders.contains(leader) ? leader : NodeId.NONE,
+                hasLeader && holders.contains(leader) ? leader : NodeId.NONE,
                 usage(
                         past,
                         figures.map(ShardStatistics::keys).orElse(SplitKeys.NONE),

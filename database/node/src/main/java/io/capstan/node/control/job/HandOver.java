@@ -1,6 +1,7 @@
 package io.capstan.node.control.job;
 
 import io.capstan.core.catalog.ClusterSettings;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.locality.LocalMajority;
@@ -30,8 +31,8 @@ final class HandOver {
     static Optional<Obstacle> obstacle(
             Catalog catalog, ShardDescriptor shard, NodeId leaving, Predicate<NodeId> answers) {
         String table = "table '" + Jobs.tableName(catalog, shard) + "'";
-        if (!catalog.isLeaderless(shard))
-            return shard.hasMajority(answers)
+        if (!catalog.lacks(shard, Trait.ONE_ORDER))
+            return canChangeMembers(catalog, shard, answers)
                     ? Optional.empty()
                     : Optional.of(
                             new Obstacle(
@@ -62,6 +63,13 @@ final class HandOver {
                                     + table
                                     + " that asked for fewer replicas than its write_quorum"));
         return Optional.empty();
+    }
+
+    private static boolean canChangeMembers(
+            Catalog catalog, ShardDescriptor shard, Predicate<NodeId> answers) {
+        return catalog.guarantees(shard.table())
+                .map(table -> table.rules().canChangeMembers(table.policy(), shard, answers))
+                .orElseGet(() -> shard.hasMajority(answers));
     }
 
     /// A replica that is still catching up does not count as a holder.

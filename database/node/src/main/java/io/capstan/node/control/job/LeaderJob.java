@@ -2,6 +2,7 @@ package io.capstan.node.control.job;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.Job;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.protocol.LeadershipRefusals;
 import io.capstan.core.request.AdminOperation;
@@ -40,8 +41,14 @@ public final class LeaderJob implements JobKind {
             Catalog catalog, ShardDescriptor shard, NodeId to, Predicate<NodeId> answers) {
         String name = Jobs.nameOf(catalog, shard.shard());
         String target = "node " + catalog.nameOf(to);
-        if (catalog.isLeaderless(shard))
-            return Optional.of(name + " has no leader: its table has replication=quorum");
+        if (catalog.lacks(shard, Trait.LEADER_TRANSFER))
+            return Optional.of(
+                    name
+                            + (catalog.lacks(shard, Trait.LEADER)
+                                    ? " has no leader"
+                                    : " cannot be given a leader")
+                            + ": its table has replication="
+                            + catalog.table(shard.table()).orElseThrow().policy().replication());
         if (!NodeStates.hasVoter(shard, to))
             return Optional.of(target + " has no voter of " + name + "; see capstan shard list");
         return answers.test(to)

@@ -2,6 +2,7 @@ package io.capstan.node.control.job;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.Job;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.directory.Directory;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
@@ -178,7 +179,7 @@ public final class MoveJob implements JobKind {
 
     /// Empty while a change finishes by itself.
     private static Optional<ChangeMembers> change(Job job, ShardDescriptor shard, Catalog catalog) {
-        if (!catalog.isLeaderless(shard))
+        if (!catalog.lacks(shard, Trait.LEADER_CHANGES_MEMBERS))
             return ReplicaMove.of(
                     shard, from(job), to(job), node -> !NodeStates.hasVoter(shard, node));
         boolean waits = shard.configuration().isJoint() && NodeStates.hasVoter(shard, from(job));
@@ -195,10 +196,10 @@ public final class MoveJob implements JobKind {
             return JobStep.save(
                     job.finished().withDetail("the replica had moved before the job could stop"));
         if (shard == null || job.step() == OFFERED) return JobStep.save(job.cancelled());
-        if (!catalog.isLeaderless(shard) && shard.configuration().isJoint())
+        if (!catalog.lacks(shard, Trait.LEADER_CHANGES_MEMBERS) && shard.configuration().isJoint())
             return new JobStep.Wait("");
         Optional<ChangeMembers> back =
-                catalog.isLeaderless(shard)
+                catalog.lacks(shard, Trait.LEADER_CHANGES_MEMBERS)
                         ? ReplicaMove.backOfLeaderless(shard, from(job), to(job))
                         : ReplicaMove.removeLearner(shard, to(job))
                                 .or(() -> confirmation(shard, context));

@@ -1,4 +1,4 @@
-package io.capstan.replication.quorum.membership;
+package io.capstan.core.members;
 
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;

@@ -1,4 +1,4 @@
-package io.capstan.replication.quorum.membership;
+package io.capstan.core.members;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
