@@ -1,5 +1,6 @@
 package io.capstan.bench;
 
+import io.capstan.core.consistency.TablePolicy;
 import io.capstan.sim.fault.FaultKind;
 import io.capstan.sim.run.Campaign;
 import io.capstan.sim.run.SeedRun;
@@ -95,7 +96,11 @@ public final class SimulatorBench {
     private static SimulationPlan fiveNodePlan(long seed, int operations) {
         SimulationPlan drawn =
                 SimulationPlan.generate(
-                        seed, "raft", operations, List.of(FaultKind.values()), true);
+                        seed,
+                        TablePolicy.DEFAULT.replication(),
+                        operations,
+                        List.of(FaultKind.values()),
+                        true);
         SimulationConfig config = drawn.config();
         SimulationConfig five =
                 new SimulationConfig(

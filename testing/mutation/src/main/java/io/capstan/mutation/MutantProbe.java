@@ -42,7 +42,9 @@ public final class MutantProbe {
                 workload.isEmpty()
                         ? CampaignOverrides.of(policy, level).withReshard(reshard)
                         : SqlPlan.withWorkload(
-                                CampaignOverrides.NONE.withReshard(reshard), workload, level);
+                                CampaignOverrides.ofPolicy(policy).withReshard(reshard),
+                                workload,
+                                level);
         for (long seed = fromSeed; seed <= toSeed; seed++) {
             SimulationPlan plan =
                     SimulationPlan.generate(seed, protocol, operations, kinds, !invariantsOff)

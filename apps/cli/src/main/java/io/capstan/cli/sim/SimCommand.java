@@ -19,7 +19,6 @@ import io.capstan.sim.run.TextReport;
 import io.capstan.sim.simulation.Simulation;
 import io.capstan.sim.simulation.SimulationPlan;
 import io.capstan.sim.simulation.SimulationResult;
-import io.capstan.sim.swarm.CampaignOverrides;
 import io.capstan.sim.trace.TraceFormatter;
 import io.capstan.sim.trace.TraceHash;
 import java.io.PrintWriter;
@@ -111,7 +110,9 @@ public final class SimCommand implements Callable<Integer> {
     }
 
     private int listPolicies() {
-        CampaignOverrides.GENERATED_POLICIES.forEach(out()::println);
+        flags.protocol().policies().stream()
+                .filter(policy -> !policy.isEmpty())
+                .forEach(out()::println);
         return ExitCode.OK;
     }
 

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -29,6 +30,7 @@ import picocli.CommandLine.Spec;
         exitCodeOnInvalidInput = ExitCode.USAGE)
 final class SimConsistencyLevelsCommand implements Callable<Integer> {
     @Spec private @Nullable CommandSpec spec;
+    @Mixin private ProtocolChoice choice = new ProtocolChoice();
 
     @Option(
             names = "--rewrite",
@@ -44,7 +46,7 @@ final class SimConsistencyLevelsCommand implements Callable<Integer> {
         }
         PrintWriter out = requireNonNull(spec, "picocli sets it").commandLine().getOut();
         int wrong = 0;
-        for (LevelSeparation contrast : LevelSeparations.all()) {
+        for (LevelSeparation contrast : LevelSeparations.of(choice.protocols())) {
             LevelSeparation.PlayedHistory played = contrast.play();
             if (!played.isSeparated()) wrong++;
             out.println(contrast + (played.isSeparated() ? "" : ": NOT CONFIRMED"));
@@ -52,7 +54,7 @@ final class SimConsistencyLevelsCommand implements Callable<Integer> {
             out.println();
             out.flush();
         }
-        LevelLatencies.lines().forEach(out::println);
+        LevelLatencies.lines(choice.protocols()).forEach(out::println);
         out.flush();
         return wrong == 0 ? ExitCode.OK : ExitCode.FAILED;
     }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -30,6 +31,7 @@ import picocli.CommandLine.Spec;
         })
 final class SimMatrixCommand implements Callable<Integer> {
     @Spec private @Nullable CommandSpec spec;
+    @Mixin private ProtocolChoice choice = new ProtocolChoice();
 
     @Option(names = "--seeds", paramLabel = "N", description = "Runs per cell (default: 2).")
     private int seeds = 2;
@@ -49,6 +51,7 @@ final class SimMatrixCommand implements Callable<Integer> {
         PrintWriter out = known.commandLine().getOut();
         List<String> wrong =
                 LevelMatrix.run(
+                        choice.protocols(),
                         seeds,
                         jobs,
                         line -> {

@@ -1,6 +1,6 @@
 package io.capstan.cli.sim;
 
-import io.capstan.node.Protocols;
+import io.capstan.core.consistency.TablePolicy;
 import io.capstan.server.port.IoErrorText;
 import io.capstan.sim.fault.FaultKind;
 import io.capstan.sim.fault.FaultSchedule;
@@ -8,6 +8,7 @@ import io.capstan.sim.run.Campaign;
 import io.capstan.sim.run.CampaignOptions;
 import io.capstan.sim.simulation.SimulationPlan;
 import io.capstan.sim.swarm.CampaignOverrides;
+import io.capstan.sim.swarm.SimulatedProtocol;
 import io.capstan.sim.swarm.WorkloadOptions;
 import io.capstan.sqlsim.SqlPlan;
 import java.io.IOException;
@@ -35,8 +36,8 @@ final class SimOptions {
     @Parameters(
             paramLabel = "PROTOCOL",
             arity = "0..1",
-            description = "The replication protocol: raft or quorum.")
-    private String protocol = "raft";
+            description = "The replication protocol (default: ${DEFAULT-VALUE}).")
+    private String protocol = TablePolicy.DEFAULT.replication();
 
     @Option(
             names = "--seeds",
@@ -160,11 +161,16 @@ final class SimOptions {
         return schedule != null || only > 0 || clients > 0;
     }
 
+    SimulatedProtocol protocol() {
+        try {
+            return SimulatedProtocol.named(protocol);
+        } catch (IllegalArgumentException e) {
+            throw usageError(String.valueOf(e.getMessage()));
+        }
+    }
+
     /// The seeds to run, and their faults.
     CampaignOptions campaignOptions() {
-        if (Protocols.named(protocol).isEmpty())
-            throw usageError(
-                    "there is no protocol '" + protocol + "'; there are " + Protocols.names());
         Matcher range = SEEDS.matcher(seeds);
         if (!range.matches()) throw usageError("--seeds takes A..B, not '" + seeds + "'");
         long from = Long.parseLong(range.group(1));
@@ -173,7 +179,7 @@ final class SimOptions {
         if (operations < 1) throw usageError("--ops must be at least 1");
         if (jobs < 1) throw usageError("--jobs must be at least 1");
         return new CampaignOptions(
-                protocol,
+                protocol().name(),
                 from,
                 to,
                 operations,

@@ -6,6 +6,7 @@ import io.capstan.cli.common.TemporaryFolders;
 import io.capstan.cli.common.Terminal;
 import io.capstan.cli.common.Version;
 import io.capstan.mutation.InvalidMutant;
+import io.capstan.node.Protocols;
 import io.capstan.recording.judge.RunVerdict;
 import io.capstan.recording.operation.RunHistory;
 import io.capstan.recording.scenario.Scenario;
@@ -147,7 +148,7 @@ public final class VerifyCommand implements Callable<Integer> {
         return withFolder((launch, folder) -> {
             Scenario played;
             try {
-                played = LiveScenario.play(text, launch, folder, this::tell);
+                played = LiveScenario.play(text, Protocols.REGISTRY, launch, folder, this::tell);
             } catch (IllegalArgumentException e) {
                 throw new ParameterException(spec.commandLine(), file + ": " + e.getMessage(), e);
             }

@@ -7,6 +7,7 @@ import io.capstan.console.lab.FaultTimeline.Phase;
 import io.capstan.console.lab.ScenarioWriter;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.id.TableId;
+import io.capstan.node.Protocols;
 import io.capstan.recording.scenario.CommandArguments;
 import io.capstan.recording.scenario.TranscriptStep;
 import io.capstan.server.RestartableNode.State;
@@ -24,7 +25,10 @@ class ScenarioWriterTest {
 
     private static String scenario(String options, Phase... phases) {
         TableEntry table =
-                new TableEntry(new TableId(2), "t", new CommandArguments(options).policy(3));
+                new TableEntry(
+                        new TableId(2),
+                        "t",
+                        new CommandArguments(options).policy(Protocols.REGISTRY, 3));
         return new ScenarioWriter(table, List.of("a", "b", "c"), List.of(phases), 8_000).text();
     }
 
@@ -67,7 +71,11 @@ class ScenarioWriterTest {
 
     @Test
     void theFirstStepExpectsWhatTheSimulatorPrintsForEveryNumberOfNodes() {
-        TableEntry table = new TableEntry(new TableId(2), "t", new CommandArguments("").policy(1));
+        TableEntry table =
+                new TableEntry(
+                        new TableId(2),
+                        "t",
+                        new CommandArguments("").policy(Protocols.REGISTRY, 1));
         List<Phase> healthy = List.of(new Phase(0, Map.of(), List.of()));
         for (int count = 1; count <= LocalCluster.Plan.MAX_NODES; count++) {
             List<String> nodes = IntStream.range(0, count).mapToObj(n -> "node" + n).toList();

@@ -4,6 +4,7 @@ import io.capstan.core.consistency.Consistency;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.quorum.ReplicaCount;
+import io.capstan.core.request.ErrorCode;
 import io.capstan.core.time.HybridTime;
 import java.util.List;
 import java.util.Optional;
@@ -46,6 +47,7 @@ public final class ClientOperation {
     private final ReplicaCount replicaCount;
     private final long invokedNanos;
     private boolean overlapped;
+    private boolean toldOfLoss;
     private Result result = Result.PENDING;
     private Optional<String> readValue = Optional.empty();
     private List<String> readValues = List.of();
@@ -131,6 +133,16 @@ public final class ClientOperation {
     public void answeredBy(ShardId answering, List<NodeId> nodes) {
         shard = answering;
         answeredBy = nodes;
+    }
+
+    /// Notes the reason of a refusal.
+    public void refusedWith(ErrorCode code) {
+        toldOfLoss = code == ErrorCode.HISTORY_LOST;
+    }
+
+    /// Whether the refusal said that something which the session had seen is lost.
+    public boolean wasToldOfLoss() {
+        return toldOfLoss;
     }
 
     public void markOverlapped() {

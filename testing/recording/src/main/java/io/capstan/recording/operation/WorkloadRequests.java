@@ -40,6 +40,7 @@ public final class WorkloadRequests {
     /// Applies the outcome to the operation. Returns the reason if it did not succeed, otherwise an
     /// empty string.
     public static String applyOutcome(ClientOperation operation, Outcome outcome, long nanos) {
+        if (outcome instanceof Outcome.Refused refused) operation.refusedWith(refused.code());
         return switch (outcome) {
             case Outcome.Done done -> done(operation, done.result(), done.stamp(), nanos);
             case Outcome.Refused(var code, String message) ->

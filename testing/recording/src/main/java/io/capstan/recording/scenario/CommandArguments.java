@@ -5,7 +5,8 @@ import io.capstan.core.consistency.Durations;
 import io.capstan.core.consistency.LevelChoice;
 import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.consistency.TablePolicy;
-import io.capstan.core.policy.PolicyOptions;
+import io.capstan.core.policy.ProtocolRegistry;
+import io.capstan.core.policy.ProtocolRules;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,14 +55,20 @@ public final class CommandArguments {
         return option(name).map(Integer::valueOf).orElse(usual);
     }
 
-    /// Removes the table options. The table has one shard unless they say otherwise.
-    public TablePolicy policy(int usualReplicas) {
+    /// Removes the table options. Unless they say otherwise, the table has one shard, and its
+    /// protocol's usual number of replicas if there are so many nodes.
+    public TablePolicy policy(ProtocolRegistry protocols, int nodes) {
         Map<String, String> options = new TreeMap<>();
-        options.put("replicas", Integer.toString(usualReplicas));
         options.put("shards", "1");
-        for (String key : PolicyOptions.names())
+        for (String key : protocols.optionNames())
             option(key).ifPresent(value -> options.put(key, value));
-        return PolicyOptions.parse(options).orElseThrow();
+        int usual =
+                protocols
+                        .named(options.getOrDefault("replication", ""))
+                        .map(ProtocolRules::defaultReplicas)
+                        .orElse(TablePolicy.DEFAULT.replicas());
+        options.putIfAbsent("replicas", Integer.toString(Math.min(usual, nodes)));
+        return protocols.parse(options).orElseThrow();
     }
 
     /// Removes this word and returns whether it was there.

@@ -146,7 +146,10 @@ public enum FaultKind {
         /// place. They have no targets; their details are drawn from `parameter`.
         AIMED,
         /// Not faults, but changes of the cluster that should coincide with faults.
-        CHANGE
+        CHANGE,
+
+        /// Replicas that lie. Only protocols that claim to tolerate them get these.
+        BYZANTINE
     }
 
     private final Group group;

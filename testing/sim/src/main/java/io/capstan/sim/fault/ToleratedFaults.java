@@ -1,7 +1,11 @@
 package io.capstan.sim.fault;
 
+import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.consistency.Trait;
+import io.capstan.core.protocol.ReplicationProtocol;
+import io.capstan.node.Protocols;
+import io.capstan.recording.scenario.SampleOptions;
 import java.util.List;
-import java.util.stream.Stream;
 
 /// Which faults a replication protocol claims to tolerate. A campaign injects no others: they would
 /// only show what no protocol guarantees.
@@ -10,19 +14,32 @@ public final class ToleratedFaults {
 
     /// The kinds among `asked` that tables of this protocol tolerate.
     public static List<FaultKind> of(String protocol, List<FaultKind> asked) {
-        Stream<FaultKind> all = asked.stream();
-        return protocol.equals("quorum")
-                ? all.filter(ToleratedFaults::toleratedByQuorum).toList()
-                : all.filter(ToleratedFaults::toleratedByRaft).toList();
+        ReplicationProtocol<?> declared =
+                Protocols.named(protocol)
+                        .orElseThrow(() -> new IllegalArgumentException("no protocol " + protocol));
+        TablePolicy sample = Protocols.REGISTRY.parse(SampleOptions.of(declared)).orElseThrow();
+        List<FaultKind> excepted =
+                declared.untoleratedFaults().stream()
+                        .flatMap(word -> FaultKind.parse(word).stream())
+                        .toList();
+        return asked.stream()
+                .filter(kind -> !excepted.contains(kind) && appliesTo(sample, kind))
+                .toList();
     }
 
-    /// These two need replicas that work without a leader.
-    private static boolean toleratedByRaft(FaultKind kind) {
-        return kind != FaultKind.LONG_ISOLATION && kind != FaultKind.RESTART_LOOP;
+    private static boolean appliesTo(TablePolicy table, FaultKind kind) {
+        if (kind.group() == FaultKind.Group.BYZANTINE) return table.has(Trait.BYZANTINE);
+        if (!table.has(Trait.LEADER)) return appliesWithoutLeader(kind);
+        return switch (kind) {
+            case LONG_ISOLATION, RESTART_LOOP -> false;
+            case TRANSFER, PARTITION_DURING_TRANSFER, SLOW_TRANSFER_TARGET ->
+                    table.has(Trait.LEADER_TRANSFER);
+            default -> true;
+        };
     }
 
     /// Most faults that are aimed at a role need a leader.
-    private static boolean toleratedByQuorum(FaultKind kind) {
+    private static boolean appliesWithoutLeader(FaultKind kind) {
         return switch (kind) {
             case TRANSFER -> false;
             case HIT_AT_MARK, PARTITION_JOINT_CONFIG, LONG_ISOLATION, RESTART_LOOP -> true;

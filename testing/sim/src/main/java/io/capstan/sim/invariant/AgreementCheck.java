@@ -19,6 +19,8 @@ public final class AgreementCheck {
     private final ViolationCollector violations;
     private final Map<ShardId, CommandDigests> shards = new TreeMap<>();
 
+    private boolean allowsLostEntries;
+
     private static final class CommandDigests {
         long[] digests = new long[FIRST_ROOM];
     }
@@ -27,9 +29,16 @@ public final class AgreementCheck {
         this.violations = violations;
     }
 
+    /// For tables whose new leader may replace entries that the old one had applied. The system
+    /// group must still agree.
+    public void allowLostEntries() {
+        allowsLostEntries = true;
+    }
+
     public void applied(
             ActorAddress replica, Position at, HybridTime stamp, Command command, Outcome outcome) {
-        if (command instanceof Command.Merge) return;
+        if (command instanceof Command.Merge || !(at instanceof Position.LogIndex)) return;
+        if (allowsLostEntries && !replica.shard().equals(ShardId.SYSTEM)) return;
         CommandDigests applied = shards.computeIfAbsent(replica.shard(), s -> new CommandDigests());
         int index = Math.toIntExact(at.index());
         if (index >= applied.digests.length)

@@ -35,10 +35,12 @@ public final class AllowedAnomalies implements OperationObserver {
     private final Map<String, List<ClientOperation>> removals = new TreeMap<>();
 
     private final Map<String, TreeSet<Dot>> dotsByValue = new LinkedHashMap<>();
+    private final Failovers failovers;
     private final RemovedReplicas removedReplicas = new RemovedReplicas();
 
     public AllowedAnomalies(ViolationCollector violations, long clockErrorMillis) {
         this.violations = violations;
+        failovers = new Failovers(violations);
         this.clockUncertaintyNanos = 4 * clockErrorMillis * 1_000_000;
     }
 
@@ -54,6 +56,11 @@ public final class AllowedAnomalies implements OperationObserver {
     /// The removed replicas that may not know of their removal.
     public RemovedReplicas removedReplicas() {
         return removedReplicas;
+    }
+
+    /// The writes that changes of the leader may have lost.
+    public Failovers failovers() {
+        return failovers;
     }
 
     /// A replica has applied these versions.

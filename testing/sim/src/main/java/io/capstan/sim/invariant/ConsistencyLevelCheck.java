@@ -7,7 +7,8 @@ import io.capstan.checker.streaming.StreamingCausalChecker;
 import io.capstan.checker.streaming.StreamingSessionChecker;
 import io.capstan.checker.streaming.StreamingStalenessChecker;
 import io.capstan.core.consistency.Consistency;
-import io.capstan.core.consistency.QuorumPolicy;
+import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.policy.Guarantees;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.version.ConflictRule;
@@ -19,8 +20,10 @@ import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.LongUnaryOperator;
 
 /// Checks the guarantees of reads below linearizable, as far as each level gives them: a read
 /// returns nothing older than what its session wrote or read, nothing older than what that depends
@@ -41,6 +44,11 @@ public final class ConsistencyLevelCheck implements OperationObserver {
     private final StreamingCausalChecker causal = new StreamingCausalChecker();
     private final StreamingStalenessChecker bounded = new StreamingStalenessChecker(0);
     private final QuorumOverlap quorumOverlap;
+
+    /// Tables at which no level and no number of replicas finds the newest write for certain.
+    private final Set<String> convergingTables = new TreeSet<>();
+
+    private boolean converged;
     private final TreeSet<String> siblingTables = new TreeSet<>();
     private final Map<String, TreeMap<Long, ClientOperation>> operationsByVersion = new TreeMap<>();
     private final Map<ClientOperation, RequiredVersions> sessionsAtStart = new LinkedHashMap<>();
@@ -75,10 +83,16 @@ public final class ConsistencyLevelCheck implements OperationObserver {
 
     @Override
     public void tableAdded(String table, Guarantees guarantees) {
-        if (guarantees.policy().quorum().isEmpty()) return;
-        QuorumPolicy quorum = guarantees.policy().quorum().get();
-        quorumOverlap.tableAdded(table, guarantees);
-        if (quorum.conflict() == ConflictRule.SIBLINGS) siblingTables.add(table);
+        TablePolicy policy = guarantees.policy();
+        if (policy.has(Trait.REQUEST_QUORUMS)) quorumOverlap.tableAdded(table, guarantees);
+        else if (!policy.has(Trait.LINEARIZABLE)) convergingTables.add(table);
+        if (policy.quorum().filter(its -> its.conflict() == ConflictRule.SIBLINGS).isPresent())
+            siblingTables.add(table);
+    }
+
+    @Override
+    public void replicasConverged() {
+        converged = true;
     }
 
     @Override
@@ -138,12 +152,42 @@ public final class ConsistencyLevelCheck implements OperationObserver {
                 nothing
                         ? allowedAnomalies.newestPossiblyRemoved(operation)
                         : StreamingSessionChecker.NO_VERSION;
-        RequiredVersions owed = before.withoutRemoved(gone);
+        RequiredVersions owed = withoutLost(operation, before.withoutRemoved(gone));
         return checkLevel(operation.level(), operation, version, owed)
                 .or(() ->
                         claimedLevel.flatMap(level -> checkLevel(level, operation, version, owed)))
+                .or(() -> checkFinalRead(operation, version))
                 .filter(violation -> violation.expectedVersion() > gone)
                 .or(() -> quorumOverlap.checkRead(operation, version, gone));
+    }
+
+    /// A failover may have lost a version. If the session itself has seen it, it must have been
+    /// told.
+    private RequiredVersions withoutLost(ClientOperation read, RequiredVersions owed) {
+        Failovers failovers = allowedAnomalies.failovers();
+        long none = StreamingSessionChecker.NO_VERSION;
+        LongUnaryOperator own =
+                version ->
+                        failovers.mayHaveLost(read, version) && failovers.wasTold(read, version)
+                                ? none
+                                : version;
+        return new RequiredVersions(
+                new StreamingSessionChecker.KnownVersions(
+                        own.applyAsLong(owed.key.wrote()), own.applyAsLong(owed.key.read())),
+                failovers.mayHaveLost(read, owed.causal) ? none : owed.causal);
+    }
+
+    private Optional<GuaranteeViolation> checkFinalRead(ClientOperation read, long version) {
+        if (!converged || !convergingTables.contains(read.table())) return Optional.empty();
+        return checkStaleness(read, version, Duration.ZERO)
+                .map(violation -> violation.withGuarantee("convergence"));
+    }
+
+    private Optional<GuaranteeViolation> checkStaleness(
+            ClientOperation read, long version, Duration bound) {
+        return bounded.read(read.client(), key(read), version, read.invokedNanos(), bound.toNanos())
+                .filter(missed ->
+                        !allowedAnomalies.failovers().mayHaveLost(read, missed.expectedVersion()));
     }
 
     /// Checks a read against one level.
@@ -170,9 +214,7 @@ public final class ConsistencyLevelCheck implements OperationObserver {
         Optional<GuaranteeViolation> chain =
                 causal.read(read.client(), key, found, version, depends);
         if (session.isPresent() || chain.isPresent()) return session.or(() -> chain);
-        return bound.flatMap(most ->
-                        bounded.read(
-                                read.client(), key, version, read.invokedNanos(), most.toNanos()))
+        return bound.flatMap(most -> checkStaleness(read, version, most))
                 .map(violation -> violation.withGuarantee(level.toString()));
     }
 

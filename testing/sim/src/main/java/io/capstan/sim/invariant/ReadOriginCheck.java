@@ -1,6 +1,7 @@
 package io.capstan.sim.invariant;
 
 import io.capstan.core.consistency.QuorumPolicy;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.policy.Guarantees;
 import io.capstan.recording.operation.ClientOperation;
 import io.capstan.recording.operation.OperationObserver;
@@ -12,14 +13,14 @@ import java.util.TreeSet;
 /// Checks that every value that a read finds was written to that key, and never by a write that was
 /// refused: a refusal guarantees that the write has no effect and will have none.
 ///
-/// This holds for every level and protocol, with one exception: on a table with conditional writes,
-/// a read below linearizable may show a change that is not chosen in the end. Every value is
-/// written only once.
+/// This holds for every level and protocol, with one exception: on a table with registers or lossy
+/// failovers, a read below linearizable may show a change that is not chosen in the end. Every
+/// value is written only once.
 public final class ReadOriginCheck implements OperationObserver {
     private final ViolationCollector violations;
     private final Map<String, ClientOperation> writes = new LinkedHashMap<>();
 
-    /// The tables with conditional writes, whose rows are registers.
+    /// The tables whose rows are registers, and those that may lose an attempt of a write.
     private final Set<String> registerTables = new TreeSet<>();
 
     /// The first read that found each value.
@@ -31,8 +32,8 @@ public final class ReadOriginCheck implements OperationObserver {
 
     @Override
     public void tableAdded(String table, Guarantees guarantees) {
-        if (guarantees.policy().quorum().filter(QuorumPolicy::conditional).isPresent())
-            registerTables.add(table);
+        if (guarantees.policy().quorum().filter(QuorumPolicy::conditional).isPresent()
+                || guarantees.policy().has(Trait.LOSSY_FAILOVER)) registerTables.add(table);
     }
 
     @Override

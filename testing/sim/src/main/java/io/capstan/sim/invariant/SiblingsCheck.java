@@ -1,6 +1,7 @@
 package io.capstan.sim.invariant;
 
 import io.capstan.core.consistency.Consistency;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.policy.Guarantees;
 import io.capstan.core.version.ConflictRule;
 import io.capstan.recording.operation.ClientOperation;
@@ -25,6 +26,7 @@ public final class SiblingsCheck implements OperationObserver {
     private final ViolationCollector violations;
     private final AllowedAnomalies allowedAnomalies;
     private final QuorumOverlap quorumOverlap;
+    private boolean converged;
     private final CausalPast causalPast = new CausalPast();
     private final Map<String, Guarantees> guaranteesByTable = new TreeMap<>();
     private final Map<String, KeyHistory> historiesByKey = new TreeMap<>();
@@ -63,6 +65,11 @@ public final class SiblingsCheck implements OperationObserver {
     }
 
     @Override
+    public void replicasConverged() {
+        converged = true;
+    }
+
+    @Override
     public void invoked(ClientOperation operation) {
         causalPast.invoked(operation);
         if (!guaranteesByTable.containsKey(operation.table())) return;
@@ -80,9 +87,7 @@ public final class SiblingsCheck implements OperationObserver {
 
     private ExpectedValues expectedValues(ClientOperation read, KeyHistory values) {
         Guarantees promised = Objects.requireNonNull(guaranteesByTable.get(read.table()));
-        int met = quorumOverlap.holdersMetByRead(promised, read);
-        Predicate<ClientOperation> meets =
-                other -> QuorumOverlap.guaranteedHolders(promised, other) >= met;
+        Predicate<ClientOperation> meets = metBy(read, promised);
         ExpectedValues found = new ExpectedValues(new TreeMap<>(), new TreeSet<>());
         addWritten(values, meets, "had been acknowledged, and R + W > N", found);
         for (ClientOperation write : values.writes)
@@ -90,6 +95,13 @@ public final class SiblingsCheck implements OperationObserver {
         addRead(values, meets, "had been read before, and R + R > N", found);
         addRequiredByLevel(read, values, found);
         return found;
+    }
+
+    /// The operations whose replicas this read is certain to meet.
+    private Predicate<ClientOperation> metBy(ClientOperation read, Guarantees promised) {
+        if (!promised.policy().has(Trait.REQUEST_QUORUMS)) return _ -> converged;
+        int met = quorumOverlap.holdersMetByRead(promised, read);
+        return other -> QuorumOverlap.guaranteedHolders(promised, other) >= met;
     }
 
     private void addRequiredByLevel(ClientOperation read, KeyHistory values, ExpectedValues found) {

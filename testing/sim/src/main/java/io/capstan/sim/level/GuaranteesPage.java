@@ -6,7 +6,7 @@ import io.capstan.core.policy.GuaranteeCard;
 import io.capstan.core.policy.Guarantees;
 import io.capstan.core.policy.LevelReplicas;
 import io.capstan.core.policy.PolicyCheck;
-import io.capstan.core.policy.PolicyOptions;
+import io.capstan.node.Protocols;
 import io.capstan.sim.swarm.CampaignOverrides;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,9 +80,9 @@ public final class GuaranteesPage {
     }
 
     private static Guarantees guaranteesOf(String options) {
-        if (PolicyOptions.parse(CampaignOverrides.parseOptions(options))
+        if (Protocols.REGISTRY.parse(CampaignOverrides.parseOptions(options))
                         instanceof PolicyCheck.Accepted accepted
-                && Guarantees.of(accepted.policy())
+                && Protocols.REGISTRY.guarantees(accepted.policy())
                         instanceof ParseResult.Value<Guarantees> promised) return promised.value();
         throw new IllegalStateException("invalid table options: " + options);
     }

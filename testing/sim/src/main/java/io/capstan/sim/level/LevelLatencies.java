@@ -1,8 +1,13 @@
 package io.capstan.sim.level;
 
 import io.capstan.core.consistency.Consistency;
+import io.capstan.core.consistency.Trait;
+import io.capstan.core.policy.PolicyOptions;
+import io.capstan.recording.scenario.SampleOptions;
 import io.capstan.sim.scenario.ScenarioInterpreter;
 import io.capstan.sim.scenario.ScenarioInterpreter.CommandOutput;
+import io.capstan.sim.swarm.SimulatedProtocol;
+import io.capstan.sim.swarm.TableSpec;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,42 +30,37 @@ public final class LevelLatencies {
                     Consistency.MONOTONIC_READS,
                     Consistency.EVENTUAL);
 
-    private record TableCase(String name, String options) {}
-
-    private static final List<TableCase> TABLES =
-            List.of(
-                    new TableCase("raft", ""),
-                    new TableCase(
-                            "quorum, R=1 W=1",
-                            "replication=quorum conflict=lww read_quorum=one write_quorum=one"),
-                    new TableCase("quorum, R=2 W=2", "replication=quorum conflict=lww"),
-                    new TableCase(
-                            "quorum, R=1 W=3",
-                            "replication=quorum conflict=lww read_quorum=one write_quorum=all"));
-
     private LevelLatencies() {}
 
-    /// A header with the levels, then one line per table.
-    public static List<String> lines() {
+    /// A header with the levels, then for each table its name and a line of times.
+    public static List<String> lines(List<SimulatedProtocol> protocols) {
         List<String> lines = new ArrayList<>();
         lines.add("median read, a message between nodes takes " + ONE_WAY_DELAY);
-        lines.add(line("", LEVELS.stream().map(Consistency::toString).toList()));
-        for (TableCase table : TABLES)
-            lines.add(
-                    line(table.name, LEVELS.stream().map(level -> median(table, level)).toList()));
+        lines.add(line(LEVELS.stream().map(Consistency::toString).toList()));
+        for (SimulatedProtocol protocol : protocols)
+            for (String policy : protocol.policiesWithDistinctGuarantees()) {
+                TableSpec table = protocol.table(policy);
+                lines.add(protocol.title(policy));
+                lines.add(line(LEVELS.stream().map(level -> median(table, level)).toList()));
+            }
         return lines;
     }
 
-    private static String line(String name, List<String> cells) {
-        StringBuilder line = new StringBuilder(String.format(Locale.ROOT, "%-16s", name));
+    private static String line(List<String> cells) {
+        StringBuilder line = new StringBuilder();
         for (String cell : cells) line.append(String.format(Locale.ROOT, "%17s", cell));
         return line.toString();
     }
 
-    private static String median(TableCase table, Consistency level) {
+    private static String median(TableSpec table, Consistency level) {
         List<String> commands = new ArrayList<>();
-        commands.add(("cluster 3 " + table.options).strip());
-        if (table.options.isEmpty()) commands.add("elect n1");
+        int nodes = Math.max(3, table.policy().replicas());
+        commands.add(
+                "cluster "
+                        + nodes
+                        + " "
+                        + SampleOptions.format(PolicyOptions.toOptions(table.policy()), " "));
+        if (table.has(Trait.LEADER_TRANSFER)) commands.add("elect n1");
         commands.add("apart " + ONE_WAY_DELAY);
         commands.add("pass 2s");
         commands.add("median " + READS + " get x " + level + " as A at n3");

@@ -1,6 +1,11 @@
 package io.capstan.sim.level;
 
 import io.capstan.core.consistency.Consistency;
+import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.consistency.Trait;
+import io.capstan.core.policy.Guarantees;
+import io.capstan.recording.scenario.SampleOptions;
+import io.capstan.sim.swarm.SimulatedProtocol;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,8 +16,7 @@ import java.util.List;
 /// In most of them `n3` is cut off and has not received the newest write, but still answers reads
 /// of the weaker level.
 public final class LevelSeparations {
-    private static final String RAFT = "raft";
-    private static final String ONE_REPLICA = "quorum, R=1 W=1";
+
     private static final String MAJORITY = "quorum, R=2 W=2";
 
     private static final Consistency SHORT_BOUND = new Consistency.Bounded(Duration.ofSeconds(1));
@@ -41,14 +45,23 @@ public final class LevelSeparations {
 
     private LevelSeparations() {}
 
-    /// All histories, weaker levels first.
-    public static List<LevelSeparation> all() {
-        List<LevelSeparation> all = new ArrayList<>(of(RAFT, ""));
-        all.addAll(
-                of(
-                        ONE_REPLICA,
-                        "replication=quorum conflict=lww read_quorum=one write_quorum=one"));
-        all.add(withSkewedClocks());
+    /// The histories of these protocols, weaker levels first. Where a single replica's answer does
+    /// not count, an isolated one cannot show them.
+    public static List<LevelSeparation> of(List<SimulatedProtocol> protocols) {
+        List<LevelSeparation> all = new ArrayList<>();
+        for (SimulatedProtocol protocol : protocols) {
+            if (protocol.has(Trait.BYZANTINE)) continue;
+            String policy = protocol.policies().getFirst();
+            Guarantees promised = protocol.table(policy).guarantees();
+            of(
+                            protocol.title(policy),
+                            SampleOptions.format(SampleOptions.of(protocol.declared()), " "))
+                    .stream()
+                    .filter(history -> promised.supports(history.allowedBy()))
+                    .forEach(all::add);
+        }
+        if (protocols.stream().anyMatch(protocol -> protocol.has(Trait.REQUEST_QUORUMS)))
+            all.add(withSkewedClocks());
         return all;
     }
 
@@ -57,7 +70,7 @@ public final class LevelSeparations {
     static List<LevelSeparation> forGuaranteesPage() {
         List<LevelSeparation> page = new ArrayList<>();
         List<Consistency> told = new ArrayList<>();
-        for (LevelSeparation each : of(RAFT, "")) {
+        for (LevelSeparation each : of(TablePolicy.DEFAULT.replication(), "")) {
             if (told.contains(each.allowedBy())) continue;
             told.add(each.allowedBy());
             page.add(each);

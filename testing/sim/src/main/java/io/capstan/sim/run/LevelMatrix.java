@@ -9,6 +9,7 @@ import io.capstan.sim.simulation.Simulation;
 import io.capstan.sim.simulation.SimulationPlan;
 import io.capstan.sim.simulation.SimulationResult;
 import io.capstan.sim.swarm.CampaignOverrides;
+import io.capstan.sim.swarm.SimulatedProtocol;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,15 +42,13 @@ public final class LevelMatrix {
 
     private record TableCase(String name, String protocol, String policy) {}
 
-    private static final List<TableCase> TABLES =
-            List.of(
-                    new TableCase("raft", "raft", ""),
-                    new TableCase("quorum, R=1 W=1", "quorum", "read_quorum=one,write_quorum=one"),
-                    new TableCase(
-                            "quorum, R=2 W=2",
-                            "quorum",
-                            "read_quorum=majority,write_quorum=majority"),
-                    new TableCase("quorum, linearizable", "quorum", "consistency=linearizable"));
+    private static List<TableCase> tables(List<SimulatedProtocol> protocols) {
+        List<TableCase> tables = new ArrayList<>();
+        for (SimulatedProtocol protocol : protocols)
+            for (String policy : protocol.policiesWithDistinctGuarantees())
+                tables.add(new TableCase(protocol.title(policy), protocol.name(), policy));
+        return tables;
+    }
 
     /// One level on one table under one group of faults.
     ///
@@ -112,11 +111,13 @@ public final class LevelMatrix {
 
     /// Runs the matrix with this many seeds per cell and passes it to `out` line by line. Returns
     /// an explanation for each cell with an unexpected result.
-    public static List<String> run(int seeds, int threads, Consumer<String> out) {
+    public static List<String> run(
+            List<SimulatedProtocol> protocols, int seeds, int threads, Consumer<String> out) {
         List<String> wrong = new ArrayList<>();
         try (ExecutorService pool = Executors.newFixedThreadPool(threads)) {
-            for (TableCase table : TABLES) {
-                out.accept(line(table.name, FAULTS));
+            for (TableCase table : tables(protocols)) {
+                out.accept(table.name);
+                out.accept(line("", FAULTS));
                 for (Consistency level : LEVELS) {
                     List<MatrixCell> cells = row(pool, table, level, seeds);
                     out.accept(

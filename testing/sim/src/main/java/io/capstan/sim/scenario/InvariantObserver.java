@@ -25,6 +25,10 @@ final class InvariantObserver implements WorldObserver, HostObserver, VirtualTim
     private final ReplicaInvariantCheck replicaInvariants = new ReplicaInvariantCheck(violations);
     private Optional<VirtualTime> time = Optional.empty();
 
+    void allowLostEntries() {
+        agreement.allowLostEntries();
+    }
+
     void useTime(VirtualTime worlds) {
         time = Optional.of(worlds);
     }

@@ -7,6 +7,7 @@ import io.capstan.core.id.TableId;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.node.Protocols;
 import io.capstan.node.host.NodeStatus.ReplicaStatus;
 import io.capstan.recording.scenario.CommandArguments;
 import io.capstan.recording.scenario.ScenarioRequest;
@@ -45,7 +46,8 @@ record NodeSteps(ScenarioWorld world, ClientSteps clients) {
 
     String createTable(CommandArguments words) {
         String name = words.next("a name");
-        return run(words, new AdminOperation.CreateTable(name, words.policy(1)));
+        return run(
+                words, new AdminOperation.CreateTable(name, words.policy(Protocols.REGISTRY, 1)));
     }
 
     String removeNode(CommandArguments words) {

@@ -6,10 +6,12 @@ import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Outcome;
+import io.capstan.node.Protocols;
 import io.capstan.recording.scenario.CommandArguments;
 import io.capstan.recording.scenario.Scenario;
 import io.capstan.recording.scenario.ScenarioRequest;
 import io.capstan.recording.scenario.TranscriptStep;
+import io.capstan.sim.swarm.TableSpec;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -171,10 +173,12 @@ public final class ScenarioInterpreter {
 
     private List<String> createCluster(CommandArguments words) {
         int nodes = Integer.parseInt(words.next("a number of nodes"));
-        TablePolicy policy = words.policy(Math.min(3, nodes));
-        RunningCluster founded = RunningCluster.of(ScenarioWorld.create(nodes, words));
+        TablePolicy policy = words.policy(Protocols.REGISTRY, nodes);
+        RunningCluster founded =
+                RunningCluster.of(ScenarioWorld.create(nodes, words, new TableSpec("kv", policy)));
         cluster = founded;
         words.option("without").ifPresent(founded.world::crashAfterBootstrap);
+        if (new TableSpec("kv", policy).needsNewVersion()) founded.world.awaitNewestVersion();
         Outcome made =
                 founded.clients.await(
                         "",

@@ -2,6 +2,8 @@ package io.capstan.sim.scenario;
 
 import io.capstan.client.ClientOptions;
 import io.capstan.core.consistency.SessionToken;
+import io.capstan.core.consistency.Trait;
+import io.capstan.core.format.Feature;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.protocol.ReplicationOptions;
 import io.capstan.core.random.Randomness;
@@ -9,6 +11,7 @@ import io.capstan.recording.scenario.CommandArguments;
 import io.capstan.recording.scenario.ScenarioRequest;
 import io.capstan.sim.fault.FaultKind;
 import io.capstan.sim.network.LinkProfile;
+import io.capstan.sim.swarm.TableSpec;
 import io.capstan.sim.workload.SimClient;
 import io.capstan.sim.world.SimNode;
 import io.capstan.sim.world.World;
@@ -45,7 +48,7 @@ final class ScenarioWorld {
     }
 
     /// Creates a world with this many nodes; the arguments may set some of its options.
-    static ScenarioWorld create(int nodes, CommandArguments words) {
+    static ScenarioWorld create(int nodes, CommandArguments words, TableSpec table) {
         WorldOptions options =
                 new WorldOptions(
                         words.number("seed", 1),
@@ -61,7 +64,9 @@ final class ScenarioWorld {
         int founders = Math.clamp(words.number("founders", nodes), 1, nodes);
         World world = new World(options, witness, founders);
         witness.useTime(world.scheduler());
-        if (words.option("version").filter("newest"::equals).isPresent()) world.useNewestVersion();
+        if (table.has(Trait.LOSSY_FAILOVER)) witness.allowLostEntries();
+        if (words.option("version").filter("newest"::equals).isPresent() || table.needsNewVersion())
+            world.useNewestVersion();
         ScenarioWorld setting = new ScenarioWorld(world, witness, nodes);
         for (int place = 1; place <= founders; place++) world.startNode(place, "n" + place);
         for (int place = 0; place <= nodes; place++) setting.addClient(place);
@@ -108,6 +113,17 @@ final class ScenarioWorld {
 
     World world() {
         return world;
+    }
+
+    void awaitNewestVersion() {
+        world.runUntil(
+                () ->
+                        world.nodes().stream()
+                                .allMatch(node ->
+                                        !node.isUp()
+                                                || node.clusterVersion()
+                                                        >= Feature.MORE_PROTOCOLS.since()),
+                10 * BOOTSTRAP_NANOS);
     }
 
     /// How many nodes have started, in words.

@@ -1,6 +1,7 @@
 package io.capstan.sim.scenario;
 
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.ShardId;
@@ -66,7 +67,7 @@ final class ShardView {
 
     /// Waits until the shard has a leader or, if the table has none, until all replicas are open.
     boolean awaitAvailable(TablePolicy policy) {
-        boolean led = policy.quorum().isEmpty();
+        boolean led = policy.has(Trait.LEADER);
         int copies = policy.shards() * policy.replicas();
         return world.world()
                 .runUntil(

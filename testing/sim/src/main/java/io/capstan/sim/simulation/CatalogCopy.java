@@ -9,15 +9,18 @@ import io.capstan.core.catalog.PolicyChangeCodec;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.catalog.TableEntryCodec;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
+import io.capstan.core.policy.Guarantees;
 import io.capstan.core.policy.PolicyChange;
 import io.capstan.core.policy.QuorumSizes;
 import io.capstan.core.request.Row;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.wire.ShardDescriptorCodec;
 import io.capstan.node.catalog.Catalog;
+import io.capstan.sim.swarm.TableSpec;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -34,7 +37,7 @@ final class CatalogCopy {
 
     private final Map<ShardId, ShardDescriptor> shards = new TreeMap<>();
     private final Map<String, TableId> tables = new TreeMap<>();
-    private final Map<TableId, TablePolicy> quorumTables = new TreeMap<>();
+    private final Map<TableId, TablePolicy> policies = new TreeMap<>();
     private final Map<TableId, PolicyChange> policyChanges = new TreeMap<>();
     private final List<NodeId> nodes = new ArrayList<>();
     private final SortedMap<Bytes, Bytes> rows = new TreeMap<>();
@@ -55,7 +58,7 @@ final class CatalogCopy {
         } else if (CatalogKeys.isTable(row.key())) {
             TableEntry table = TableEntryCodec.INSTANCE.decode(row.value());
             tables.put(table.name(), table.id());
-            if (table.policy().quorum().isPresent()) quorumTables.put(table.id(), table.policy());
+            if (!table.id().equals(TableId.SYSTEM)) policies.put(table.id(), table.policy());
         } else if (CatalogKeys.isPolicyChange(row.key())) {
             PolicyChange change = PolicyChangeCodec.INSTANCE.decode(row.value());
             policyChanges.put(change.table(), change);
@@ -72,7 +75,7 @@ final class CatalogCopy {
     SortedMap<TableId, List<ShardDescriptor>> shardsByTable() {
         return shards.values().stream()
                 .filter(shard ->
-                        !shard.table().equals(TableId.SYSTEM) && !isLeaderless(shard.table()))
+                        !shard.table().equals(TableId.SYSTEM) && has(shard.table(), Trait.SPLITS))
                 .sorted(Comparator.comparing(shard -> shard.range().from()))
                 .collect(
                         Collectors.groupingBy(
@@ -110,7 +113,12 @@ final class CatalogCopy {
 
     /// Whether the table's replicas work without a leader.
     boolean isLeaderless(TableId table) {
-        return quorumTables.containsKey(table);
+        return !has(table, Trait.LEADER);
+    }
+
+    /// A table that this copy does not know counts as one of the default protocol.
+    boolean has(TableId table, Trait trait) {
+        return policies.getOrDefault(table, TablePolicy.DEFAULT).has(trait);
     }
 
     /// The shards of tables without a leader.
@@ -130,8 +138,11 @@ final class CatalogCopy {
     private boolean toleratesLossOf(ShardDescriptor shard) {
         int voters = shard.configuration().voters().size();
         if (voters < 3 || shard.configuration().isJoint()) return false;
-        TablePolicy policy = quorumTables.get(shard.table());
-        return policy == null || new QuorumSizes(policy).guaranteedHolders() > 1;
+        TablePolicy policy = policies.get(shard.table());
+        if (policy == null) return true;
+        if (!policy.has(Trait.ONE_ORDER)) return new QuorumSizes(policy).guaranteedHolders() > 1;
+        Guarantees promised = new TableSpec("", policy).guarantees();
+        return promised.writeQuorum() > 1 && promised.writeFaultTolerance() > 0;
     }
 
     /// The shards with a replica on this node.

@@ -1,5 +1,6 @@
 package io.capstan.sim.simulation;
 
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.shard.Member;
 import io.capstan.core.shard.ShardDescriptor;
@@ -49,7 +50,8 @@ final class ClusterChanges {
                     NodeId target = world.node(fault.target()).id();
                     boolean learners =
                             fault.parameter() % 3 == 0
-                                    && !admin.catalog().isLeaderless(shard.table());
+                                    && admin.catalog()
+                                            .has(shard.table(), Trait.LEADER_CHANGES_MEMBERS);
                     if (!shard.configuration().learners().isEmpty()) admin.removeLearners(shard);
                     else if (learners) admin.addLearners(shard, readyNodes());
                     else if (admin.catalog().containsNode(target) && !dataLoss.isDamaged(target))

@@ -4,6 +4,7 @@ import io.capstan.client.ClientRequest;
 import io.capstan.client.Requests;
 import io.capstan.core.Bytes;
 import io.capstan.core.consistency.Consistency;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.policy.Guarantees;
@@ -23,8 +24,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Clients that write each key once, to a Raft table and to a quorum table with majorities. In half
-/// of the runs they ask for only one replica of the latter, so healing must leave its shards alone.
+/// Clients that write each key once, to a table with a log and to a quorum table with majorities.
+/// In half of the runs they ask for only one replica of the latter, so healing must leave its
+/// shards alone.
 ///
 /// Law: in the end the tables have every acknowledged write.
 final class HealingLoad implements ClientLoad {
@@ -56,7 +58,7 @@ final class HealingLoad implements ClientLoad {
 
     @Override
     public void addTable(TableSpec table, TableId id, Guarantees promised) {
-        tables.add(new Table(id, table.policy().quorum().isPresent()));
+        tables.add(new Table(id, !table.has(Trait.ONE_ORDER)));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.capstan.sim.simulation;
 
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.trace.CoverageMark;
 import io.capstan.sim.fault.FaultKind;
 import io.capstan.sim.swarm.CampaignOverrides;
@@ -13,7 +14,7 @@ import java.util.List;
 public record HealingPlan() implements WorkloadPlan {
     public static final String NAME = "nodes-healing";
 
-    static final String RAFT_TABLE = "t1";
+    static final String LOG_TABLE = "t1";
 
     /// What a campaign must have seen.
     enum Mark implements CoverageMark {
@@ -30,7 +31,12 @@ public record HealingPlan() implements WorkloadPlan {
                 CampaignOverrides.parseOptions(
                         "replication=quorum,conflict=lww,consistency=eventual");
         return List.of(
-                new TableSpec(RAFT_TABLE, 2, 3), new TableSpec("t2", 2, 3).withOptions(majorities));
+                new TableSpec(LOG_TABLE, 2, 3), new TableSpec("t2", 2, 3).withOptions(majorities));
+    }
+
+    @Override
+    public boolean suits(TableSpec table) {
+        return table.has(Trait.ONE_ORDER) && table.isLinearizable();
     }
 
     /// A write at `one` survives no loss of data, and no member change by hand. Learners that a

@@ -42,6 +42,11 @@ public record NodesPlan() implements WorkloadPlan {
     }
 
     @Override
+    public boolean suits(TableSpec table) {
+        return table.isDefault();
+    }
+
+    @Override
     public boolean tolerates(FaultKind kind) {
         return !LEFT_OUT.contains(kind);
     }

@@ -61,7 +61,7 @@ final class QuiescenceCheck {
             Optional<String> why =
                     leaderless
                             ? new ConvergenceCheck(world, shard).whatIsMissing(there)
-                            : missingInRaftShard(shard.shard(), there);
+                            : missingInLedShard(shard.shard(), there);
             if (why.isPresent()) return why;
         }
         return Optional.empty();
@@ -104,8 +104,7 @@ final class QuiescenceCheck {
         return replicas;
     }
 
-    private static Optional<String> missingInRaftShard(
-            ShardId shard, List<ReplicaStatus> replicas) {
+    private static Optional<String> missingInLedShard(ShardId shard, List<ReplicaStatus> replicas) {
         Optional<ReplicaStatus> leader =
                 replicas.stream()
                         .filter(r -> r.status().isLeader())

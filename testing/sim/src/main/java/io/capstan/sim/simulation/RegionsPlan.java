@@ -40,6 +40,11 @@ public record RegionsPlan() implements WorkloadPlan {
     }
 
     @Override
+    public boolean suits(TableSpec table) {
+        return table.isDefault();
+    }
+
+    @Override
     public boolean tolerates(FaultKind kind) {
         return !LEFT_OUT.contains(kind);
     }

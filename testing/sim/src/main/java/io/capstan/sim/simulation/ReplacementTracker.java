@@ -1,6 +1,7 @@
 package io.capstan.sim.simulation;
 
 import io.capstan.core.actor.ActorAddress;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.ShardId;
@@ -212,7 +213,8 @@ final class ReplacementTracker {
         /// The changes that are still needed; empty if none. A learner left by an earlier attempt
         /// is promoted.
         private List<MemberChange> missingChanges(ShardDescriptor now) {
-            if (admin.catalog().isLeaderless(now.table())) return missingQuorumChanges(now);
+            if (!admin.catalog().has(now.table(), Trait.LEADER_CHANGES_MEMBERS))
+                return missingQuorumChanges(now);
             learner |= now.configuration().learners().contains(lost);
             boolean gone = !now.configuration().contains(lost);
             if (learner && gone) return List.of();

@@ -52,6 +52,7 @@ final class Resharding {
     private static final double CHANGES_OF_OWN_TABLE = 0.3;
 
     private final World world;
+    private final TableSpec template;
     private final ClusterAdmin admin;
     private final ClientLoad workload;
     private final DataLossFaults dataLoss;
@@ -73,6 +74,7 @@ final class Resharding {
             DataLossFaults dataLoss,
             RunCounters counters) {
         this.world = run.world();
+        this.template = run.config().tables().getFirst();
         this.admin = admin;
         this.workload = workload;
         this.dataLoss = dataLoss;
@@ -93,6 +95,7 @@ final class Resharding {
         String partitioning = random.nextBoolean() ? "range" : "hash";
         TableSpec table =
                 new TableSpec("batches", 1, 3)
+                        .withProtocolOf(template)
                         .withOptions(
                                 CampaignOverrides.parseOptions("partitioning=" + partitioning));
         admin.createTable(

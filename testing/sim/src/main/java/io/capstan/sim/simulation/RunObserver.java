@@ -17,6 +17,7 @@ import io.capstan.recording.operation.OperationObserver;
 import io.capstan.sim.clock.VirtualTime;
 import io.capstan.sim.invariant.AgreementCheck;
 import io.capstan.sim.invariant.AllowedAnomalies;
+import io.capstan.sim.invariant.Failovers;
 import io.capstan.sim.invariant.ReplicaInvariantCheck;
 import io.capstan.sim.invariant.ViolationCollector;
 import io.capstan.sim.trace.RunEvent;
@@ -42,6 +43,7 @@ final class RunObserver implements WorldObserver, OperationObserver {
     private final Optional<AgreementCheck> agreement;
     private Predicate<ActorAddress> expectedToStop = address -> false;
     private Optional<AllowedAnomalies> allowedAnomalies = Optional.empty();
+    private Optional<Failovers> failovers = Optional.empty();
     private Optional<TriggeredFaults> triggeredFaults = Optional.empty();
     private Optional<MembershipPartitions> membershipPartitions = Optional.empty();
 
@@ -69,6 +71,12 @@ final class RunObserver implements WorldObserver, OperationObserver {
     /// Also passes the versions and descriptors that replicas apply to `ofValues`.
     void forwardTo(AllowedAnomalies ofValues) {
         this.allowedAnomalies = Optional.of(ofValues);
+    }
+
+    /// For runs with tables that may lose acknowledged writes.
+    void expectLosses(Failovers watching) {
+        failovers = Optional.of(watching);
+        agreement.ifPresent(AgreementCheck::allowLostEntries);
     }
 
     /// Also passes the events of replicas to the faults that wait for them.
@@ -146,6 +154,8 @@ final class RunObserver implements WorldObserver, OperationObserver {
                 Outcome outcome) {
             if (agreement.isPresent())
                 agreement.get().applied(replica, at, stamp, command, outcome);
+            if (failovers.isPresent() && at instanceof Position.LogIndex(long index))
+                failovers.get().applied(replica, index, stamp);
             Resharding.commandApplied(replica.shard(), outcome, counters);
             if (allowedAnomalies.isPresent() && command instanceof Command.Merge merge)
                 allowedAnomalies.get().applied(merge);
@@ -156,6 +166,7 @@ final class RunObserver implements WorldObserver, OperationObserver {
         public void eventPublished(ActorAddress actor, ActorEvent actorEvent) {
             switch (actorEvent) {
                 case ActorEvent.LeaderKnown(var leader, var node, long term) -> {
+                    if (failovers.isPresent()) failovers.get().termKnown(actor, term);
                     if (leader.equals(actor.replica()) && !leader.isNone()) {
                         counters.leaderElected(actor.shard(), term, actor.node());
                         if (triggeredFaults.isPresent()) triggeredFaults.get().leaderElected(actor);

@@ -3,6 +3,7 @@ package io.capstan.sim.simulation;
 import io.capstan.client.ClientOptions;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.consistency.Consistency;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.random.Randomness;
 import io.capstan.node.Protocols;
@@ -155,6 +156,7 @@ public final class Simulation {
                                             new ConsistencyLevelCheck(
                                                     violations, allowedAnomalies, claimed),
                                             allowedAnomalies,
+                                            allowedAnomalies.failovers(),
                                             new SiblingsCheck(violations, allowedAnomalies)));
                 };
         this.faults = new FaultInjector(world, plan, admin, workload, counters);
@@ -174,6 +176,8 @@ public final class Simulation {
         if (alterations.areWanted() && workload instanceof Workload plain)
             plain.useOnlyTableQuorums();
         observer.forwardTo(allowedAnomalies);
+        if (config.tables().stream().anyMatch(table -> table.has(Trait.LOSSY_FAILOVER)))
+            observer.expectLosses(allowedAnomalies.failovers());
         observer.setExpectedFailures(faults.dataLoss()::isExpectedFailure);
         observer.setFaultListeners(faults.triggeredFaults(), faults.membershipPartitions());
     }
@@ -273,6 +277,7 @@ public final class Simulation {
     private boolean bootstrap() {
         // Clusters of the first and of the newest version must both keep their guarantees.
         if (plan.seed() % 2 == 0
+                || config.tables().stream().anyMatch(TableSpec::needsNewVersion)
                 || alterations.areWanted()
                 || resharding.isPresent()
                 || plan.overrides().direct()
@@ -284,7 +289,9 @@ public final class Simulation {
                     table,
                     id -> {
                         workload.addTable(
-                                table, id, plan.overrides().asClaimed(table).guarantees());
+                                table,
+                                id,
+                                plan.overrides().asClaimed(table, config.protocol()).guarantees());
                         tablesMade++;
                     });
         }
@@ -334,8 +341,7 @@ public final class Simulation {
                         && awaitReplacements()
                         && awaitAlterations()
                         && awaitResharding();
-        boolean leaderless = config.protocol().equals("quorum") || workload instanceof RegionsLoad;
-        if (answered && leaderless) answered = awaitQuiescence(rest);
+        if (answered && mustConvergeBeforeLastReads()) answered = awaitQuiescence(rest);
         if (answered) answered = readAllKeys() && learnTablesOfWorkload();
         if (answered) {
             faults.dataLoss().replaceLateReplicas();
@@ -344,9 +350,16 @@ public final class Simulation {
         if (answered) awaitQuiescence(rest);
     }
 
-    /// Waits until all replicas have the same state. For quorum tables this is also checked before
-    /// the last reads, because these ask all replicas and would repair differences that should be
-    /// gone without them.
+    /// Without a leader, the last reads would repair differences that should be gone without them.
+    /// Without linearizable reads, they would prove nothing while replicas lag behind.
+    private boolean mustConvergeBeforeLastReads() {
+        return workload instanceof RegionsLoad
+                || config.tables().stream()
+                        .filter(table -> table.policy().replication().equals(config.protocol()))
+                        .anyMatch(table -> !table.has(Trait.LEADER) || !table.isLinearizable());
+    }
+
+    /// Waits until all replicas have the same state.
     private boolean awaitQuiescence(QuiescenceCheck rest) {
         boolean reached =
                 awaitOrReport(

@@ -46,12 +46,15 @@ public record SimulationPlan(
                 CampaignOverrides.NONE);
     }
 
-    /// The same plan with these overrides.
+    /// The same plan with these overrides. If they need more nodes, the faults are drawn again.
     public SimulationPlan withOverrides(CampaignOverrides planOverrides) {
+        SimulationConfig changed = planOverrides.applyTo(config);
         return new SimulationPlan(
                 seed,
-                planOverrides.applyTo(config),
-                schedule,
+                changed,
+                changed.nodes() == config.nodes()
+                        ? schedule
+                        : FaultScheduleGenerator.generate(changed),
                 invariants,
                 withoutToleranceCheck,
                 planOverrides);

@@ -4,11 +4,11 @@ import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
-import io.capstan.core.policy.AlterRules;
 import io.capstan.core.policy.PolicyChange;
 import io.capstan.core.policy.PolicyCheck;
 import io.capstan.core.policy.PolicyOptions;
 import io.capstan.core.request.AdminOperation;
+import io.capstan.node.Protocols;
 import io.capstan.sim.swarm.TableSpec;
 import io.capstan.sim.world.World;
 import java.util.List;
@@ -40,7 +40,8 @@ final class TableAlterations {
     void start(List<TableSpec> tables) {
         if (!areWanted()) return;
         for (TableSpec table : tables)
-            if (AlterRules.apply(table.policy(), options) instanceof PolicyCheck.Accepted other) {
+            if (Protocols.REGISTRY.alter(table.policy(), options)
+                    instanceof PolicyCheck.Accepted other) {
                 unfinished.add(table.name());
                 advanceLater(table, other.policy());
             }

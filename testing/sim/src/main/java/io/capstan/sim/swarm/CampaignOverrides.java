@@ -4,9 +4,12 @@ import io.capstan.checker.transaction.IsolationLevel;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.LevelChoice;
 import io.capstan.core.consistency.ParseResult;
-import io.capstan.core.policy.AlterRules;
+import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.policy.DirectoryOptions;
 import io.capstan.core.random.Randomness;
+import io.capstan.node.Protocols;
+import io.capstan.recording.scenario.SampleOptions;
 import io.capstan.sim.fault.FaultKind;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -14,7 +17,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 
 /// Settings that apply to every run of a campaign, in place of what its seed generates.
 ///
@@ -48,13 +50,10 @@ public record CampaignOverrides(
                     false,
                     false);
 
-    /// Every policy that quorum tables can get, as options.
-    public static final List<String> GENERATED_POLICIES = TablePolicyGenerator.allPolicies();
-
     private static final String CONSISTENCY_OPTION = "consistency";
 
     private static final List<String> FIXED_OPTIONS =
-            List.of("partitioning", "replicas", "replication", "shards");
+            List.of("partitioning", "replication", "shards");
 
     public CampaignOverrides {
         policy = Collections.unmodifiableSortedMap(new TreeMap<>(policy));
@@ -149,15 +148,7 @@ public record CampaignOverrides(
     /// Parses `read_quorum=one,write_quorum=one`. Throws [IllegalArgumentException] if a part has
     /// another form.
     public static SortedMap<String, String> parseOptions(String text) {
-        SortedMap<String, String> options = new TreeMap<>();
-        if (text.isBlank()) return options;
-        for (String part : text.split(",", -1)) {
-            int sign = part.indexOf('=');
-            if (sign < 1)
-                throw new IllegalArgumentException("'" + part + "' is not of the form key=value");
-            options.put(part.substring(0, sign).strip(), part.substring(sign + 1).strip());
-        }
-        return options;
+        return SampleOptions.parse(text);
     }
 
     /// Parses a consistency level; throws [IllegalArgumentException] if there is none of this name.
@@ -174,42 +165,90 @@ public record CampaignOverrides(
     public void check(String protocol) {
         if (hasDirectories()
                 && (!reshard
-                        || policy.size() > 1
                         || transactions
                                 .filter(plan ->
                                         !(plan instanceof TransactionPlan)
                                                 && !plan.createsDirectories())
                                 .isPresent()))
             throw new IllegalArgumentException(
-                    "partitioning=directory needs --reshard, no further option, and a workload of single requests, transactions or SQL");
-        SortedMap<String, String> options = hasDirectories() ? new TreeMap<>() : policy;
+                    "partitioning=directory needs --reshard, and a workload of single requests, transactions or SQL");
         for (String key : FIXED_OPTIONS)
-            if (options.containsKey(key) || claim.containsKey(key))
+            if (tableOptions().containsKey(key) || claim.containsKey(key))
                 throw new IllegalArgumentException(key + " cannot be set: the seed decides it");
-        if (transactions.isPresent()
-                && (!protocol.equals("raft") || level.isPresent() || !options.isEmpty()))
-            throw new IllegalArgumentException(
-                    "--workload needs the protocol raft, and takes neither --level nor --policy");
-        if (reshard && !protocol.equals("raft"))
-            throw new IllegalArgumentException("--reshard needs the protocol raft");
+        if (transactions.isPresent() && level.isPresent())
+            throw new IllegalArgumentException("--workload takes no --level");
         if (claimedIsolation().isPresent() && transactions.isEmpty())
             throw new IllegalArgumentException("a claim of isolation needs --workload");
         claimedLevel();
-        TableSpec sample = new TableSpec("t", 1, 3).withPolicy(protocol, options);
-        asClaimed(sample);
-        AlterRules.apply(sample.policy(), alter).orElseThrow();
+        SimulatedProtocol simulated = SimulatedProtocol.named(protocol);
+        List<String> suitable = suitablePolicies(simulated);
+        if (suitable.isEmpty())
+            throw new IllegalArgumentException(
+                    (reshard ? "--reshard" : "this --workload")
+                            + " does not run on "
+                            + simulated.title(text(tableOptions()))
+                            + "; use the protocol "
+                            + TablePolicy.DEFAULT.replication());
+        TableSpec sample = simulated.table(suitable.getFirst());
+        if (sample.policy().replicas() > SimulationConfig.MAX_NODES)
+            throw new IllegalArgumentException(
+                    "a simulated cluster has at most "
+                            + SimulationConfig.MAX_NODES
+                            + " nodes; use fewer replicas");
+        asClaimed(sample, protocol);
+        Protocols.REGISTRY.alter(sample.policy(), alter).orElseThrow();
+    }
+
+    /// The policy without the request for directories, which is no option of the tables.
+    private SortedMap<String, String> tableOptions() {
+        SortedMap<String, String> options = new TreeMap<>(policy);
+        if (hasDirectories()) options.remove("partitioning");
+        return options;
+    }
+
+    /// The given policy, or else the declared ones, as far as the workload and splits run on them.
+    private List<String> suitablePolicies(SimulatedProtocol protocol) {
+        List<String> wanted =
+                tableOptions().isEmpty() ? protocol.policies() : List.of(text(tableOptions()));
+        return wanted.stream().filter(options -> suits(protocol.table(options))).toList();
+    }
+
+    private boolean suits(TableSpec table) {
+        return (!reshard || table.has(Trait.SPLITS))
+                && transactions.map(workload -> workload.suits(table)).orElse(true);
     }
 
     /// The generated configuration with these overrides.
     public SimulationConfig applyTo(SimulationConfig drawn) {
         if (transactions.isPresent()) {
-            SimulationConfig with = drawn.with(transactions.get().tables(drawn));
+            SimulationConfig with = drawn.with(tablesOfWorkload(drawn));
             return hasDirectories() ? with.with(someByRange(with)) : with;
         }
         SimulationConfig with =
-                policy.isEmpty() || hasDirectories() ? drawn : drawn.with(tables(drawn));
+                tableOptions().isEmpty() && !reshard ? drawn : drawn.with(tables(drawn));
         if (reshard) with = with.with(someByRange(with));
         return level.isEmpty() ? with : with.with(with.workload().withLevel(level));
+    }
+
+    private SortedMap<String, String> choosePolicy(SimulationConfig drawn) {
+        List<String> suitable = suitablePolicies(SimulatedProtocol.named(drawn.protocol()));
+        return parseOptions(new Randomness(drawn.seed()).stream("policy").pick(suitable));
+    }
+
+    private List<TableSpec> tablesOfWorkload(SimulationConfig drawn) {
+        boolean orders = SimulatedProtocol.named(drawn.protocol()).has(Trait.ONE_ORDER);
+        List<TableSpec> tables = new ArrayList<>();
+        for (TableSpec table : transactions.orElseThrow().tables(drawn)) {
+            if (isOf(drawn.protocol(), table)) tables.add(table.withOptions(tableOptions()));
+            else if (orders && table.isDefault())
+                tables.add(table.withPolicy(drawn.protocol(), choosePolicy(drawn)));
+            else tables.add(table);
+        }
+        return tables;
+    }
+
+    private static boolean isOf(String protocol, TableSpec table) {
+        return table.policy().replication().equals(protocol);
     }
 
     /// Seeds generate only hashed tables. A table by range begins with one shard.
@@ -218,8 +257,7 @@ public record CampaignOverrides(
         SortedMap<String, String> byRange = parseOptions("partitioning=range,shards=1");
         return drawn.tables().stream()
                 .map(table ->
-                        table.policy().quorum().isEmpty()
-                                        && (hasDirectories() || random.nextBoolean())
+                        table.has(Trait.SPLITS) && (hasDirectories() || random.nextBoolean())
                                 ? table.withOptions(byRange)
                                 : table)
                 .toList();
@@ -227,16 +265,17 @@ public record CampaignOverrides(
 
     private List<TableSpec> tables(SimulationConfig drawn) {
         return drawn.tables().stream()
-                .filter(table -> table.policy().replication().equals(drawn.protocol()))
-                .map(table -> table.withPolicy(drawn.protocol(), policy))
+                .filter(table -> isOf(drawn.protocol(), table))
+                .map(table -> table.withPolicy(drawn.protocol(), choosePolicy(drawn)))
                 .toList();
     }
 
-    /// The table with the claimed options, as the checks see it.
-    public TableSpec asClaimed(TableSpec table) {
+    /// The table as the checks see it: with the claimed options, if it has the run's protocol.
+    public TableSpec asClaimed(TableSpec table, String protocol) {
         SortedMap<String, String> options = new TreeMap<>(claim);
         options.remove(CONSISTENCY_OPTION);
-        return table.policy().quorum().isEmpty() ? table : table.withOptions(options);
+        options.remove("isolation");
+        return isOf(protocol, table) ? table.withOptions(options) : table;
     }
 
     /// The level that every read must satisfy in addition to its own, if any.
@@ -259,8 +298,6 @@ public record CampaignOverrides(
     }
 
     private static String text(SortedMap<String, String> options) {
-        return options.entrySet().stream()
-                .map(option -> option.getKey() + "=" + option.getValue())
-                .collect(Collectors.joining(","));
+        return SampleOptions.format(options, ",");
     }
 }

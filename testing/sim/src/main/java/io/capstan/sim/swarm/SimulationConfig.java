@@ -8,7 +8,8 @@ import java.util.List;
 
 /// The configuration of one run, without its schedule of faults.
 ///
-/// - `nodes`: how many nodes the cluster has, in the places 1 to `nodes`.
+/// - `nodes`: how many nodes the cluster has, in the places 1 to `nodes`; more than given if a
+///   table has more replicas.
 /// - `flushAfterBytes`: when a node flushes its store; with small values the log is compacted
 ///   early.
 /// - `faultKinds`: the faults that may occur.
@@ -38,6 +39,7 @@ public record SimulationConfig(
 
     public SimulationConfig {
         tables = List.copyOf(tables);
+        for (TableSpec table : tables) nodes = Math.max(nodes, table.policy().replicas());
         faultKinds = List.copyOf(faultKinds);
     }
 

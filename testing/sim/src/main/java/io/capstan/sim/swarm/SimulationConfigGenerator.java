@@ -1,7 +1,9 @@
 package io.capstan.sim.swarm;
 
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.protocol.ReplicationOptions;
 import io.capstan.core.random.Randomness;
+import io.capstan.recording.scenario.SampleOptions;
 import io.capstan.sim.fault.FaultKind;
 import io.capstan.sim.network.LinkProfile;
 import io.capstan.storage.log.LogOptions;
@@ -9,6 +11,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.function.Supplier;
 
 /// Generates a [SimulationConfig] from a seed. Each part has its own random stream.
 public final class SimulationConfigGenerator {
@@ -17,9 +21,9 @@ public final class SimulationConfigGenerator {
     private static final long MIN_FAULT_PERIOD_MILLIS = 12_000;
     private static final double TINY_APPENDS_SHARE = 0.5;
 
-    /// How often there is also a Raft table beside quorum tables, so that sessions alternate
-    /// between the two kinds.
-    private static final double RAFT_TABLE_SHARE = 0.5;
+    /// How often there is also a table with a log beside tables that merge writes, so that sessions
+    /// alternate between the two kinds.
+    private static final double LOG_TABLE_SHARE = 0.5;
 
     private static final long CLOCK_ERROR_MILLIS = 250;
 
@@ -61,7 +65,8 @@ public final class SimulationConfigGenerator {
                 protocol,
                 nodes,
                 withPolicies(
-                        protocol,
+                        SimulatedProtocol.named(protocol),
+                        nodes,
                         presetFault
                                 .map(kind -> SingleFaultPreset.tables(kind, nodes))
                                 .orElseGet(() -> tables(shape, nodes))),
@@ -105,26 +110,32 @@ public final class SimulationConfigGenerator {
     }
 
     /// Adds policies to the tables.
-    private List<TableSpec> withPolicies(String protocol, List<TableSpec> tables) {
-        if (!protocol.equals("quorum")) return tables;
-        Randomness draw = random.stream("policy");
-        Randomness strict = random.stream("strict");
-        Randomness more = random.stream("conflict");
-        Randomness sloppy = random.stream("sloppy");
+    private List<TableSpec> withPolicies(
+            SimulatedProtocol protocol, int nodes, List<TableSpec> tables) {
+        Supplier<String> policies = protocol.declared().policyGenerator(random);
         List<TableSpec> chosen = new ArrayList<>();
-        for (TableSpec table : tables)
-            chosen.add(
-                    table.withPolicy(
-                            protocol, TablePolicyGenerator.generate(draw, strict, more, sloppy)));
-        if (random.stream("beside").chance(RAFT_TABLE_SHARE))
+        for (TableSpec table : tables) {
+            SortedMap<String, String> options = SampleOptions.parse(policies.get());
+            if (protocol.has(Trait.BYZANTINE))
+                options.putIfAbsent("replicas", toleratesTwoLiars(table, nodes) ? "7" : "4");
+            chosen.add(table.withPolicy(protocol.name(), options));
+        }
+        if (!protocol.has(Trait.ONE_ORDER) && random.stream("beside").chance(LOG_TABLE_SHARE))
             chosen.add(new TableSpec("log", 1, 3));
         return chosen;
     }
 
-    /// Raft followers lag behind by themselves; a quorum replica must be delayed, so this needs
-    /// [FaultKind#CLOG].
+    /// Seven replicas are slow to simulate, so only large clusters get them.
+    private static boolean toleratesTwoLiars(TableSpec table, int nodes) {
+        return table.policy().replicas() == 5 && nodes > 5;
+    }
+
+    /// Followers lag behind by themselves; a replica without a leader must be delayed, so this
+    /// needs [FaultKind#CLOG].
     private double migratingShare(String protocol, List<FaultKind> allowed) {
-        boolean migrates = protocol.equals("quorum") && allowed.contains(FaultKind.CLOG);
+        boolean migrates =
+                !SimulatedProtocol.named(protocol).has(Trait.LEADER)
+                        && allowed.contains(FaultKind.CLOG);
         return migrates ? 0.25 * random.stream("roaming").nextDouble() : 0;
     }
 

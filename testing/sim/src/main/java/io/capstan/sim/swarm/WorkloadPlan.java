@@ -1,5 +1,6 @@
 package io.capstan.sim.swarm;
 
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.trace.CoverageMark;
 import io.capstan.sim.fault.FaultKind;
 import java.util.List;
@@ -7,8 +8,14 @@ import java.util.List;
 /// A workload that replaces the single requests of a run. Its `toString` gives the command-line
 /// options that choose it.
 public interface WorkloadPlan {
-    /// The tables that it needs instead of those that the seed generated.
+    /// The tables that it needs instead of those that the seed generated. Those of the default
+    /// protocol get the run's protocol, if that orders writes too.
     List<TableSpec> tables(SimulationConfig drawn);
+
+    /// Whether it can run on tables with the protocol and the options of this one.
+    default boolean suits(TableSpec table) {
+        return table.has(Trait.TRANSACTIONS);
+    }
 
     /// Whether faults of this kind may occur beside it; others are skipped.
     default boolean tolerates(FaultKind kind) {

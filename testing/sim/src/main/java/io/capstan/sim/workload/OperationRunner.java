@@ -75,6 +75,10 @@ public final class OperationRunner {
         observers.forEach(watch -> watch.tableAdded(table, guarantees));
     }
 
+    void replicasConverged() {
+        observers.forEach(OperationObserver::replicasConverged);
+    }
+
     /// Sends an operation; `done` runs once it has an outcome.
     void submit(
             int client,
@@ -250,6 +254,7 @@ public final class OperationRunner {
     }
 
     private void completed(ClientOperation operation, Outcome outcome, Runnable done) {
+        if (outcome instanceof Outcome.Refused refused) operation.refusedWith(refused.code());
         switch (outcome) {
             case Outcome.Done answer -> {
                 operation.answeredBy(answer.shard(), answer.evidence().answered());

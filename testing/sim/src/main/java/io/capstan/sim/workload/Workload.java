@@ -2,6 +2,7 @@ package io.capstan.sim.workload;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.consistency.Consistency;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.TableId;
 import io.capstan.core.policy.Guarantees;
 import io.capstan.core.quorum.ReplicaCount;
@@ -28,20 +29,26 @@ public final class Workload implements ClientLoad {
     private static final long MILLI = 1_000_000;
     private static final long MICRO = 1_000;
 
-    /// The share of reads below linearizable on quorum tables, whose weaker levels need a proof by
-    /// the replicas.
-    private static final double WEAK_READS_ON_QUORUM_TABLES = 0.6;
+    /// The share of reads below linearizable on tables that lack that level, or beside such.
+    private static final double WEAK_READS_ON_WEAK_TABLES = 0.6;
 
     /// The share of writes that come in twos, of one row, the second before the first is answered.
     private static final double WRITES_AT_ONCE = 0.2;
 
-    /// A table that clients use.
-    ///
-    /// - `linearizable`: whether it supports linearizable reads.
-    /// - `conditional`: whether it supports conditional writes.
-    /// - `replicatedByLog`: whether its replicas agree by a log.
-    private record WorkloadTable(
-            TableId id, boolean linearizable, boolean conditional, boolean replicatedByLog) {}
+    /// A table that clients use, with the guarantees that it really has.
+    private record WorkloadTable(TableId id, Guarantees guarantees) {
+        boolean has(Trait trait) {
+            return guarantees.policy().has(trait);
+        }
+
+        boolean linearizable() {
+            return has(Trait.LINEARIZABLE);
+        }
+
+        boolean replicatedByLog() {
+            return has(Trait.ONE_ORDER);
+        }
+    }
 
     private final World world;
     private final WorkloadOptions options;
@@ -103,12 +110,7 @@ public final class Workload implements ClientLoad {
     @Override
     public void addTable(TableSpec table, TableId id, Guarantees promised) {
         operations.tableAdded(table.name(), promised);
-        WorkloadTable served =
-                new WorkloadTable(
-                        id,
-                        table.isLinearizable(),
-                        table.isConditional(),
-                        table.policy().quorum().isEmpty());
+        WorkloadTable served = new WorkloadTable(id, table.guarantees());
         if (tables.put(table.name(), served) == null) tableNames.add(table.name());
     }
 
@@ -210,7 +212,7 @@ public final class Workload implements ClientLoad {
         String place = random.pick(hotKeys.get(client));
         ClientOperation.Kind drawn =
                 rereading[client] ? ClientOperation.Kind.GET : kind(random.nextDouble());
-        boolean conditional = tableOf(place).conditional();
+        boolean conditional = tableOf(place).guarantees().policy().supportsConditions();
         ClientOperation.Kind kind =
                 drawn == ClientOperation.Kind.CAS && !conditional
                         ? ClientOperation.Kind.PUT
@@ -263,10 +265,10 @@ public final class Workload implements ClientLoad {
         return Objects.requireNonNull(tables.get(table), "unknown table");
     }
 
-    /// Requests to Raft tables cannot name a number of replicas, and runs with a fixed level are
+    /// Only some tables let requests name a number of replicas, and runs with a fixed level are
     /// only about that level.
     private ReplicaCount replicaCount(ClientOperation.Kind kind, String place) {
-        boolean fixed = tableOf(place).replicatedByLog() || options.level().isPresent();
+        boolean fixed = !tableOf(place).has(Trait.REQUEST_QUORUMS) || options.level().isPresent();
         return fixed || !namesReplicaCounts
                 ? ReplicaCount.AS_TABLE
                 : replicaCounts.generate(kind == ClientOperation.Kind.GET);
@@ -315,8 +317,13 @@ public final class Workload implements ClientLoad {
         if (kind == ClientOperation.Kind.GET && options.level().isPresent())
             return options.level().get();
         boolean ordered = tableOf(place).linearizable();
-        double weak = ordered && !isMixed() ? options.weakReads() : WEAK_READS_ON_QUORUM_TABLES;
+        double weak = ordered && !isMixed() ? options.weakReads() : WEAK_READS_ON_WEAK_TABLES;
         if (kind != ClientOperation.Kind.GET || !random.chance(weak)) return strongestLevel(place);
+        Consistency level = weakLevel();
+        return tableOf(place).guarantees().supports(level) ? level : strongestLevel(place);
+    }
+
+    private Consistency weakLevel() {
         return switch (random.below(5)) {
             case 0 -> Consistency.EVENTUAL;
             case 1 -> Consistency.READ_YOUR_WRITES;
@@ -326,7 +333,7 @@ public final class Workload implements ClientLoad {
         };
     }
 
-    /// Whether there are both Raft and quorum tables.
+    /// Whether there are both tables with a log and tables that merge writes.
     private boolean isMixed() {
         long logged = tables.values().stream().filter(WorkloadTable::replicatedByLog).count();
         return logged > 0 && logged < tables.size();
@@ -334,6 +341,7 @@ public final class Workload implements ClientLoad {
 
     @Override
     public void readAllKeys(Runnable done) {
+        operations.replicasConverged();
         List<String> places = new ArrayList<>(operations.keys());
         started += places.size();
         readNext(places, 0, done);
@@ -349,7 +357,10 @@ public final class Workload implements ClientLoad {
                 ClientOperation.Kind.GET,
                 places.get(at),
                 strongestLevel(places.get(at)),
-                tableOf(places.get(at)).linearizable() ? ReplicaCount.AS_TABLE : ReplicaCount.ALL,
+                tableOf(places.get(at)).linearizable()
+                                || !tableOf(places.get(at)).has(Trait.REQUEST_QUORUMS)
+                        ? ReplicaCount.AS_TABLE
+                        : ReplicaCount.ALL,
                 () -> {
                     finished++;
                     readNext(places, at + 1, done);

@@ -6,6 +6,7 @@ import io.capstan.core.consistency.Consistency;
 import io.capstan.sim.level.GuaranteesPage;
 import io.capstan.sim.level.LevelSeparation;
 import io.capstan.sim.level.LevelSeparations;
+import io.capstan.sim.swarm.SimulatedProtocol;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,9 +31,15 @@ class LevelSeparationTest {
                     Consistency.MONOTONIC_READS,
                     Consistency.EVENTUAL);
 
+    /// Those of one protocol with a leader and one without; `capstan sim levels` plays all.
+    private static List<LevelSeparation> separations() {
+        return LevelSeparations.of(
+                List.of(SimulatedProtocol.named("raft"), SimulatedProtocol.named("quorum")));
+    }
+
     @TestFactory
     Stream<DynamicTest> eachHistoryIsAllowedByOneLevelAndForbiddenByTheNext() {
-        return LevelSeparations.all().stream()
+        return separations().stream()
                 .map(contrast ->
                         DynamicTest.dynamicTest(
                                 contrast.toString(),
@@ -46,7 +53,7 @@ class LevelSeparationTest {
 
     @TestFactory
     Stream<DynamicTest> aForbiddenHistoryDoesNotHappenAtTheStrongerLevel() {
-        return LevelSeparations.all().stream()
+        return separations().stream()
                 .map(contrast ->
                         DynamicTest.dynamicTest(
                                 contrast.toString(),
@@ -56,7 +63,7 @@ class LevelSeparationTest {
     @Test
     void everyLevelIsSeparatedFromTheNextStrongerOnes() {
         for (String table :
-                LevelSeparations.all().stream().map(LevelSeparation::table).distinct().toList()) {
+                separations().stream().map(LevelSeparation::table).distinct().toList()) {
             if (table.contains("R=2")) continue;
             for (Consistency level : LEVELS)
                 for (Consistency above : LEVELS)
@@ -74,7 +81,7 @@ class LevelSeparationTest {
     }
 
     private static boolean has(String table, Consistency level, Consistency above) {
-        return LevelSeparations.all().stream()
+        return separations().stream()
                 .anyMatch(each ->
                         each.table().equals(table)
                                 && each.allowedBy().getClass() == level.getClass()

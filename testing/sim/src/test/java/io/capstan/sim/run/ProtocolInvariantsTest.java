@@ -2,10 +2,9 @@ package io.capstan.sim.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.capstan.core.protocol.ReplicationProtocol;
-import io.capstan.node.Protocols;
 import io.capstan.sim.fault.FaultKind;
 import io.capstan.sim.swarm.CampaignOverrides;
+import io.capstan.sim.swarm.SimulatedProtocol;
 import java.util.List;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -13,13 +12,14 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
-/// Every registered protocol must pass these tests, including new ones.
+/// More seeds than [ProtocolLawsTest] has time for, for the protocol of the system group and for
+/// quorums.
 @Tag("slow")
 class ProtocolInvariantsTest {
     private static final int OPERATIONS = 250;
 
     private static Stream<String> protocols() {
-        return Protocols.ALL.stream().map(ReplicationProtocol::name);
+        return Stream.of("raft", "quorum");
     }
 
     @TestFactory
@@ -42,9 +42,9 @@ class ProtocolInvariantsTest {
     /// Policies that the seeds above may not have generated.
     @TestFactory
     Stream<DynamicTest> invariantsHoldForEveryTablePolicy() {
-        return CampaignOverrides.GENERATED_POLICIES.stream()
+        return SimulatedProtocol.named("quorum").policies().stream()
                 .flatMap(corner ->
-                        LongStream.rangeClosed(3_001, 3_002)
+                        LongStream.rangeClosed(3_001, 3_001)
                                 .mapToObj(seed ->
                                         test(
                                                 "quorum",

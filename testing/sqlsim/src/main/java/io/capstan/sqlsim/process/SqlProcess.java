@@ -7,6 +7,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.trace.TraceContext;
+import io.capstan.node.Protocols;
 import io.capstan.sim.world.Endpoint;
 import io.capstan.sim.world.SimNode;
 import io.capstan.sim.world.World;
@@ -62,7 +63,9 @@ public final class SqlProcess implements Endpoint, NodeLink, Environment {
         client = CapstanClient.builder().buildFor(this, runtime, () -> TraceContext.NONE);
         VersionCopies copies =
                 copiesVersions ? VersionCopies.of(client) : VersionCopies.none(client);
-        store = new ClusterStore(client, new Keyspaces(client), copies, () -> {});
+        store =
+                new ClusterStore(
+                        client, new Keyspaces(client, Protocols.REGISTRY), copies, () -> {});
         if (copiesVersions) startThread(COPIER_STALL_CHANCE, copies::maintain, () -> {});
     }
 

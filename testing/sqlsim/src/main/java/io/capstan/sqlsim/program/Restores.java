@@ -7,6 +7,7 @@ import io.capstan.backup.job.Progress;
 import io.capstan.backup.job.RestoreJob;
 import io.capstan.backup.job.RestoreOptions;
 import io.capstan.backup.store.BackupLocation;
+import io.capstan.node.Protocols;
 import io.capstan.sim.invariant.ViolationCollector;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
@@ -153,7 +154,9 @@ public final class Restores {
                         Map.of("sql." + DATABASE, "sql." + target),
                         Optional.empty(),
                         Optional.empty(),
-                        true);
+                        true,
+                        false,
+                        Protocols.REGISTRY);
         long rows =
                 RestoreJob.prepare(process.client(), files, backup.tables(), options, progress())
                         .run();

@@ -1,6 +1,6 @@
 package io.capstan.verify.live;
 
-import io.capstan.core.policy.PolicyOptions;
+import io.capstan.core.policy.ProtocolRegistry;
 import io.capstan.recording.scenario.CommandArguments;
 import io.capstan.recording.scenario.Scenario;
 import io.capstan.recording.scenario.TranscriptStep;
@@ -44,9 +44,6 @@ public final class LiveScenario {
                     "leader",
                     "agree");
 
-    private static final List<String> SETTINGS =
-            Stream.concat(Stream.of("seed"), PolicyOptions.names().stream()).toList();
-
     private static final Pattern MEMBERS = Pattern.compile("(?m)(table kv on )(n\\d+(?: n\\d+)*)$");
     private static final Pattern REFUSED = Pattern.compile("(?m)^refused CAP-\\d+$");
 
@@ -55,12 +52,17 @@ public final class LiveScenario {
     /// Runs the scenario. Throws [IllegalArgumentException], with a message for people, if it needs
     /// something that live nodes do not support.
     public static Scenario play(
-            String text, NodeCommandLine launch, Path folder, Consumer<String> progress)
+            String text,
+            ProtocolRegistry protocols,
+            NodeCommandLine launch,
+            Path folder,
+            Consumer<String> progress)
             throws InterruptedException {
         List<TranscriptStep> steps = TranscriptStep.parse(text);
-        requireSupported(steps);
+        requireSupported(
+                steps, Stream.concat(Stream.of("seed"), protocols.optionNames().stream()).toList());
         List<TranscriptStep> played = new ArrayList<>();
-        try (LiveScenarioRunner stage = new LiveScenarioRunner(launch, folder)) {
+        try (LiveScenarioRunner stage = new LiveScenarioRunner(protocols, launch, folder)) {
             for (TranscriptStep step : steps) {
                 List<String> said = new ArrayList<>();
                 for (String command : step.commands()) {
@@ -73,11 +75,11 @@ public final class LiveScenario {
         return new Scenario(comparable(text), comparable(TranscriptStep.print(played)));
     }
 
-    private static void requireSupported(List<TranscriptStep> steps) {
+    private static void requireSupported(List<TranscriptStep> steps, List<String> settings) {
         TreeSet<String> missing = new TreeSet<>();
         for (TranscriptStep step : steps)
             for (String command : step.commands())
-                missing.addAll(unsupported(new CommandArguments(command)));
+                missing.addAll(unsupported(new CommandArguments(command), settings));
         if (!missing.isEmpty())
             throw new IllegalArgumentException(
                     "live nodes do not support "
@@ -85,14 +87,14 @@ public final class LiveScenario {
                             + "; run this scenario in the simulator: capstan sim --scenario FILE");
     }
 
-    private static List<String> unsupported(CommandArguments words) {
+    private static List<String> unsupported(CommandArguments words, List<String> settings) {
         List<String> missing = new ArrayList<>();
         String verb = words.next("a verb");
         if (!VERBS.contains(verb)) missing.add("'" + verb + "'");
         while (verb.equals("cluster") && !words.isEmpty()) {
             String word = words.next("a setting");
             int equals = word.indexOf('=');
-            if (equals > 0 && !SETTINGS.contains(word.substring(0, equals)))
+            if (equals > 0 && !settings.contains(word.substring(0, equals)))
                 missing.add("'" + word.substring(0, equals + 1) + "'");
         }
         return missing;

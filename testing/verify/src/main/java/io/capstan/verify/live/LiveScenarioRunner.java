@@ -5,6 +5,7 @@ import io.capstan.client.net.Address;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.id.TableId;
+import io.capstan.core.policy.ProtocolRegistry;
 import io.capstan.core.request.Outcome;
 import io.capstan.recording.scenario.CommandArguments;
 import io.capstan.recording.scenario.ScenarioLoad;
@@ -36,6 +37,7 @@ final class LiveScenarioRunner implements AutoCloseable {
     private static final int ELECTIONS = 20;
     private static final long ELECTION_MILLIS = 6_000;
 
+    private final ProtocolRegistry protocols;
     private final NodeCommandLine launch;
     private final Path folder;
     private final CountDownLatch ended = new CountDownLatch(1);
@@ -46,7 +48,8 @@ final class LiveScenarioRunner implements AutoCloseable {
 
     private record RunningCluster(LiveCluster cluster, TableId table, ScenarioLoad load) {}
 
-    LiveScenarioRunner(NodeCommandLine launch, Path folder) {
+    LiveScenarioRunner(ProtocolRegistry protocols, NodeCommandLine launch, Path folder) {
+        this.protocols = protocols;
         this.launch = launch;
         this.folder = folder;
     }
@@ -103,7 +106,7 @@ final class LiveScenarioRunner implements AutoCloseable {
 
     private String createCluster(CommandArguments words) throws InterruptedException {
         int nodes = Integer.parseInt(words.next("a number of nodes"));
-        TablePolicy policy = words.policy(Math.min(3, nodes));
+        TablePolicy policy = words.policy(protocols, nodes);
         int replicas = policy.replicas();
         if (replicas < nodes)
             throw new IllegalArgumentException(

@@ -3,6 +3,7 @@ package io.capstan.verify.live;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.capstan.core.policy.ProtocolRegistry;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -16,7 +17,12 @@ class LiveScenarioTest {
     @TempDir Path folder;
 
     private void play(String... lines) throws InterruptedException {
-        LiveScenario.play(String.join("\n", lines) + "\n", NOTHING, folder, _ -> {});
+        LiveScenario.play(
+                String.join("\n", lines) + "\n",
+                ProtocolRegistry.BUILT_IN,
+                NOTHING,
+                folder,
+                _ -> {});
     }
 
     @Test
