@@ -1,0 +1,17 @@
+package io.capstan.replication.pbft.message;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.actor.Message;
+import io.capstan.core.wire.MalformedDataException;
+
+/// An encoded [Payload], with a MAC that convinces only its receiver. See [Authenticator].
+public record PbftMessage(Bytes body, Bytes mac) implements Message {
+    @Override
+    public String toString() {
+        try {
+            return PayloadCodec.INSTANCE.decode(body).toString();
+        } catch (MalformedDataException e) {
+            return "malformed: " + e.getMessage();
+        }
+    }
+}
