@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
 # Kills the leader again and again under pgbench, and at last all nodes at once. No acknowledged commit may be lost,
 # the balances must add up, and clients of the surviving nodes may see no errors but 40001 and 40P01.
-#   scripts/live/pgbench-kills.sh [KILLS]     3 by default
+#   scripts/live/pgbench-kills.sh [KILLS [POLICY]]     3 by default; POLICY is the tables' WITH (...), as "replication = 'raft'"
 # The last line is `N passed, N failed[, N skipped]`.
 set -eu
 . "$(dirname "${BASH_SOURCE[0]}")/cluster.sh"
 . "$root/scripts/live/pgbench.sh"
-kills=${1:-3}
+kills=${1:-3} policy=${2:-} keyspace=sql.capstan
 declare -A run_pid=()
 
 start_run() { # RUN URL PGBENCH-OPTION...
@@ -38,7 +38,7 @@ await_login() { # NODE
 kill_leader() { # ROUND
     local n leader
     for n in 1 2 3; do await_login "$n"; done
-    leader=$(leader_of sql.capstan)
+    leader=$(leader_of "$keyspace")
     for n in 1 2 3; do start_run "$1$n" "$(sql_url "$n")" -T 8; done
     sleep 3
     kill_node "$leader"
@@ -78,10 +78,25 @@ check_commits() {
     said "all $total acknowledged commits are there"
 }
 
+# pgbench cannot give its tables a policy, so it only fills them then.
+create_tables() {
+    [ -n "$policy" ] || { pgbench -i -q "${urls[1]}"; return; }
+    local table
+    for table in 'accounts (aid int primary key, bid int, abalance int, filler char(84))' \
+        'tellers (tid int primary key, bid int, tbalance int, filler char(84))' \
+        'branches (bid int primary key, bbalance int, filler char(88))' \
+        'history (tid int, bid int, aid int, delta int, mtime timestamp, filler char(22))'; do
+        query "${urls[1]}" "create table pgbench_$table with ($policy)"
+    done
+    pgbench -i -q -I g "${urls[1]}"
+    keyspace=$(on 1 shard list --json | grep -o 'sql\.capstan\.range_[0-9]*' | head -n 1)
+    [ -n "$keyspace" ] || fail "the tables with $policy have no key-value table of their own"
+}
+
 begin_cluster --disk held
 urls=([1]="$(sql_url 1 2 3)" [2]="$(sql_url 2 3 1)" [3]="$(sql_url 3 1 2)")
 cut_runs=
-pgbench -i -q "${urls[1]}"
+create_tables
 for round in $(seq "$kills"); do kill_leader "$round"; done
 kill_all
 check_commits

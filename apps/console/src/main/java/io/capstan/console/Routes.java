@@ -125,6 +125,9 @@ final class Routes implements AutoCloseable {
         labAction("lab/faults", query -> lab.change(Json.parse(query.body(), FaultChange.class)));
         labAction("lab/reset", _ -> lab.reset());
         labAction("lab/tables", _ -> lab.createTables());
+        labAction(
+                "lab/protocol",
+                query -> lab.addTable(Json.parse(query.body(), FaultLab.NewTable.class)));
         post(
                 "lab/scenario",
                 FAULTS,

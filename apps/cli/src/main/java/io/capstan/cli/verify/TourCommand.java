@@ -3,14 +3,17 @@ package io.capstan.cli.verify;
 import io.capstan.cli.common.ExitCode;
 import io.capstan.cli.common.TemporaryFolders;
 import io.capstan.cli.common.Terminal;
+import io.capstan.node.Protocols;
 import io.capstan.recording.judge.RunVerdict;
 import io.capstan.verify.live.LiveRunException;
+import io.capstan.verify.live.NodeCommandLine;
 import io.capstan.verify.tour.Tour;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /// `capstan tour`: shows on a real cluster how tables with different consistency settings behave.
 ///
@@ -28,6 +31,9 @@ import picocli.CommandLine.Command;
 public final class TourCommand implements Callable<Integer> {
     private final Terminal terminal;
 
+    @Option(names = "--all", description = "Compare a table of each replication protocol instead.")
+    private boolean all;
+
     public TourCommand(Terminal terminal) {
         this.terminal = terminal;
     }
@@ -36,7 +42,11 @@ public final class TourCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         Path folder = TemporaryFolders.create("tour");
         try {
-            return code(Tour.run(NodeLaunch.of(List.of()), folder, this::tell));
+            NodeCommandLine launch = NodeLaunch.of(List.of());
+            return code(
+                    all
+                            ? Tour.runAll(Protocols.ALL, launch, folder, this::tell)
+                            : Tour.run(launch, folder, this::tell));
         } catch (LiveRunException failure) {
             terminal.err().println("capstan tour: " + failure.getMessage());
             return ExitCode.UNKNOWN;

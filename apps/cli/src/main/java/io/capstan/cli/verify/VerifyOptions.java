@@ -6,10 +6,12 @@ import io.capstan.cli.table.PolicyFlags;
 import io.capstan.core.consistency.Durations;
 import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.policy.GuaranteeCard;
 import io.capstan.core.policy.PolicyCheck;
-import io.capstan.core.policy.PolicyOptions;
+import io.capstan.core.policy.ProtocolRules;
 import io.capstan.core.transaction.Isolation;
+import io.capstan.node.Protocols;
 import io.capstan.recording.judge.ExpectedGuarantees;
 import io.capstan.recording.operation.RunHistory;
 import io.capstan.verify.live.LiveWorkload;
@@ -21,10 +23,12 @@ import io.capstan.verify.record.OperationMix;
 import io.capstan.verify.transaction.TransactionCheck;
 import io.capstan.verify.transaction.TransactionWorkload;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -43,8 +47,8 @@ final class VerifyOptions {
     @Option(
             names = "--nodes",
             paramLabel = "N",
-            description = "Number of nodes, 1 to 9 (default: ${DEFAULT-VALUE}).")
-    private int nodes = 3;
+            description = "Number of nodes, 1 to 9 (default: 3, or as many as the protocol needs).")
+    private @Nullable Integer nodes;
 
     @Option(
             names = "--table-policy",
@@ -129,13 +133,18 @@ final class VerifyOptions {
                                                 + workload));
         if (mixee.commandLine().getParseResult().hasMatchedOption("--isolation"))
             throw usageError("--isolation needs --workload bank or list-append");
-        return new SingleKeyLoad(mix, value(ExpectedGuarantees.of(policy, claim)));
+        return new SingleKeyLoad(
+                mix, value(ExpectedGuarantees.of(Protocols.REGISTRY, policy, claim)));
     }
 
     private LiveWorkload transactionLoad(TransactionWorkload transactions, TablePolicy policy) {
-        if (policy.quorum().isPresent())
+        if (!policy.has(Trait.TRANSACTIONS))
             throw usageError(
-                    "quorum tables have no transactions; use --replication raft, or --workload kv");
+                    "this "
+                            + policy.replication()
+                            + " table has no transactions; use --replication "
+                            + TablePolicy.DEFAULT.replication()
+                            + ", or --workload kv");
         IsolationLevel level =
                 claim.isEmpty()
                         ? transactions.expectedLevel()
@@ -151,7 +160,8 @@ final class VerifyOptions {
 
     String guaranteeCard(TablePolicy policy) {
         return GuaranteeCard.format(
-                RunHistory.TABLE, value(ExpectedGuarantees.of(policy, "")).table());
+                RunHistory.TABLE,
+                value(ExpectedGuarantees.of(Protocols.REGISTRY, policy, "")).table());
     }
 
     /// The settings of the run; `notes` receives notices about the table's policy.
@@ -159,7 +169,7 @@ final class VerifyOptions {
         try {
             RunSettings settings =
                     new RunSettings(
-                            nodes,
+                            nodes(givenPolicy()),
                             policy(notes),
                             FaultKind.parse(faults),
                             leaderFor.isEmpty()
@@ -176,16 +186,33 @@ final class VerifyOptions {
         }
     }
 
-    private TablePolicy policy(Consumer<String> notes) {
+    private int nodes(Map<String, String> policy) {
+        return nodes != null ? nodes : usualReplicas(policy);
+    }
+
+    private static int usualReplicas(Map<String, String> policy) {
+        return Protocols.REGISTRY
+                .named(policy.getOrDefault("replication", ""))
+                .map(ProtocolRules::defaultReplicas)
+                .orElse(TablePolicy.DEFAULT.replicas());
+    }
+
+    private SortedMap<String, String> givenPolicy() {
         SortedMap<String, String> given = new TreeMap<>(policyFlags.given());
         for (String option : tablePolicy.isEmpty() ? new String[0] : tablePolicy.split(",", -1)) {
             int equals = option.indexOf('=');
             if (equals < 0) throw usageError("--table-policy takes KEY=VALUE,.., not " + option);
             given.put(option.substring(0, equals).strip(), option.substring(equals + 1).strip());
         }
+        return given;
+    }
+
+    private TablePolicy policy(Consumer<String> notes) {
+        SortedMap<String, String> given = givenPolicy();
         given.putIfAbsent("shards", "3");
-        given.putIfAbsent("replicas", Integer.toString(Math.min(3, nodes)));
-        return switch (PolicyOptions.parse(given)) {
+        given.putIfAbsent(
+                "replicas", Integer.toString(Math.min(usualReplicas(given), nodes(given))));
+        return switch (Protocols.REGISTRY.parse(given)) {
             case PolicyCheck.Refused refused -> throw usageError(refused.toString());
             case PolicyCheck.Accepted accepted -> {
                 accepted.notices().forEach(notice -> notes.accept("note: " + notice));

@@ -2,6 +2,7 @@ package io.capstan.console.cluster;
 
 import io.capstan.console.http.EventFeed;
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.TableId;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.server.health.ClusterReport;
@@ -42,7 +43,8 @@ public final class ClusterFeed implements EventFeed.Source {
             Optional<NodeFigures> figures) {}
 
     /// One line of the list of tables.
-    record TableRow(String name, String replication, long shards, String level) {}
+    record TableRow(
+            String name, String replication, boolean hasLeader, long shards, String level) {}
 
     private final ClusterSampler sampler;
 
@@ -83,6 +85,7 @@ public final class ClusterFeed implements EventFeed.Source {
         return new TableRow(
                 table.name(),
                 table.policy().replication(),
+                table.policy().has(Trait.LEADER),
                 shards,
                 table.policy().consistency().toString());
     }

@@ -14,6 +14,8 @@ import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.policy.PolicyOptions;
+import io.capstan.core.protocol.ReplicationProtocol;
+import io.capstan.node.Protocols;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 
 /// The fault lab of one node's console: passes changes of faults to all nodes, and runs clients on
 /// the sample tables while somebody watches. Verdicts and recorded faults stay until [#reset], or
@@ -34,12 +37,17 @@ public final class FaultLab implements EventFeed.Source {
     private static final long RETRY_NANOS = 100_000_000;
 
     /// `obstacle`: why the lab cannot run; empty if it can. `faults`: those of the lanes' time.
+    /// `protocols`: those of which a table can be added.
     record Event(
             String obstacle,
             boolean lacksTables,
             List<TableExperiment.View> tables,
             long timeMillis,
-            List<FaultTimeline.Phase> faults) {}
+            List<FaultTimeline.Phase> faults,
+            List<String> protocols) {}
+
+    /// Names the protocol of a table to add.
+    public record NewTable(String protocol) {}
 
     private final ClusterSampler sampler;
     private final ClusterAccess access;
@@ -114,7 +122,9 @@ public final class FaultLab implements EventFeed.Source {
     }
 
     private static List<TableEntry> sampleTables(ClusterSample sample) {
-        return SampleTables.names().stream()
+        return Stream.concat(
+                        SampleTables.names().stream(),
+                        Protocols.ALL.stream().map(SampleTables::nameFor))
                 .flatMap(
                         name -> sample.tables().stream().filter(table -> table.name().equals(name)))
                 .toList();
@@ -129,6 +139,37 @@ public final class FaultLab implements EventFeed.Source {
                             client, Math.min(sample.nodes().size(), TablePolicy.DEFAULT.replicas()))
                     .createAndAwait();
         }
+    }
+
+    public void addTable(NewTable request) {
+        ClusterSample sample = sampler.current();
+        requireNoObstacle(sample);
+        ReplicationProtocol<?> protocol =
+                Protocols.named(request.protocol())
+                        .orElseThrow(() ->
+                                RequestRefusedException.invalid(
+                                        "there is no protocol '"
+                                                + request.protocol()
+                                                + "'; there are "
+                                                + Protocols.names()));
+        int needed = protocol.rules().defaultReplicas();
+        if (needed > sample.nodes().size())
+            throw RequestRefusedException.invalid(
+                    "a "
+                            + protocol.name()
+                            + " table needs "
+                            + needed
+                            + " nodes; start the demo with --nodes "
+                            + needed);
+        try (CapstanClient client =
+                access.connectAsNode(access.address(), CapstanClient.DEFAULT_DEADLINE)) {
+            SampleTables.add(client, protocol);
+        }
+        sampler.refresh();
+    }
+
+    private List<String> tableNames() {
+        return tables.stream().map(TableEntry::name).toList();
     }
 
     private synchronized void observe(ClusterSample sample) {
@@ -174,7 +215,7 @@ public final class FaultLab implements EventFeed.Source {
         ClusterSample sample = sampler.current();
         requireNoObstacle(sample);
         observe(sample);
-        if (!SampleTables.names().contains(table))
+        if (!SampleTables.names().contains(table) && !tableNames().contains(table))
             throw RequestRefusedException.invalid(
                     "the tables of the fault lab are " + SampleTables.names());
         return new ScenarioWriter(
@@ -200,10 +241,14 @@ public final class FaultLab implements EventFeed.Source {
                         .count();
         return new Event(
                 obstacle,
-                tables.size() < SampleTables.names().size(),
+                !tableNames().containsAll(SampleTables.names()),
                 experiments.stream().map(TableExperiment::view).toList(),
                 now,
-                phases.stream().skip(Math.max(0, earlier - 1)).toList());
+                phases.stream().skip(Math.max(0, earlier - 1)).toList(),
+                Protocols.ALL.stream()
+                        .filter(protocol -> !tableNames().contains(SampleTables.nameFor(protocol)))
+                        .map(ReplicationProtocol::name)
+                        .toList());
     }
 
     @Override

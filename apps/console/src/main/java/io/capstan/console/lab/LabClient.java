@@ -91,7 +91,8 @@ final class LabClient {
                                 .outcome();
         lane.add(operation, owner, history.end(started, outcome), outcome);
         // The operation may still take effect, so its process has not finished it.
-        if (operation.result() == ClientOperation.Result.UNKNOWN) process += nodes.size();
+        if (operation.result() == ClientOperation.Result.UNKNOWN || operation.wasToldOfLoss())
+            process += nodes.size();
     }
 
     private static Outcome put(Table table, ClientOperation operation) {

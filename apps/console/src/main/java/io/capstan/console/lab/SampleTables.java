@@ -6,7 +6,10 @@ import io.capstan.client.net.Table;
 import io.capstan.core.Bytes;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.policy.PolicyOptions;
+import io.capstan.core.protocol.ReplicationProtocol;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.node.Protocols;
+import io.capstan.recording.scenario.SampleOptions;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +17,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /// The sample tables of `capstan demo` and the fault lab: one replicated by Raft, and one that any
-/// single replica can answer.
+/// single replica can answer. The lab adds one of any protocol on request.
 public final class SampleTables {
     private static final Map<String, Map<String, String>> OPTIONS = new LinkedHashMap<>();
 
@@ -43,9 +46,21 @@ public final class SampleTables {
         return List.copyOf(OPTIONS.keySet());
     }
 
+    /// The name of the table that [#add] creates.
+    static String nameFor(ReplicationProtocol<?> protocol) {
+        return "lab_" + protocol.name();
+    }
+
+    /// Creates the protocol's table, with as many replicas as it usually has.
+    static void add(CapstanClient client, ReplicationProtocol<?> protocol) {
+        Map<String, String> options = SampleOptions.of(protocol);
+        options.put("shards", "1");
+        create(client, nameFor(protocol), Protocols.REGISTRY.parse(options).orElseThrow());
+    }
+
     /// Creates the missing tables, and returns all of them once every shard answers.
     public List<Table> createAndAwait() {
-        OPTIONS.forEach((name, options) -> create(name, policy(options)));
+        OPTIONS.forEach((name, options) -> create(client, name, policy(options)));
         List<Table> tables = OPTIONS.keySet().stream().map(client::table).toList();
         for (Table table : tables) table.scan(Bytes.EMPTY, Bytes.utf8(" "), _ -> {});
         return tables;
@@ -57,7 +72,7 @@ public final class SampleTables {
         return PolicyOptions.parse(all).orElseThrow();
     }
 
-    private void create(String name, TablePolicy policy) {
+    private static void create(CapstanClient client, String name, TablePolicy policy) {
         try {
             client.createTable(name, policy);
         } catch (CapstanException e) {

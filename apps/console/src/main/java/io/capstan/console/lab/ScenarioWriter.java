@@ -5,6 +5,8 @@ import io.capstan.console.fault.NodeFaults;
 import io.capstan.console.lab.FaultTimeline.Phase;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.Consistency;
+import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.policy.PolicyOptions;
@@ -140,8 +142,15 @@ public final class ScenarioWriter {
     }
 
     private TranscriptStep recovery() {
-        String read = table.policy().quorum().isPresent() ? level() + " from all" : "linearizable";
+        TablePolicy policy = table.policy();
+        String read = "linearizable";
         List<String> commands = new ArrayList<>(List.of("put healed yes for 30s"));
+        if (policy.has(Trait.REQUEST_QUORUMS)) {
+            read = level() + " from all";
+        } else if (!policy.has(Trait.LINEARIZABLE)) {
+            read = level().toString();
+            commands.add("pass 10s");
+        }
         for (String node : nodes)
             commands.add("get healed " + read + " at " + name(node) + " for 30s");
         return new TranscriptStep(

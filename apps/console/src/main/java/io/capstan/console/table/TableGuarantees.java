@@ -7,8 +7,8 @@ import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.Durations;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.directory.Directory;
-import io.capstan.core.policy.AlterRules;
 import io.capstan.core.policy.DirectoryOptions;
 import io.capstan.core.policy.GuaranteeCard;
 import io.capstan.core.policy.Guarantees;
@@ -18,6 +18,7 @@ import io.capstan.core.policy.PolicyOptions;
 import io.capstan.core.policy.QuorumSizes;
 import io.capstan.core.quorum.ReplicaCount;
 import io.capstan.core.version.ConflictRule;
+import io.capstan.node.Protocols;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -64,7 +65,7 @@ public record TableGuarantees(String card, List<Level> levels) {
                                         level.toString(),
                                         level.promise(),
                                         refusal(table, level),
-                                        inPartition(table.policy(), level),
+                                        inPartition(guarantees, level),
                                         options(guarantees, level),
                                         changes(table.policy(), level)))
                         .toList());
@@ -79,7 +80,7 @@ public record TableGuarantees(String card, List<Level> levels) {
     }
 
     public static Guarantees guarantees(TableEntry table) {
-        return RequestRefusedException.unlessValid(Guarantees.of(table.policy()));
+        return RequestRefusedException.unlessValid(Protocols.REGISTRY.guarantees(table.policy()));
     }
 
     public static boolean keepsSiblings(TableEntry table) {
@@ -97,11 +98,21 @@ public record TableGuarantees(String card, List<Level> levels) {
         };
     }
 
-    private static String inPartition(TablePolicy policy, Consistency level) {
-        int needed =
-                policy.quorum().isPresent()
-                        ? new QuorumSizes(policy).readQuorum(level, ReplicaCount.AS_TABLE)
-                        : level.equals(Consistency.LINEARIZABLE) ? policy.replicas() / 2 + 1 : 1;
+    private static int replicasNeeded(Guarantees table, Consistency level) {
+        TablePolicy policy = table.policy();
+        if (policy.has(Trait.REQUEST_QUORUMS))
+            return new QuorumSizes(policy).readQuorum(level, ReplicaCount.AS_TABLE);
+        return policy.replicas()
+                - (level.equals(Consistency.LINEARIZABLE)
+                        ? table.writeFaultTolerance()
+                        : table.readFaultTolerance());
+    }
+
+    private static String inPartition(Guarantees table, Consistency level) {
+        TablePolicy policy = table.policy();
+        if (policy.has(Trait.EPOCHS) && level.equals(Consistency.LINEARIZABLE))
+            return "Only the side with a majority of the system group answers. The other refuses.";
+        int needed = replicasNeeded(table, level);
         String side =
                 policy.quorum().filter(its -> its.readQuorum().isLocal()).isPresent()
                         ? "Any side with a majority of its region's replicas answers"
@@ -133,7 +144,7 @@ public record TableGuarantees(String card, List<Level> levels) {
         Map<String, String> changes = new TreeMap<>(Map.of("consistency", level.toString()));
         if (!policy.floor().map(level::isAtLeast).orElse(true))
             changes.put("consistency_floor", "none");
-        return AlterRules.apply(policy, changes) instanceof PolicyCheck.Accepted
+        return Protocols.REGISTRY.alter(policy, changes) instanceof PolicyCheck.Accepted
                 ? changes
                 : Map.of();
     }
@@ -143,19 +154,19 @@ public record TableGuarantees(String card, List<Level> levels) {
         Map<String, String> options = new TreeMap<>(PolicyOptions.toOptions(policy));
         options.put("consistency", level.toString());
         if (policy.floor().filter(level::isAtLeast).isEmpty()) options.remove("consistency_floor");
-        if (PolicyOptions.parse(options) instanceof PolicyCheck.Refused) {
+        if (Protocols.REGISTRY.parse(options) instanceof PolicyCheck.Refused) {
             options.keySet().retainAll(PolicyOptions.toOptions(TablePolicy.DEFAULT).keySet());
-            options.put("replication", "raft");
+            options.put("replication", TablePolicy.DEFAULT.replication());
         }
         return withoutDefaults(options);
     }
 
     private static Map<String, String> withoutDefaults(Map<String, String> options) {
-        PolicyCheck complete = PolicyOptions.parse(options);
+        PolicyCheck complete = Protocols.REGISTRY.parse(options);
         Map<String, String> needed = new TreeMap<>(options);
         options.forEach((name, value) -> {
             needed.remove(name);
-            if (name.equals("consistency") || !PolicyOptions.parse(needed).equals(complete))
+            if (name.equals("consistency") || !Protocols.REGISTRY.parse(needed).equals(complete))
                 needed.put(name, value);
         });
         return needed;

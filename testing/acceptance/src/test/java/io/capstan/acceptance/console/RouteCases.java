@@ -64,6 +64,7 @@ abstract class RouteCases {
                             "lab/faults",
                             "lab/reset",
                             "lab/tables",
+                            "lab/protocol",
                             "lab/scenario",
                             "node/faults"))
                 assertThat(cluster.post(3, route, STOP_N2))
@@ -93,6 +94,9 @@ abstract class RouteCases {
                 .contains("no node 'n9'");
         assertThat(cluster.post(1, "lab/faults", STOP_N2.replace("stopped", "gone")))
                 .contains("one of running, paused, stopped");
+        assertThat(cluster.post(1, "lab/protocol", "{`protocol`:`gossip`}"))
+                .startsWith("400")
+                .contains("no protocol 'gossip'", "raft");
         assertThat(cluster.post(1, "card", "{}")).startsWith("400").contains("table must be given");
         assertThat(cluster.post(1, "card", "{`table`:"))
                 .startsWith("400")

@@ -7,7 +7,9 @@ import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.LevelChoice;
 import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.policy.Guarantees;
+import io.capstan.core.policy.ProtocolRegistry;
 import io.capstan.core.version.ConflictRule;
 import io.capstan.recording.operation.RunHistory;
 import java.util.ArrayList;
@@ -21,12 +23,14 @@ import java.util.stream.Collectors;
 ///
 /// Clients read at the table's own level. At that level a violation is a defect; a stronger level
 /// shows what the table does not guarantee. A table that keeps siblings is checked only by its
-/// final values, because its reads have no single version.
+/// final values, because its reads have no single version. One that may lose writes at a failover
+/// is checked only session by session, and a session ends when it is told of a loss.
 public record ExpectedGuarantees(Guarantees table, Consistency level) {
     /// The guarantees at this level, or at the table's own level if no name is given. A level
     /// weaker than the table's own is an error, because it would check less than possible.
-    public static ParseResult<ExpectedGuarantees> of(TablePolicy policy, String name) {
-        return switch (Guarantees.of(policy)) {
+    public static ParseResult<ExpectedGuarantees> of(
+            ProtocolRegistry protocols, TablePolicy policy, String name) {
+        return switch (protocols.guarantees(policy)) {
             case ParseResult.Invalid<Guarantees>(String message) ->
                     new ParseResult.Invalid<>(message);
             case ParseResult.Value<Guarantees>(Guarantees card) ->
@@ -65,7 +69,7 @@ public record ExpectedGuarantees(Guarantees table, Consistency level) {
     public RunVerdict check(RunHistory runHistory, CheckLimits limits) {
         boolean siblings = keepsSiblings();
         List<GuaranteeCheck> promises = siblings ? new ArrayList<>() : checks();
-        if (runHistory.isQuiescent())
+        if (runHistory.isQuiescent() && !allowsLostWrites())
             promises.add(
                     siblings
                             ? new GuaranteeCheck.SiblingsKept()
@@ -99,11 +103,17 @@ public record ExpectedGuarantees(Guarantees table, Consistency level) {
     /// The simplest check first, because its explanation is the shortest.
     private List<GuaranteeCheck> checks() {
         List<GuaranteeCheck> promises = new ArrayList<>();
-        boolean ordered = table.policy().quorum().isEmpty();
-        if (ordered && !isLinearizable()) promises.add(new GuaranteeCheck.Linearizable(false));
-        if (!ordered) promises.addAll(quorumChecks());
+        if (!table.policy().has(Trait.ONE_ORDER)) promises.addAll(quorumChecks());
+        else if (table.policy().has(Trait.LINEARIZABLE) && !isLinearizable())
+            promises.add(new GuaranteeCheck.Linearizable(false));
         promises.addAll(levelChecks());
+        if (allowsLostWrites())
+            promises.removeIf(check -> !(check instanceof GuaranteeCheck.SessionOrder));
         return promises;
+    }
+
+    private boolean allowsLostWrites() {
+        return table.policy().has(Trait.LOSSY_FAILOVER) && !isLinearizable();
     }
 
     private boolean isLinearizable() {

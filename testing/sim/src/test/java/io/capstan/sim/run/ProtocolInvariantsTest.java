@@ -44,7 +44,7 @@ class ProtocolInvariantsTest {
     Stream<DynamicTest> invariantsHoldForEveryTablePolicy() {
         return SimulatedProtocol.named("quorum").policies().stream()
                 .flatMap(corner ->
-                        LongStream.rangeClosed(3_001, 3_001)
+                        LongStream.rangeClosed(3_001, 3_002)
                                 .mapToObj(seed ->
                                         test(
                                                 "quorum",

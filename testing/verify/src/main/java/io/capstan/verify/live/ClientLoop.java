@@ -96,7 +96,9 @@ final class ClientLoop implements WorkloadClient {
                 && done.result() instanceof Result.Rows found)
             contexts.recordRead(operation, found.rows());
         script.observe(operation);
-        if (operation.result() == ClientOperation.Result.UNKNOWN) process = recorder.newProcess();
+        if (script.endsSession(operation)) sessions.startAnew();
+        if (script.endsSession(operation) || operation.result() == ClientOperation.Result.UNKNOWN)
+            process = recorder.newProcess();
         return operation.result();
     }
 

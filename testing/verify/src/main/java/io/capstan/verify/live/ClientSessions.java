@@ -25,12 +25,21 @@ final class ClientSessions implements AutoCloseable {
                     Duration.ofMillis(200));
 
     private final List<CapstanClient> clients = new ArrayList<>();
+    private final List<List<Address>> stations;
     private int currentClient;
 
     /// `stations`: address lists, used in turn for successive operations; within one list the
     /// session chooses the node. It asks no others, so that a fault hits the clients that it is
     /// meant for.
     ClientSessions(List<List<Address>> stations) {
+        this.stations = stations;
+        startAnew();
+    }
+
+    /// Begins a session that has seen nothing.
+    void startAnew() {
+        close();
+        clients.clear();
         for (List<Address> contacts : stations)
             clients.add(
                     CapstanClient.builder()

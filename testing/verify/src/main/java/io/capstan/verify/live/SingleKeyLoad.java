@@ -2,6 +2,7 @@ package io.capstan.verify.live;
 
 import io.capstan.checker.history.HistoryEvent;
 import io.capstan.checker.linearizability.CheckLimits;
+import io.capstan.core.consistency.Trait;
 import io.capstan.recording.judge.ExpectedGuarantees;
 import io.capstan.recording.judge.RunVerdict;
 import io.capstan.recording.operation.HistorySlice;
@@ -52,7 +53,9 @@ public final class SingleKeyLoad extends LiveWorkload {
     /// that the history can be checked as a whole.
     @Override
     public void events(RunHistory history, Consumer<HistoryEvent> sink) {
-        boolean ordered = expected.table().policy().quorum().isEmpty();
+        boolean ordered =
+                expected.table().policy().has(Trait.ONE_ORDER)
+                        && expected.table().policy().has(Trait.LINEARIZABLE);
         HistorySlice.events(
                 history,
                 operation -> !ordered || operation.isLinearizable(),

@@ -1,7 +1,7 @@
 package io.capstan.verify.record;
 
 import io.capstan.core.consistency.Consistency;
-import io.capstan.core.consistency.QuorumPolicy;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.policy.Guarantees;
 import io.capstan.core.random.Randomness;
 import io.capstan.recording.operation.ClientOperation;
@@ -61,7 +61,7 @@ public final class OperationGenerator {
     /// Replicas that accept writes in any order have no single value to compare with, unless every
     /// row is a register.
     private ClientOperation.Kind casOrPut() {
-        boolean can = table.policy().quorum().map(QuorumPolicy::conditional).orElse(true);
+        boolean can = table.policy().supportsConditions();
         return can ? ClientOperation.Kind.CAS : ClientOperation.Kind.PUT;
     }
 
@@ -70,6 +70,11 @@ public final class OperationGenerator {
     private static ClientOperation.Kind deleteOrPut(String key) {
         boolean odd = (key.charAt(key.length() - 1) & 1) == 1;
         return odd ? ClientOperation.Kind.DELETE : ClientOperation.Kind.PUT;
+    }
+
+    /// Whether the table has told the session that it lost a write, as its guarantees allow.
+    public boolean endsSession(ClientOperation operation) {
+        return operation.wasToldOfLoss() && table.policy().has(Trait.LOSSY_FAILOVER);
     }
 
     /// A put to a key of this client alone, to test whether the cluster serves again.

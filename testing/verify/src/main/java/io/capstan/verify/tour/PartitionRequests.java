@@ -2,6 +2,8 @@ package io.capstan.verify.tour;
 
 import io.capstan.core.consistency.Consistency;
 import io.capstan.verify.live.LiveCluster;
+import io.capstan.verify.live.LiveRunException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -15,6 +17,7 @@ import java.util.stream.Stream;
 final class PartitionRequests implements AutoCloseable {
     private static final String ROW = "apples";
     private static final String BEFORE = "10";
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     /// All rows of a table.
     private static final List<String> ROWS =
@@ -43,7 +46,25 @@ final class PartitionRequests implements AutoCloseable {
 
     /// Before the partition: writes ten apples.
     void prepare() {
-        for (TourTable table : tables) at(sides.majorityNode(), table).put(ROW, BEFORE);
+        for (TourTable table : tables) putPatiently(table, ROW, BEFORE);
+    }
+
+    /// Waits until the larger side accepts writes to the table again.
+    void awaitFailover(TourTable table) {
+        putPatiently(table, TourClient.row(0), "cut");
+    }
+
+    /// Each attempt writes its own value, as the checkers need.
+    private void putPatiently(TourTable table, String row, String value) {
+        TourClient asker = at(sides.majorityNode(), table);
+        long end = System.nanoTime() + PATIENCE.toNanos();
+        for (int attempt = 0;
+                !asker.put(TourClient.row(1), value + "." + attempt).isAnswer();
+                attempt++)
+            if (System.nanoTime() > end)
+                throw new LiveRunException(
+                        table.name() + " accepts no write at " + sides.majorityNames());
+        asker.put(row, value);
     }
 
     /// During the partition: each side writes another number, then reads it.
@@ -83,7 +104,12 @@ final class PartitionRequests implements AutoCloseable {
 
     private void line(String... columns) {
         out.accept(
-                String.format(Locale.ROOT, "  %-8s%-16s%-18s%10s   %-18s%10s", (Object[]) columns)
+                String.format(
+                                Locale.ROOT,
+                                "  %-"
+                                        + TourTable.nameWidth(tables)
+                                        + "s%-16s%-18s%10s   %-18s%10s",
+                                (Object[]) columns)
                         .stripTrailing());
     }
 

@@ -8,9 +8,12 @@ import java.util.stream.IntStream;
 
 /// The two sides of a partition: one isolated node, and all others.
 record PartitionSides(int nodes, int isolated) {
-    /// The names of the others: `n1 and n3`.
+    /// The names of the others: `n1 and n3`, or `n1, n2 and n4`.
     String majorityNames() {
-        return majorityNodes().mapToObj(n -> "n" + n).collect(Collectors.joining(" and "));
+        return majorityNodes()
+                .mapToObj(n -> "n" + n)
+                .collect(Collectors.joining(", "))
+                .replaceFirst(", (n\\d+)$", " and $1");
     }
 
     String isolatedName() {

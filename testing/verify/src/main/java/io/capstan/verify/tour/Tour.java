@@ -6,9 +6,11 @@ import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.id.TableId;
 import io.capstan.core.policy.Guarantees;
-import io.capstan.core.policy.PolicyOptions;
+import io.capstan.core.policy.ProtocolRegistry;
+import io.capstan.core.protocol.ReplicationProtocol;
 import io.capstan.recording.judge.ExpectedGuarantees;
 import io.capstan.recording.judge.RunVerdict;
+import io.capstan.recording.scenario.SampleOptions;
 import io.capstan.verify.live.LiveCluster;
 import io.capstan.verify.live.LiveRunException;
 import io.capstan.verify.live.NodeCommandLine;
@@ -19,14 +21,15 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.OptionalInt;
-import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /// Runs the tour: three real nodes and two tables, one that always stays consistent and one that
-/// always answers. The leader of the first table is isolated and later reconnected.
+/// always answers. The leader of the first table is isolated and later reconnected. [#runAll] does
+/// the same with a table of each protocol.
 public final class Tour {
     private static final int NODES = 3;
     private static final int CALM_SECONDS = 3;
@@ -69,28 +72,76 @@ public final class Tour {
     /// [LiveRunException] if the tour cannot start.
     public static List<RunVerdict> run(NodeCommandLine launch, Path folder, Consumer<String> out)
             throws InterruptedException {
-        LiveCluster cluster = new LiveCluster(launch, folder, NODES, false);
+        return on(new LiveCluster(launch, folder, NODES, false), out, Tour::compareTwo);
+    }
+
+    /// Like [#run], with a table of each protocol, on as many nodes as the largest one needs.
+    public static List<RunVerdict> runAll(
+            List<ReplicationProtocol<?>> protocols,
+            NodeCommandLine launch,
+            Path folder,
+            Consumer<String> out)
+            throws InterruptedException {
+        int nodes =
+                protocols.stream()
+                        .mapToInt(protocol -> protocol.rules().defaultReplicas())
+                        .max()
+                        .orElse(NODES);
+        return on(
+                new LiveCluster(launch, folder, nodes, false),
+                out,
+                tour -> tour.compareAll(protocols));
+    }
+
+    private interface Route {
+        List<RunVerdict> follow(Tour tour) throws InterruptedException;
+    }
+
+    private static List<RunVerdict> on(LiveCluster cluster, Consumer<String> out, Route route)
+            throws InterruptedException {
         Thread hook = new Thread(cluster::close);
         Runtime.getRuntime().addShutdownHook(hook);
         try (cluster) {
             cluster.startAll();
-            return new Tour(cluster, out).run();
+            return route.follow(new Tour(cluster, out));
         } finally {
             Runtime.getRuntime().removeShutdownHook(hook);
         }
     }
 
-    private List<RunVerdict> run() throws InterruptedException {
+    private List<RunVerdict> compareTwo() throws InterruptedException {
         out.accept("Three nodes are running, each in its own process. The tour uses two tables:");
         List<TourTable> tables = List.of(createTable(LEDGER), createTable(CARTS));
         PartitionSides sides = new PartitionSides(NODES, leader(tables.getFirst()));
         try (PartitionRequests questions = new PartitionRequests(cluster, tables, sides, out)) {
             questions.prepare();
             load(tables, sides, questions);
-            heal(sides, questions);
-            for (TourTable table : tables)
-                out.accept("  " + table.name() + " has " + questions.apples(table) + " apples");
-            questions.recordFinalReads();
+            heal(tables, sides, questions);
+        }
+        return check(tables);
+    }
+
+    private List<RunVerdict> compareAll(List<ReplicationProtocol<?>> protocols)
+            throws InterruptedException {
+        out.accept(
+                cluster.size()
+                        + " nodes are running, each in its own process. Each has a replica of every table:");
+        List<TourTable> tables = protocols.stream().map(this::createTable).toList();
+        PartitionSides sides = new PartitionSides(cluster.size(), leader(tables.getFirst()));
+        try (PartitionRequests questions = new PartitionRequests(cluster, tables, sides, out)) {
+            questions.prepare();
+            awaitAgreement(questions);
+            cluster.proxies().set(sides.cuts(), new LinkFault.Stall());
+            out.accept("");
+            out.accept(
+                    sides.isolatedName()
+                            + " is now cut off from "
+                            + sides.majorityNames()
+                            + "; clients still reach every node.");
+            tables.forEach(questions::awaitFailover);
+            out.accept("Every table had 10 apples. Now both sides get the same requests:");
+            questions.runDuringPartition();
+            heal(tables, sides, questions);
         }
         return check(tables);
     }
@@ -108,25 +159,32 @@ public final class Tour {
         var _ = never.await(LOOK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
+    private TourTable createTable(ReplicationProtocol<?> protocol) {
+        Map<String, String> options = SampleOptions.of(protocol);
+        options.put("shards", "1");
+        options.put("replicas", Integer.toString(cluster.size()));
+        TableExample example =
+                new TableExample(protocol.name(), SampleOptions.format(options, " "), List.of());
+        return createTable(example, new ProtocolRegistry(List.of(protocol.rules())));
+    }
+
     private TourTable createTable(TableExample choice) {
-        out.accept("");
+        return createTable(choice, ProtocolRegistry.BUILT_IN);
+    }
+
+    private TourTable createTable(TableExample choice, ProtocolRegistry protocols) {
+        if (!choice.description.isEmpty()) out.accept("");
         out.accept(choice.name + ": " + choice.options);
         choice.description.forEach(line -> out.accept("  " + line));
-        TablePolicy policy = policy(choice);
-        if (!(Guarantees.of(policy)
+        TablePolicy policy =
+                protocols
+                        .parse(SampleOptions.parse(choice.options.replace(' ', ',')))
+                        .orElseThrow();
+        if (!(protocols.guarantees(policy)
                 instanceof ParseResult.Value<Guarantees>(Guarantees guarantees)))
             throw new IllegalStateException("no guarantees of " + policy);
         TableId id = VerifyRun.table(cluster, choice.name, policy);
         return new TourTable(choice.name, id, guarantees, new OperationRecorder());
-    }
-
-    private static TablePolicy policy(TableExample choice) {
-        TreeMap<String, String> options = new TreeMap<>();
-        for (String option : choice.options.split(" ", -1)) {
-            int equals = option.indexOf('=');
-            options.put(option.substring(0, equals), option.substring(equals + 1));
-        }
-        return PolicyOptions.parse(options).orElseThrow();
     }
 
     private void load(List<TourTable> tables, PartitionSides sides, PartitionRequests questions)
@@ -150,15 +208,20 @@ public final class Tour {
         }
     }
 
-    private void heal(PartitionSides sides, PartitionRequests questions)
-            throws InterruptedException {
-        cluster.proxies().healAll();
-        long healed = System.nanoTime();
+    private void awaitAgreement(PartitionRequests questions) throws InterruptedException {
+        long begun = System.nanoTime();
         while (!questions.allNodesAgree()) {
-            if (System.nanoTime() - healed > PATIENCE_MILLIS * NANOS_A_MILLI)
+            if (System.nanoTime() - begun > PATIENCE_MILLIS * NANOS_A_MILLI)
                 throw new LiveRunException("the nodes still return different rows");
             pause();
         }
+    }
+
+    private void heal(List<TourTable> tables, PartitionSides sides, PartitionRequests questions)
+            throws InterruptedException {
+        cluster.proxies().healAll();
+        long healed = System.nanoTime();
+        awaitAgreement(questions);
         out.accept("");
         out.accept(
                 String.format(
@@ -166,6 +229,9 @@ public final class Tour {
                         "%s is back. After %.1f s all nodes return the same rows:",
                         sides.isolatedName(),
                         (System.nanoTime() - healed) / 1e9));
+        for (TourTable table : tables)
+            out.accept("  " + table.name() + " has " + questions.apples(table) + " apples");
+        questions.recordFinalReads();
     }
 
     private List<RunVerdict> check(List<TourTable> tables) {
@@ -177,15 +243,21 @@ public final class Tour {
             RunVerdict finding = checkHistory(table, promised);
             findings.add(finding);
             printVerdict(
+                    tables,
                     table.name(),
                     table.guarantees().pacelc(),
                     finding.label() + ": " + finding.sentence());
             if (!promised.equals(Consistency.LINEARIZABLE)) {
                 RunVerdict more = checkHistory(table, Consistency.LINEARIZABLE);
                 printVerdict(
+                        tables,
                         "",
                         "",
-                        "At the consistency level of ledger it would be " + more.label() + ".");
+                        "At the consistency level of "
+                                + tables.getFirst().name()
+                                + " it would be "
+                                + more.label()
+                                + ".");
             }
         }
         return findings;
@@ -197,8 +269,10 @@ public final class Tour {
     }
 
     /// Prints each part of the verdict on its own line.
-    private void printVerdict(String name, String pacelc, String verdict) {
-        String indent = String.format(Locale.ROOT, "  %-8s%-7s", name, pacelc);
+    private void printVerdict(List<TourTable> tables, String name, String pacelc, String verdict) {
+        String indent =
+                String.format(
+                        Locale.ROOT, "  %-" + TourTable.nameWidth(tables) + "s%-7s", name, pacelc);
         out.accept(indent + verdict.replace("; ", ";\n" + " ".repeat(indent.length())));
     }
 }

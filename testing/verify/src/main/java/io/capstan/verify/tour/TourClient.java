@@ -102,7 +102,8 @@ final class TourClient implements AutoCloseable {
         ClientOperation operation = begun.operation();
         RequestResult finished = send(operation);
         recorder.end(begun, finished.outcome(), finished.attempts());
-        if (operation.result() == ClientOperation.Result.UNKNOWN) process = recorder.newProcess();
+        if (operation.result() == ClientOperation.Result.UNKNOWN || operation.wasToldOfLoss())
+            process = recorder.newProcess();
         return new ClientResult(operation, finished.outcome(), finished.elapsedNanos());
     }
 

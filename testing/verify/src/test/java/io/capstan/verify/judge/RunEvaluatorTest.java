@@ -9,6 +9,7 @@ import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.policy.PolicyCheck;
 import io.capstan.core.policy.PolicyOptions;
+import io.capstan.core.policy.ProtocolRegistry;
 import io.capstan.core.time.HybridTime;
 import io.capstan.recording.judge.ExpectedGuarantees;
 import io.capstan.recording.judge.RunVerdict;
@@ -79,7 +80,7 @@ class RunEvaluatorTest {
             given.put(pair[0], pair[1]);
         }
         if (PolicyOptions.parse(given) instanceof PolicyCheck.Accepted accepted
-                && ExpectedGuarantees.of(accepted.policy(), "")
+                && ExpectedGuarantees.of(ProtocolRegistry.BUILT_IN, accepted.policy(), "")
                         instanceof ParseResult.Value<ExpectedGuarantees>(ExpectedGuarantees claim))
             return claim;
         throw new AssertionError(options + " cannot be had");
@@ -249,7 +250,7 @@ class RunEvaluatorTest {
 
     @Test
     void aLevelWeakerThanTheTablesIsRejected() {
-        assertThat(ExpectedGuarantees.of(TablePolicy.DEFAULT, "causal"))
+        assertThat(ExpectedGuarantees.of(ProtocolRegistry.BUILT_IN, TablePolicy.DEFAULT, "causal"))
                 .isInstanceOfSatisfying(
                         ParseResult.Invalid.class,
                         m -> assertThat(m.toString()).contains("--consistency causal"));
@@ -257,11 +258,13 @@ class RunEvaluatorTest {
 
     @Test
     void anUnknownLevelIsNamedInTheError() {
-        assertThat(ExpectedGuarantees.of(TablePolicy.DEFAULT, "strongest"))
+        assertThat(
+                        ExpectedGuarantees.of(
+                                ProtocolRegistry.BUILT_IN, TablePolicy.DEFAULT, "strongest"))
                 .isInstanceOfSatisfying(
                         ParseResult.Invalid.class,
                         m -> assertThat(m.toString()).contains("strongest"));
-        assertThat(ExpectedGuarantees.of(TablePolicy.DEFAULT, ""))
+        assertThat(ExpectedGuarantees.of(ProtocolRegistry.BUILT_IN, TablePolicy.DEFAULT, ""))
                 .isEqualTo(new ParseResult.Value<>(claim("consistency=linearizable")));
     }
 }

@@ -4,6 +4,7 @@ import io.capstan.checker.linearizability.CheckLimits;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.policy.ProtocolRegistry;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.time.HybridTime;
 import io.capstan.recording.judge.ExpectedGuarantees;
@@ -81,7 +82,7 @@ final class SampleRuns {
     }
 
     private static ExpectedGuarantees claim() {
-        return switch (ExpectedGuarantees.of(TablePolicy.DEFAULT, "")) {
+        return switch (ExpectedGuarantees.of(ProtocolRegistry.BUILT_IN, TablePolicy.DEFAULT, "")) {
             case ParseResult.Value<ExpectedGuarantees>(ExpectedGuarantees claim) -> claim;
             case ParseResult.Invalid<ExpectedGuarantees>(String message) ->
                     throw new AssertionError(message);

@@ -43,7 +43,7 @@ function Shards({ table, timeMillis }) {
     ${pages.length > 1 && html`<${Choice} label="Page" value=${page + 1} options=${pages} onChange=${next => setPage(next - 1)} />`}
     ${open && html`
       <${Dialog} title="Shard s${open.id} of ${table.label}" onClose=${() => setOpenId()}>
-        <${Group} replicas=${open.replicas} fields=${table.replication === 'raft' ? RAFT_FIELDS : QUORUM_FIELDS} />
+        <${Group} replicas=${open.replicas} fields=${table.hasLeader ? LOG_FIELDS : LEADERLESS_FIELDS} />
       <//>`}`;
 }
 
@@ -55,8 +55,8 @@ function Replica({ node, status, problem, missing }) {
   return html`<span class="badge ${status?.role === 'L' ? 'ok' : 'plain'}">${text}</span>`;
 }
 
-const RAFT_FIELDS = { term: 'Term', last: 'Last entry', commit: 'Commit index', applied: 'Applied' };
-const QUORUM_FIELDS = { last: 'Last entry', applied: 'Applied', missing: 'Missing mutations' };
+const LOG_FIELDS = { term: 'Term', last: 'Last entry', commit: 'Commit index', applied: 'Applied' };
+const LEADERLESS_FIELDS = { last: 'Last entry', applied: 'Applied', missing: 'Missing mutations' };
 
 function Group({ replicas, fields }) {
   const row = ({ node, status, problem, missing }) => {

@@ -1,6 +1,7 @@
 // The fault lab: faults on the left, what the clients of each sample table see on the right.
+import { useState } from '../lib/hooks.js';
 import { post, sleep, useEvents, useTask } from '../api.js';
-import { Button, Card, Failure, Heading, Notice, capitalize, html } from '../ui.js';
+import { Button, Card, Choice, Failure, Heading, Notice, capitalize, html } from '../ui.js';
 import { Faults } from './faults.js';
 import { Lanes, Legend } from './lanes.js';
 import { Verdict } from './verdict.js';
@@ -41,8 +42,22 @@ export default function Lab({ cluster }) {
               <${Verdict} table=${table} />
             <//>`)}
           <${Legend} />
+          ${lab.protocols.length > 0 && html`
+            <${AddTable} protocols=${lab.protocols} busy=${action.busy} add=${protocol => start(() => post('lab/protocol', { protocol }))} />`}
         </div>
       </div>`}`;
+}
+
+function AddTable({ protocols, busy, add }) {
+  const [choice, setChoice] = useState();
+  const protocol = protocols.includes(choice) ? choice : protocols[0];
+  return html`
+    <${Card} title="Compare another protocol">
+      <div class="row">
+        <${Choice} label="Protocol" value=${protocol} options=${protocols} onChange=${setChoice} />
+        <${Button} off=${busy} onClick=${() => add(protocol)}>Add table<//>
+      </div>
+    <//>`;
 }
 
 /** A change can be repeated safely. Its answer is lost if it restarts the node that serves this page. */

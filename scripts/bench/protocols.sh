@@ -1,0 +1,110 @@
+#!/usr/bin/env bash
+# What each replication protocol costs: one table of each, with one shard, on one cluster of four processes. Prints a table.
+#   scripts/bench/protocols.sh [OPTION...]
+#     --rounds N           rounds of puts; every second one takes the protocols in reverse order (2)
+#     --delay MS           the second distance between nodes, one way; the first is 0 (20)
+#     --in-flight N        calls in flight (64)
+#     --warm S, --count S  seconds of load that do not count, and that do (1, 2)
+#     --watch S            how long to watch one client's puts after the leader is killed (8)
+#     --keys N             so many keys (1000)
+#
+# Values have 256 bytes, fsync is on. Gets use each table's own level. With the defaults it takes some four minutes.
+set -eu
+declare -A option=([rounds]=2 [delay]=20 [in-flight]=64 [warm]=1 [count]=2 [watch]=8 [keys]=1000)
+. "$(dirname "${BASH_SOURCE[0]}")/rounds.sh"
+read_options "$@"
+
+declare -A policy=([primary_backup]='--ack sync' [multi_primary]='--conflict lww' [quorum]='--conflict lww')
+protocols=()
+
+create_tables() {
+    local name known
+    known=$("$capstan" table create --help)
+    for name in raft paxos primary_backup multi_primary quorum pbft; do
+        grep -qw "$name" <<<"$known" || continue
+        # shellcheck disable=SC2086
+        "$capstan" table create "$name" --replication "$name" ${policy[$name]:-} --shards 1 --server "$servers" >&2
+        protocols+=("$name")
+    done
+}
+
+bench() { # TABLE OPTION...
+    timeout 120 "$capstan" bench kv --table "$1" --json --keys "${option[keys]}" "${@:2}"
+}
+
+# Appends the throughput and the median latency of each operation to $work/TABLE.DELAY.OP.
+cell() { # TABLE DELAY OPS
+    local line op
+    bench "$1" --op "$3" --server "$servers" --in-flight "${option[in-flight]}" \
+        --warm "${option[warm]}s" --count "${option[count]}s" >"$work/cell" || fail "$1 has no figure" >&2
+    while read -r line; do
+        op=$(sed -E 's/.*"op":"([a-z]+)".*/\1/' <<<"$line")
+        echo "$(figure %.0f throughput "$line") $(figure %.2f p50_millis "$line")" >>"$work/$1.$2.$op"
+        [ "$(errors "$line")" = 0 ] || said "$1, $2 ms, $op: errors $(errors "$line")" >&2
+    done <"$work/cell"
+}
+
+median() {
+    sort -g | awk '{ all[NR] = $1 } END { print (all[int((NR + 1) / 2)] + all[int(NR / 2) + 1]) / 2 }'
+}
+
+# Prints puts per second, their share of the first protocol's in the same round, their latency, and gets per second.
+figures() { # TABLE DELAY
+    local puts=$work/$1.$2.put
+    printf ' %.0f | %.2f | %.2f | %.0f |' "$(cut -d' ' -f1 "$puts" | median)" \
+        "$(paste -d' ' "$puts" "$work/${protocols[0]}.$2.put" | awk '{ print $1 / $3 }' | median)" \
+        "$(cut -d' ' -f2 "$puts" | median)" "$(cut -d' ' -f1 "$work/$1.$2.get" | median)"
+}
+
+# Writes to $work/TABLE.death how long the slowest put of one client took while the leader was killed.
+kill_leader() { # TABLE
+    local leader load line
+    leader=$(on 1 shard list "$1" --json | sed -n 's/.*"leader":"n\([0-9]*\)".*/\1/p')
+    [ -n "$leader" ] || { echo 'no leader' >"$work/$1.death" && return; }
+    : >"$work/begun"
+    bench "$1" --op put --server "127.0.0.1:${native[leader % 4 + 1]}" --by-second --in-flight 1 \
+        --warm 0s --count "${option[watch]}s" >"$work/cell" 2>"$work/begun" &
+    load=$!
+    until grep -q counting "$work/begun"; do
+        kill -0 "$load" 2>/dev/null || fail "$(<"$work/begun")" >&2
+        sleep 0.05
+    done
+    kill_node "$leader"
+    wait "$load" || true
+    line=$(<"$work/cell")
+    if [[ $line =~ \{\"operations\":[1-9][^{]*\}\]\}$ && $(errors "$line") = 0 ]]; then
+        echo "$(figure %.0f max_millis "$line") ms"
+    else
+        echo "no write within ${option[watch]} s, or errors"
+    fi >"$work/$1.death"
+    start_node "$leader"
+    await_readiness
+}
+
+founders=4 begin_measured
+on 1 cluster set splitting=off balancing=off >/dev/null
+create_tables
+for table in "${protocols[@]}"; do bench "$table" --op put,get --server "$servers" --in-flight 64 --warm 0s --count 2s >/dev/null; done
+machine
+for delay in 0 "${option[delay]}"; do
+    echo "* ${delay}ms" >"$links"
+    sleep 1
+    order=("${protocols[@]}") operations=put,get
+    for _ in $(seq "${option[rounds]}"); do
+        for table in "${order[@]}"; do cell "$table" "$delay" "$operations"; done
+        mapfile -t order < <(printf '%s\n' "${order[@]}" | tac)
+        operations=put
+    done
+done
+: >"$links"
+for table in "${protocols[@]}"; do kill_leader "$table"; done
+
+far="${option[delay]} ms apart"
+echo "| protocol | puts/s | share | put p50 ms | gets/s | $far: puts/s | share | put p50 ms | gets/s | leader's death to next write |"
+echo '| --- | --- | --- | --- | --- | --- | --- | --- | --- | --- |'
+for table in "${protocols[@]}"; do
+    echo "| $table |$(figures "$table" 0)$(figures "$table" "${option[delay]}") $(<"$work/$table.death") |"
+done
+echo
+echo "Puts: medians of ${option[rounds]} rounds; gets and deaths: one. ${option[in-flight]} calls in flight, 256-byte values, ${option[keys]} keys, ${option[count]} s counted."
+stolen
