@@ -33,6 +33,8 @@ import io.capstan.core.time.CurrentTime;
 import io.capstan.core.time.Dot;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.version.VersionedRow;
+import io.capstan.replication.merge.SiblingReplacement;
+import io.capstan.replication.merge.SiblingWrites;
 import io.capstan.replication.quorum.handoff.CoordinatorHints;
 import io.capstan.replication.quorum.message.QuorumMessage;
 import io.capstan.replication.quorum.message.Watermark;
@@ -49,8 +51,6 @@ import io.capstan.replication.quorum.state.ClosedTimestamps;
 import io.capstan.replication.quorum.state.MutationLog;
 import io.capstan.replication.quorum.state.QuorumState;
 import io.capstan.replication.quorum.state.StabilityTracker;
-import io.capstan.replication.quorum.write.SiblingReplacement;
-import io.capstan.replication.quorum.write.SiblingWrites;
 import io.capstan.replication.quorum.write.TimestampQuery;
 import io.capstan.replication.quorum.write.WriteCoordinator;
 import java.util.Locale;
@@ -166,7 +166,7 @@ final class QuorumReplica implements Replica<QuorumMessage> {
             case ActorInput.PolicyChanged<QuorumMessage>(PolicyChange change) ->
                     policyTransition.stageReached(change);
             case ActorInput.CallAnswered<QuorumMessage>(RequestId call, Outcome outcome) ->
-                    reconfiguration.catalogAnswered(call, outcome);
+                    reconfiguration.updates.catalogAnswered(call, outcome);
         }
         reconfiguration.advance();
         policyTransition.advance();
@@ -323,7 +323,7 @@ final class QuorumReplica implements Replica<QuorumMessage> {
                     registers.reads().read(request, get);
             case Query query -> reads.read(request, query);
             case AdminOperation.ChangeMembers change ->
-                    reconfiguration.changeRequested(request, change);
+                    reconfiguration.updates.changeRequested(request, change);
             case AdminOperation.TransferLeadership _,
                     AdminOperation.BoundsStep _,
                     AdminOperation.ClusterAdminOperation _ ->

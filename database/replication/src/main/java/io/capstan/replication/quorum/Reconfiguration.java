@@ -1,33 +1,14 @@
 package io.capstan.replication.quorum;
 
-import io.capstan.core.Bytes;
 import io.capstan.core.actor.ActorAddress;
 import io.capstan.core.actor.ActorEvent;
-import io.capstan.core.catalog.CatalogKeys;
-import io.capstan.core.consistency.Consistency;
-import io.capstan.core.consistency.ReadPosition;
-import io.capstan.core.consistency.SessionToken;
-import io.capstan.core.id.ClientId;
 import io.capstan.core.id.ReplicaId;
-import io.capstan.core.id.RequestId;
-import io.capstan.core.id.ShardId;
-import io.capstan.core.id.TableId;
 import io.capstan.core.members.MembershipTransition;
-import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Command;
-import io.capstan.core.request.Condition;
-import io.capstan.core.request.ErrorCode;
-import io.capstan.core.request.Mutation;
-import io.capstan.core.request.Outcome;
-import io.capstan.core.request.Request;
-import io.capstan.core.request.RequestTag;
-import io.capstan.core.request.Result;
-import io.capstan.core.request.Row;
 import io.capstan.core.shard.Member;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.DotSet;
-import io.capstan.core.trace.TraceContext;
-import io.capstan.core.wire.ShardDescriptorCodec;
+import io.capstan.replication.merge.DescriptorUpdates;
 import io.capstan.replication.quorum.handoff.CoordinatorHints;
 import io.capstan.replication.quorum.membership.DepartedReplicas;
 import io.capstan.replication.quorum.message.QuorumMessage;
@@ -36,9 +17,7 @@ import io.capstan.replication.quorum.state.MutationLog;
 import io.capstan.replication.quorum.state.QuorumMark;
 import io.capstan.replication.quorum.state.QuorumState;
 import java.util.List;
-import java.util.Optional;
 import java.util.SortedSet;
-import org.jspecify.annotations.Nullable;
 
 /// Changes the members of the shard. The system group decides: the shard's row in the system table
 /// is the truth, and every change of it is conditional on the previous row. Replicas use the newest
@@ -61,25 +40,12 @@ import org.jspecify.annotations.Nullable;
 /// After Lamport, Malkhi, Zhou, "Vertical Paxos and Primary-Backup Replication" (2009): another
 /// group decides the configuration; Raft thesis 4.3 for counting both sets of members.
 final class Reconfiguration {
-    /// The deadline of one change of the shard's row.
-    private static final long CHANGE_TIMEOUT_MILLIS = 5_000;
-
-    private static final long RETRY_PAUSE_NANOS = 500_000_000;
-
-    /// A change of the shard's row that the system group has not answered yet. `requester`: the
-    /// request that waits for it, if any.
-    private record PendingChange(
-            RequestId callId, ShardDescriptor next, Optional<RequestId> requester) {}
-
     private final QuorumState state;
     private final MutationLog log;
     private final MerkleSync merkleSync;
     private final LocalHandOver localHandOver;
     private final Runnable onMembersChanged;
-    private final ClientId client;
-    private long lastCall;
-    private long nextAttemptNanos = Long.MIN_VALUE;
-    private @Nullable PendingChange pendingChange;
+    final DescriptorUpdates updates;
 
     /// `onMembersChanged` tells the other parts that the members have changed.
     Reconfiguration(
@@ -93,103 +59,7 @@ final class Reconfiguration {
         this.merkleSync = merkleSync;
         this.localHandOver = localHandOver;
         this.onMembersChanged = onMembersChanged;
-        client = new ClientId(state.random.stream("members").nextLong());
-    }
-
-    // ---- requested changes ------------------------------------------------------------------
-
-    void changeRequested(Request request, AdminOperation.ChangeMembers change) {
-        if (change.expectedEpoch() != state.epoch()) {
-            refuse(request, "is in epoch " + state.epoch() + ", not " + change.expectedEpoch());
-            return;
-        }
-        if (pendingChange != null) {
-            refuse(request, "is changing its members already");
-            return;
-        }
-        switch (MembershipTransition.plan(
-                state.descriptor, change.changes(), state.policy.sloppy())) {
-            case MembershipTransition.Impossible(String why) -> refuse(request, why);
-            case MembershipTransition.Next(ShardDescriptor next) -> {
-                if (next.epoch() == state.epoch()) replyCompleted(request.id());
-                else updateCatalog(next, Optional.of(request.id()));
-            }
-        }
-    }
-
-    private void refuse(Request request, String why) {
-        state.refuse(
-                request.id(),
-                ErrorCode.MEMBER_CHANGE_REFUSED,
-                "shard " + state.shard() + " " + why + "; look up the shard and retry");
-    }
-
-    private void replyCompleted(RequestId asker) {
-        ReadPosition reached = ReadPosition.atIndex(log.durable(), state.now.hybrid());
-        state.out.reply(
-                asker,
-                new Outcome.Done(
-                        new Result.AdminCompleted(state.epoch()),
-                        state.shard(),
-                        reached,
-                        state.now.hybrid()));
-    }
-
-    private void updateCatalog(ShardDescriptor next, Optional<RequestId> asker) {
-        Bytes key = CatalogKeys.shard(state.shard());
-        RequestTag tag =
-                new RequestTag(
-                        new RequestId(client, ++lastCall),
-                        lastCall,
-                        state.now.hybrid().plusMillis(CHANGE_TIMEOUT_MILLIS));
-        Bytes row = ShardDescriptorCodec.INSTANCE.encode(state.descriptor);
-        Command change =
-                new Command.ConditionalWrite(
-                        tag,
-                        List.of(new Condition.ValueIs(key, row)),
-                        List.of(new Mutation.Put(key, ShardDescriptorCodec.INSTANCE.encode(next))));
-        pendingChange = new PendingChange(tag.id(), next, asker);
-        state.out.call(
-                new Request(
-                        tag,
-                        state.node,
-                        TableId.SYSTEM,
-                        ShardId.SYSTEM,
-                        0,
-                        Consistency.LINEARIZABLE,
-                        SessionToken.NONE,
-                        TraceContext.NONE,
-                        change));
-    }
-
-    /// The system group has answered a change of the shard's row.
-    void catalogAnswered(RequestId call, Outcome outcome) {
-        PendingChange one = pendingChange;
-        if (one == null || !one.callId.equals(call)) return;
-        pendingChange = null;
-        nextAttemptNanos = state.nanos() + RETRY_PAUSE_NANOS;
-        boolean made =
-                outcome instanceof Outcome.Done done && done.result() instanceof Result.Written;
-        if (made) adoptDescriptor(one.next);
-        if (outcome instanceof Outcome.Done done
-                && done.result() instanceof Result.ConditionFailed failed)
-            for (Row row : failed.actual())
-                adoptDescriptor(ShardDescriptorCodec.INSTANCE.decode(row.value()));
-        if (one.requester.isEmpty()) return;
-        if (made) replyCompleted(one.requester.get());
-        else state.out.reply(one.requester.get(), failureOf(outcome));
-    }
-
-    private Outcome failureOf(Outcome outcome) {
-        if (outcome instanceof Outcome.Done)
-            return new Outcome.Refused(
-                    ErrorCode.MEMBER_CHANGE_REFUSED,
-                    "shard "
-                            + state.shard()
-                            + " was changed by another request and is now in epoch "
-                            + state.epoch()
-                            + "; look up the shard and retry");
-        return outcome;
+        updates = new DescriptorUpdates(state, log, this::adoptDescriptor);
     }
 
     // ---- newer descriptors ------------------------------------------------------------------
@@ -237,14 +107,9 @@ final class Reconfiguration {
     /// leaves.
     void advance() {
         if (hasSyncedWithAll() && state.epoch() > 1) recordDepartedReplicas();
-        if (!state.isCatchingUp() || pendingChange != null || !hasCaughtUp()) return;
+        if (!state.isCatchingUp() || updates.isPending() || !hasCaughtUp()) return;
         if (!localHandOver.isSafe(merkleSync.syncedMembers())) return;
-        if (state.nanos() < nextAttemptNanos)
-            state.scheduleTimeout(nextAttemptNanos - state.nanos());
-        else
-            updateCatalog(
-                    MembershipTransition.completeReplacement(state.descriptor, state.self),
-                    Optional.empty());
+        updates.completeReplacement();
     }
 
     private boolean hasCaughtUp() {

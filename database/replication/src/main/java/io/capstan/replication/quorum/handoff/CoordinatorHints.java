@@ -1,8 +1,6 @@
 package io.capstan.replication.quorum.handoff;
 
-import io.capstan.core.id.ClientId;
 import io.capstan.core.id.ReplicaId;
-import io.capstan.core.id.RequestId;
 import io.capstan.core.log.FetchRequest;
 import io.capstan.core.log.FetchResult;
 import io.capstan.core.request.Command;
@@ -10,7 +8,7 @@ import io.capstan.core.request.RequestTag;
 import io.capstan.core.shard.Member;
 import io.capstan.core.time.Dot;
 import io.capstan.core.time.DotSet;
-import io.capstan.core.time.HybridTime;
+import io.capstan.replication.merge.LocalLog;
 import io.capstan.replication.quorum.message.QuorumMessage;
 import io.capstan.replication.quorum.state.ClosedTimestamps;
 import io.capstan.replication.quorum.state.MutationLog;
@@ -40,8 +38,7 @@ public final class CoordinatorHints {
     private static final int BATCH_BYTES = 256 << 10;
 
     /// The tag of a merge that no client awaits.
-    public static final RequestTag NO_CLIENT =
-            new RequestTag(new RequestId(new ClientId(0), 0), 0, HybridTime.ZERO);
+    public static final RequestTag NO_CLIENT = LocalLog.NO_CLIENT;
 
     /// The mutations that one member has not acknowledged.
     private static final class MemberHints {

@@ -21,6 +21,8 @@ import io.capstan.core.wire.VectorClockCodec;
 import io.capstan.core.wire.VersionedRowCodec;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
+import io.capstan.replication.merge.MerkleRangeCodec;
+import io.capstan.replication.merge.MerkleTree;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -126,7 +128,7 @@ public enum QuorumCodec implements Codec<QuorumMessage> {
                         .varint(m.epoch())
                         .bytes(m.after())
                         .bool(m.rootOnly());
-                ListCodec.write(m.ranges(), RangeCodec.INSTANCE, out);
+                ListCodec.write(m.ranges(), MerkleRangeCodec.INSTANCE, out);
             }
             case QuorumMessage.DifferingRows m -> {
                 out.u8(DIFFERING_ROWS)
@@ -192,7 +194,7 @@ public enum QuorumCodec implements Codec<QuorumMessage> {
 
     private static QuorumMessage compare(
             long ask, long epoch, Bytes after, boolean root, WireReader in) {
-        List<MerkleTree.Range> ranges = ListCodec.read(in, RangeCodec.INSTANCE);
+        List<MerkleTree.Range> ranges = ListCodec.read(in, MerkleRangeCodec.INSTANCE);
         if (ranges.isEmpty()) throw new MalformedDataException("a comparison without ranges");
         return new QuorumMessage.CompareRanges(ask, epoch, after, ranges, root);
     }
@@ -201,21 +203,6 @@ public enum QuorumCodec implements Codec<QuorumMessage> {
         DotSet held = DotSetCodec.INSTANCE.read(in);
         List<VersionedRow> rows = ListCodec.read(in, VersionedRowCodec.INSTANCE);
         return new QuorumMessage.DifferingRows(ask, held, descend, rows, reached);
-    }
-
-    /// A range of a Merkle tree: its last key and its digest.
-    private enum RangeCodec implements Codec<MerkleTree.Range> {
-        INSTANCE;
-
-        @Override
-        public void write(MerkleTree.Range value, WireWriter out) {
-            out.bytes(value.endKey()).i64(value.digest());
-        }
-
-        @Override
-        public MerkleTree.Range read(WireReader in) {
-            return new MerkleTree.Range(in.bytes(), in.i64());
-        }
     }
 
     private static QuorumMessage rows(WireReader in) {

@@ -9,6 +9,7 @@ import io.capstan.core.time.Dot;
 import io.capstan.core.time.DotSet;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.version.VersionedRow;
+import io.capstan.replication.merge.MerkleTree;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;

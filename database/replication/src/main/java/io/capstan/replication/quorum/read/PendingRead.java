@@ -6,7 +6,7 @@ import io.capstan.core.request.Request;
 import io.capstan.core.time.DotSet;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.version.SeenRows;
-import io.capstan.replication.quorum.message.ReadPage;
+import io.capstan.replication.merge.ReadPage;
 import io.capstan.replication.quorum.message.ReplicaFrontier;
 import java.util.ArrayList;
 import java.util.List;

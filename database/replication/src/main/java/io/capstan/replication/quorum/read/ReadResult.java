@@ -10,7 +10,7 @@ import io.capstan.core.request.Row;
 import io.capstan.core.shard.Position;
 import io.capstan.core.version.SeenRows;
 import io.capstan.core.version.VersionedRow;
-import io.capstan.replication.quorum.message.ReadPage;
+import io.capstan.replication.merge.ReadPage;
 import io.capstan.replication.quorum.state.QuorumState;
 import java.util.ArrayList;
 import java.util.List;

@@ -16,7 +16,7 @@ import io.capstan.core.time.WriterIncarnation;
 import io.capstan.core.version.RowVersion;
 import io.capstan.core.version.SeenRows;
 import io.capstan.core.version.VersionedRow;
-import io.capstan.replication.quorum.message.ReadPage;
+import io.capstan.replication.merge.ReadPage;
 import io.capstan.replication.quorum.state.QuorumState;
 import java.util.ArrayList;
 import java.util.List;

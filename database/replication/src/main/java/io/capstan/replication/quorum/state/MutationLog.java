@@ -21,6 +21,7 @@ import io.capstan.core.wire.HybridTimeCodec;
 import io.capstan.core.wire.ShardDescriptorCodec;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
+import io.capstan.replication.merge.LocalLog;
 import io.capstan.replication.quorum.message.QuorumMessage;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -35,7 +36,7 @@ import java.util.function.ObjLongConsumer;
 /// Invariants
 /// 1. `applied <= submitted <= durable <= last`.
 /// 2. A mutation counts as held once it is durable here.
-public final class MutationLog {
+public final class MutationLog implements LocalLog {
     /// How many applied entries accumulate before the log is compacted.
     private static final int COMPACT_EVERY = 512;
 
@@ -184,6 +185,7 @@ public final class MutationLog {
         return new Dot(writer, ++lastNumber);
     }
 
+    @Override
     public WriterIncarnation writer() {
         return writer;
     }
@@ -306,7 +308,7 @@ public final class MutationLog {
         return pending.size() >= state.options.maxUncommittedEntries() || isStoreBehind();
     }
 
-    /// Whether the store falls behind the disk: entries that it has not applied stay in memory.
+    @Override
     public boolean isStoreBehind() {
         return durable - applied >= state.options.maxUncommittedEntries();
     }
@@ -316,16 +318,17 @@ public final class MutationLog {
         return ticket <= durableTicket;
     }
 
-    /// The newest index whose effect a read here must see: it covers everything that was
-    /// acknowledged.
+    @Override
     public long durable() {
         return durable;
     }
 
+    @Override
     public long last() {
         return last;
     }
 
+    @Override
     public long applied() {
         return applied;
     }
@@ -345,8 +348,7 @@ public final class MutationLog {
         return heldMutations.contains(dot) || pendingMutations.contains(dot);
     }
 
-    /// Whether this replica has seen the mutation or a later one of the same writer, so that it
-    /// does exist.
+    @Override
     public boolean hasSeen(Dot dot) {
         WriterIncarnation of = dot.writer();
         long last =

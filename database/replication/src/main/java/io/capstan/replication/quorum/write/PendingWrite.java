@@ -4,6 +4,7 @@ import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.request.Command;
 import io.capstan.core.time.Dot;
+import io.capstan.replication.merge.MutationHeader;
 import java.util.SortedSet;
 import java.util.TreeSet;
 

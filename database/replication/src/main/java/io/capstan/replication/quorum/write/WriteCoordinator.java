@@ -1,22 +1,20 @@
 package io.capstan.replication.quorum.write;
 
-import io.capstan.core.Bytes;
 import io.capstan.core.consistency.ReadPosition;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.log.FetchResult;
 import io.capstan.core.request.Command;
-import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.Result;
 import io.capstan.core.shard.Member;
 import io.capstan.core.shard.Position;
 import io.capstan.core.time.Dot;
-import io.capstan.core.time.HybridTime;
 import io.capstan.core.time.VectorClock;
 import io.capstan.core.time.WriterIncarnation;
 import io.capstan.core.version.ConflictRule;
-import io.capstan.core.version.VersionedRow;
+import io.capstan.replication.merge.MutationHeader;
+import io.capstan.replication.merge.SiblingWrites;
 import io.capstan.replication.quorum.handoff.CoordinatorHints;
 import io.capstan.replication.quorum.message.QuorumMessage;
 import io.capstan.replication.quorum.message.Watermark;
@@ -94,7 +92,7 @@ public final class WriteCoordinator {
         } else if (state.sizes.supportsLinearizable() && !operation.tag().startTimeConfirmed()) {
             timestampQuery.begin(request, operation);
         } else {
-            write(request, operation, name -> rows(operation, name));
+            write(request, operation, name -> name.rows(operation));
         }
     }
 
@@ -107,12 +105,9 @@ public final class WriteCoordinator {
             Request request,
             Command.ConditionalWrite operation,
             SiblingWrites.RowBuilder becoming) {
-        HybridTime assigned = state.now.hybrid();
-        HybridTime begun = operation.tag().startTime();
-        HybridTime stamp = begun.equals(HybridTime.ZERO) ? assigned : begun;
         Dot dot = log.nextDot();
         MutationHeader name =
-                new MutationHeader(dot, stamp, operation.tag().id(), assigned, expiry(assigned));
+                MutationHeader.of(dot, operation.tag(), state.now.hybrid(), state.policy.ttl());
         Command.Merge merge =
                 new Command.Merge(operation.tag(), List.of(dot), becoming.build(name));
         PendingWrite writing =
@@ -147,23 +142,6 @@ public final class WriteCoordinator {
     public void hintTimerFired() {
         for (PendingWrite each : pendingWrites.values())
             send(each, spareSelector.chooseLater(each));
-    }
-
-    private HybridTime expiry(HybridTime assigned) {
-        return state.policy.ttl().isZero()
-                ? HybridTime.ZERO
-                : assigned.plusMillis(state.policy.ttl().toMillis());
-    }
-
-    /// The versions that the request writes; if it has several for one key, the last one counts.
-    private static List<VersionedRow> rows(
-            Command.ConditionalWrite operation, MutationHeader name) {
-        LinkedHashMap<Bytes, VersionedRow> rows = new LinkedHashMap<>();
-        for (Mutation mutation : operation.mutations())
-            rows.put(
-                    mutation.key(),
-                    new VersionedRow(mutation.key(), name.version(mutation, VectorClock.EMPTY)));
-        return new ArrayList<>(rows.values());
     }
 
     /// The members have changed, and with them what is enough. New members get the pending writes.

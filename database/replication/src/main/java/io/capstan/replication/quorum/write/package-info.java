@@ -4,7 +4,6 @@
 /// | --- | --- | --- |
 /// | [WriteCoordinator], [PendingWrite] | one write on its way to its replicas | Dynamo 4.5 |
 /// | [TimestampQuery] | what a linearizable write must be later than | Lynch and Shvartsman 1997 |
-/// | [SiblingWrites], [SiblingReplacement] | writes to rows that keep concurrent values | Preguiça 2010 |
 /// | [SpareSelector] | which spares hold a write while replicas are away | Dynamo 4.6 |
 /// | [WriteRefusals] | why a write is refused | |
 @NullMarked

@@ -17,6 +17,7 @@ import io.capstan.core.time.VectorClock;
 import io.capstan.core.time.WriterIncarnation;
 import io.capstan.core.version.ConflictRule;
 import io.capstan.core.wire.CausalContextCodec;
+import io.capstan.replication.merge.SiblingReplacement;
 import io.capstan.replication.quorum.ReplicaHarness;
 import io.capstan.replication.quorum.ThreeReplicas;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.capstan.replication.quorum.message;
+package io.capstan.replication.merge;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.shard.Partitioning;

@@ -1,4 +1,4 @@
-package io.capstan.replication.quorum.write;
+package io.capstan.replication.merge;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.consistency.ParseResult;
@@ -13,9 +13,6 @@ import io.capstan.core.version.ConflictRule;
 import io.capstan.core.version.RowVersion;
 import io.capstan.core.version.VersionedRow;
 import io.capstan.core.wire.CausalContextCodec;
-import io.capstan.replication.quorum.state.MutationLog;
-import io.capstan.replication.quorum.state.QuorumMark;
-import io.capstan.replication.quorum.state.QuorumState;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -44,11 +41,11 @@ public final class SiblingReplacement {
     /// row. A value with a longer context is refused with `CAP-1407`.
     static final int MAX_WRITERS = 1_000;
 
-    private final QuorumState state;
-    private final MutationLog log;
+    private final ReplicaState<?> state;
+    private final LocalLog log;
     private int maxValues;
 
-    SiblingReplacement(QuorumState state, MutationLog log) {
+    SiblingReplacement(ReplicaState<?> state, LocalLog log) {
         this.state = state;
         this.log = log;
     }
@@ -116,7 +113,7 @@ public final class SiblingReplacement {
     /// Refuses a context with an unknown event. Since its start this replica knows all its own
     /// writes; an earlier one may be known to other replicas only.
     private RowReplacement refuseUnseen(Mutation change, Dot unheard) {
-        state.mark(QuorumMark.CONTEXT_AHEAD);
+        state.mark(SiblingMark.CONTEXT_AHEAD);
         return unheard.writer().equals(log.writer())
                 ? refused(
                         change,
@@ -166,13 +163,13 @@ public final class SiblingReplacement {
                                     + MAX_WRITERS
                                     + " incarnations of replicas, and its context must name them"
                                     + " all; write it under another key"));
-        if (values > 1) state.mark(QuorumMark.SIBLINGS_KEPT);
+        if (values > 1) state.mark(SiblingMark.SIBLINGS_KEPT);
         maxValues = Math.max(maxValues, values);
         return Optional.empty();
     }
 
     private Optional<Outcome.Refused> checkSize(Bytes key, int values, int bytes) {
-        state.mark(QuorumMark.SIBLINGS_FULL);
+        state.mark(SiblingMark.SIBLINGS_FULL);
         return Optional.of(
                 new Outcome.Refused(
                         ErrorCode.TOO_MANY_SIBLINGS,

@@ -1,4 +1,4 @@
-package io.capstan.replication.quorum.write;
+package io.capstan.replication.merge;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.log.FetchRequest;
@@ -11,8 +11,6 @@ import io.capstan.core.request.Query;
 import io.capstan.core.request.Request;
 import io.capstan.core.version.ConflictRule;
 import io.capstan.core.version.VersionedRow;
-import io.capstan.replication.quorum.state.MutationLog;
-import io.capstan.replication.quorum.state.QuorumState;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -35,12 +33,12 @@ import org.jspecify.annotations.Nullable;
 /// sets of siblings.
 public final class SiblingWrites {
     /// Continues a write once its rows have been read.
-    interface PreparedWriteHandler {
+    public interface PreparedWriteHandler {
         void write(Request request, Command.ConditionalWrite operation, RowBuilder rows);
     }
 
     /// Builds the new rows once the write has a number.
-    interface RowBuilder {
+    public interface RowBuilder {
         List<VersionedRow> build(MutationHeader name);
     }
 
@@ -80,20 +78,20 @@ public final class SiblingWrites {
     /// yet.
     private record UnappliedRow(VersionedRow row, long index) {}
 
-    private final QuorumState state;
-    private final MutationLog log;
+    private final ReplicaState<?> state;
+    private final LocalLog log;
     private final SiblingReplacement replacement;
     private final Map<Long, RowLookup> lookups = new LinkedHashMap<>();
     private final Map<Bytes, UnappliedRow> unappliedRows = new TreeMap<>();
 
-    public SiblingWrites(QuorumState state, MutationLog log) {
+    public SiblingWrites(ReplicaState<?> state, LocalLog log) {
         this.state = state;
         this.log = log;
         replacement = new SiblingReplacement(state, log);
     }
 
     /// The number of writes whose rows are being read.
-    int pending() {
+    public int pending() {
         return lookups.size();
     }
 
@@ -102,7 +100,7 @@ public final class SiblingWrites {
         return replacement.maxValues();
     }
 
-    void readRows(Request request, Command.ConditionalWrite operation) {
+    public void readRows(Request request, Command.ConditionalWrite operation) {
         RowLookup each = new RowLookup(request, operation);
         fetch(each, List.copyOf(each.changes.keySet()));
     }
@@ -113,7 +111,7 @@ public final class SiblingWrites {
     }
 
     /// Whether the ticket was ours; `ready` continues the write.
-    boolean fetched(long ticket, FetchResult answer, PreparedWriteHandler ready) {
+    public boolean fetched(long ticket, FetchResult answer, PreparedWriteHandler ready) {
         RowLookup each = lookups.remove(ticket);
         if (each == null) return false;
         if (!(answer instanceof FetchResult.Rows found)) return true;

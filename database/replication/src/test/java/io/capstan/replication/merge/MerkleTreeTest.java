@@ -1,4 +1,4 @@
-package io.capstan.replication.quorum.message;
+package io.capstan.replication.merge;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
