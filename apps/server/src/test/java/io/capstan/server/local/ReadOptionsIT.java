@@ -263,6 +263,7 @@ class ReadOptionsIT {
                 seen.counts().forEach((origin, number) -> more.put(origin, number + 1_000));
                 yield new Position.SeenEvents(new VectorClock(more));
             }
+            case Position.CausalPast past -> throw new AssertionError(past);
         };
     }
 

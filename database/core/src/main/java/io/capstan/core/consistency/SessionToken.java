@@ -48,9 +48,9 @@ public record SessionToken(
     /// `stamp`.
     public SessionToken advance(ShardId shard, ReadPosition reached, HybridTime stamp) {
         TreeMap<ShardId, ReadPosition> next = new TreeMap<>(positions);
-        next.merge(shard, reached, ReadPosition::max);
+        next.merge(placeOf(shard, reached), reached, ReadPosition::max);
         HybridTime newest = HybridTime.max(seen, stamp);
-        if (reached.position() instanceof Position.SeenEvents)
+        if (!(reached.position() instanceof Position.LogIndex))
             newest = HybridTime.max(newest, reached.time());
         HybridTime gone = dropped;
         while (next.size() > MAX_POSITIONS)
@@ -58,6 +58,14 @@ public record SessionToken(
         while (writers(next) > MAX_WRITERS)
             gone = HybridTime.max(gone, drop(next, firstWithWriters(next)));
         return new SessionToken(HybridTime.max(newest, gone), gone, next);
+    }
+
+    /// A causal past spans shards, so a token has only one: under the first shard that gave one.
+    private ShardId placeOf(ShardId shard, ReadPosition reached) {
+        if (reached.position() instanceof Position.CausalPast)
+            for (var each : positions.entrySet())
+                if (each.getValue().position() instanceof Position.CausalPast) return each.getKey();
+        return shard;
     }
 
     private static int writers(SortedMap<ShardId, ReadPosition> positions) {

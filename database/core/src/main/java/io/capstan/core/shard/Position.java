@@ -1,6 +1,8 @@
 package io.capstan.core.shard;
 
+import io.capstan.core.Internal;
 import io.capstan.core.Invariant;
+import io.capstan.core.time.LatestWrites;
 import io.capstan.core.time.VectorClock;
 
 /// A position in a shard's history; comparable only within one shard and protocol.
@@ -23,6 +25,21 @@ public sealed interface Position {
         }
     }
 
+    /// In tables that deliver writes in causal order; it spans all their shards. `seen`: the writes
+    /// that a session has made or read. `inherited`: what those depend on besides.
+    @Internal
+    record CausalPast(LatestWrites seen, LatestWrites inherited) implements Position {
+        public CausalPast merge(CausalPast other) {
+            LatestWrites both = seen.merge(other.seen);
+            return new CausalPast(both, inherited.merge(other.inherited).minus(both));
+        }
+
+        @Override
+        public String toString() {
+            return inherited.isEmpty() ? seen.toString() : seen + " after " + inherited;
+        }
+    }
+
     /// @deprecated use [LogIndex]
     @Deprecated
     sealed interface Index permits LogIndex {
@@ -40,6 +57,7 @@ public sealed interface Position {
         return switch (this) {
             case LogIndex(long value) -> value;
             case SeenEvents events -> throw Invariant.violation("%s is not a log index", events);
+            case CausalPast past -> throw Invariant.violation("%s is not a log index", past);
         };
     }
 
@@ -51,6 +69,7 @@ public sealed interface Position {
                     other instanceof LogIndex(long theirs)
                             ? new LogIndex(Math.max(ours, theirs))
                             : other;
+            case CausalPast ours -> other instanceof CausalPast theirs ? ours.merge(theirs) : other;
             case SeenEvents(VectorClock ours) ->
                     other instanceof SeenEvents(VectorClock theirs)
                             ? new SeenEvents(ours.merge(theirs))

@@ -12,6 +12,7 @@ import io.capstan.core.shard.Member;
 import io.capstan.core.trace.TraceContext;
 import io.capstan.core.trace.TraceStage;
 import io.capstan.core.wire.CommandCodec;
+import io.capstan.core.wire.WireReader;
 import io.capstan.node.actor.ActorOutbox.Step;
 import io.capstan.node.actor.HostObserver;
 import io.capstan.node.message.MessageSender;
@@ -141,7 +142,8 @@ public final class RequestTracer {
         if (slot == null || !(record instanceof LogRecord.Append append)) return;
         for (Entry entry : append.entries()) {
             if (entry.kind() != Entry.Kind.COMMAND) continue;
-            RequestId id = CommandCodec.INSTANCE.decode(entry.body()).tag().id();
+            // A protocol may store more after the command.
+            RequestId id = CommandCodec.INSTANCE.read(new WireReader(entry.body())).tag().id();
             TracedRequest known = findAt(id, slot.actor.address);
             if (known == null) continue;
             report(

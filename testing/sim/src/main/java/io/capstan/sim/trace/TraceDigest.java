@@ -87,6 +87,7 @@ public final class TraceDigest {
     private static long of(Position position) {
         return switch (position) {
             case Position.LogIndex(long value) -> value;
+            case Position.CausalPast past -> past.seen().hashCode();
             case Position.SeenEvents(var seen) -> seen.toString().hashCode();
         };
     }
