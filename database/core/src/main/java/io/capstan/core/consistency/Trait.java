@@ -1,6 +1,7 @@
 package io.capstan.core.consistency;
 
 import io.capstan.core.Internal;
+import java.util.Collections;
 import java.util.EnumSet;
 
 /// What a table's replication protocol does, with the table's options. Code outside a protocol's
@@ -53,7 +54,14 @@ public enum Trait {
 
     /// The traits of a consensus log such as Raft's, as a new set.
     public static EnumSet<Trait> ofConsensusLog() {
-        return EnumSet.of(
+        return setOf(
                 ONE_ORDER, LEADER, LEADER_TRANSFER, LEADER_CHANGES_MEMBERS, TRANSACTIONS, SPLITS);
+    }
+
+    /// A new set, which may be empty.
+    public static EnumSet<Trait> setOf(Trait... traits) {
+        EnumSet<Trait> set = EnumSet.noneOf(Trait.class);
+        Collections.addAll(set, traits);
+        return set;
     }
 }

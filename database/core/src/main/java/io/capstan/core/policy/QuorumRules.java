@@ -4,7 +4,6 @@ import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.QuorumPolicy;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.consistency.Trait;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -32,7 +31,7 @@ public record QuorumRules() implements ProtocolRules {
                     "sloppy=on has no effect with write_quorum=one: the single replica that holds"
                             + " a write is its coordinator, never a spare");
         return new ProtocolSettings(
-                EnumSet.of(Trait.REQUEST_QUORUMS),
+                Trait.setOf(Trait.REQUEST_QUORUMS),
                 new TreeMap<>(),
                 quorum.conditional() ? Consistency.LINEARIZABLE : Consistency.EVENTUAL,
                 Optional.of(quorum));

@@ -68,6 +68,9 @@ class ArchitectureTest {
                                             "io.capstan.verify.fuzz..")))
                     .as("pure classes");
 
+    private static final DescribedPredicate<JavaClass> SHARED_BY_PROTOCOLS =
+            resideInAnyPackage("io.capstan.replication.log..", "io.capstan.replication.merge..");
+
     private static JavaClasses capstan;
 
     @BeforeAll
@@ -106,7 +109,19 @@ class ArchitectureTest {
         slices().matching("io.capstan.replication.(*)..")
                 .should()
                 .notDependOnEachOther()
-                .allowEmptyShould(true)
+                .ignoreDependency(DescribedPredicate.alwaysTrue(), SHARED_BY_PROTOCOLS)
+                .check(capstan);
+    }
+
+    @Test
+    void onlyTheRegistrationImportsAProtocol() {
+        noClasses()
+                .that(not(resideInAnyPackage("io.capstan.replication..", "io.capstan.sim..")))
+                .and()
+                .doNotHaveFullyQualifiedName("io.capstan.node.Protocols")
+                .should()
+                .dependOnClassesThat(
+                        resideInAPackage("io.capstan.replication..").and(not(SHARED_BY_PROTOCOLS)))
                 .check(capstan);
     }
 
