@@ -3,6 +3,7 @@ package io.capstan.node;
 import io.capstan.core.policy.ProtocolRegistry;
 import io.capstan.core.protocol.ReplicationProtocol;
 import io.capstan.replication.multiprimary.MultiPrimaryProtocol;
+import io.capstan.replication.paxos.PaxosProtocol;
 import io.capstan.replication.quorum.QuorumProtocol;
 import io.capstan.replication.raft.RaftProtocol;
 import java.util.List;
@@ -12,7 +13,11 @@ import java.util.Optional;
 /// needs outside its package.
 public final class Protocols {
     public static final List<ReplicationProtocol<?>> ALL =
-            List.of(new RaftProtocol(), new QuorumProtocol(), new MultiPrimaryProtocol());
+            List.of(
+                    new RaftProtocol(),
+                    new QuorumProtocol(),
+                    new MultiPrimaryProtocol(),
+                    new PaxosProtocol());
 
     /// Their options and guarantees, for modules that cannot import the protocols.
     public static final ProtocolRegistry REGISTRY =

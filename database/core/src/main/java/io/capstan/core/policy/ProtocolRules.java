@@ -51,6 +51,12 @@ public interface ProtocolRules {
         return serves(policy, shard, up);
     }
 
+    /// Whether the newest log among enough replicas has every acknowledged write. If not, `capstan
+    /// recover` always warns that the latest writes may be lost.
+    default boolean keepsWritesInNewestLog() {
+        return true;
+    }
+
     /// Why a table cannot get from one valid policy to the other; empty if it can. Changes of fixed
     /// options and of traits are refused for it.
     default Optional<PolicyCheck.Refused> refusalToAlter(TablePolicy from, TablePolicy to) {

@@ -213,6 +213,11 @@ public final class Catalog {
         return its == null ? shard.hasMajority(up) : its.rules().serves(its.policy(), shard, up);
     }
 
+    public boolean keepsWritesInNewestLog(ShardDescriptor shard) {
+        Guarantees its = guarantees.get(shard.table());
+        return its == null || its.rules().keepsWritesInNewestLog();
+    }
+
     /// Whether the shard's table has spares.
     public boolean hasSpares(ShardDescriptor shard) {
         return table(shard.table())

@@ -167,6 +167,7 @@ final class ShardChoice {
         return catalog.shard(copy.shard()).equals(Optional.of(shard))
                 && !shard.configuration().isJoint()
                 && !catalog.has(shard, Trait.EPOCHS)
+                && catalog.keepsWritesInNewestLog(shard)
                 && !catalog.serves(shard, node -> !witnesses.contains(node));
     }
 

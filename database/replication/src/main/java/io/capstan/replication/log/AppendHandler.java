@@ -79,7 +79,8 @@ public final class AppendHandler {
         return state.log.termAt(entry.index()) == entry.term();
     }
 
-    private void truncate(long from) {
+    /// Removes the entries from `from` on, in memory and on disk.
+    public void truncate(long from) {
         Invariant.check(
                 from > state.commit, "truncation at %s of committed %s", from, state.commit);
         state.mark(LogMark.SUFFIX_TRUNCATED);
@@ -90,7 +91,8 @@ public final class AppendHandler {
         replica.reconfiguration.truncated(from);
     }
 
-    private void append(List<Entry> entries) {
+    /// Adds entries to the end of the log, in memory and on disk.
+    public void append(List<Entry> entries) {
         for (int i = 0; i < entries.size(); i++) {
             Entry entry = entries.get(i);
             state.log.append(entry, null);

@@ -92,6 +92,12 @@ public final class ConfigurationHistory {
         return false;
     }
 
+    /// The descriptor in force at `index`, which is not before the applied one.
+    public ShardDescriptor inForceAt(long index) {
+        ShardDescriptor brought = newestIn(0, index);
+        return brought != null ? brought : history.getFirst().descriptor();
+    }
+
     /// The descriptor that the entry at `index` brought.
     public ShardDescriptor at(long index) {
         for (LogConfiguration one : history) if (one.index() == index) return one.descriptor();

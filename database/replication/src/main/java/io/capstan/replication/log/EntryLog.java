@@ -247,6 +247,21 @@ public final class EntryLog {
         return List.of(taken == some.length ? some : Arrays.copyOf(some, taken));
     }
 
+    /// Takes the last entries of the log back into memory, which holds none after a restart.
+    public void restore(List<Entry> tail) {
+        Invariant.check(
+                cacheFirst > lastIndex && tail.getLast().index() == lastIndex,
+                "%s restores up to %s",
+                this,
+                tail.getLast());
+        while (tail.size() > ring.length) grow();
+        cacheFirst = tail.getFirst().index();
+        for (Entry entry : tail) {
+            ring[slot(entry.index())] = entry;
+            cacheBytes += entry.weight();
+        }
+    }
+
     /// Evicts entries beyond the memory limits, but none after `keepAfter`.
     public void evict(long keepAfter) {
         long until = Math.min(keepAfter, durable);

@@ -107,6 +107,11 @@ public abstract class LogReplica<M extends Message> implements Replica<M> {
         return replication.heldByQuorum();
     }
 
+    /// The first entry that the leader offers to a member of which it knows nothing.
+    protected long firstIndexToSend() {
+        return state.log.lastIndex() + 1;
+    }
+
     /// The commit index that the leader sends.
     protected long commitForFollowers() {
         return state.commit;
@@ -195,7 +200,11 @@ public abstract class LogReplica<M extends Message> implements Replica<M> {
 
     protected final void receivedShared(ActorAddress from, LogMessage message) {
         quiescence.received(message);
-        if (!acceptsTerm(from, message)) return;
+        if (acceptsTerm(from, message)) dispatch(from, message);
+    }
+
+    /// Handles a shared message of the current term.
+    protected void dispatch(ActorAddress from, LogMessage message) {
         switch (message) {
             case LogMessage.TimeoutNow _ -> takeOver();
             case LogMessage.AppendRequest m -> appendHandler.on(from, m);

@@ -181,7 +181,7 @@ public final class LogReplication {
                 new ActorAddress(
                         member.node(), state.configurations.descriptor().shard(), member.replica());
         return new Progress(
-                member, address, state.log.lastIndex() + 1, state.nanos(), state.options);
+                member, address, replica.firstIndexToSend(), state.nanos(), state.options);
     }
 
     /// Sends this member the entries that it lacks, as far as the limits allow.

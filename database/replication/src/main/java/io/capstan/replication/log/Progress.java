@@ -129,6 +129,11 @@ public final class Progress {
         return true;
     }
 
+    /// The member no longer knows that its log equals the leader's after `index`.
+    public void forgetAfter(long index) {
+        match = Math.min(match, index);
+    }
+
     /// Whether an append that was sent before `round` has not arrived although the heartbeat of
     /// that round has.
     public boolean lost(long round, long received) {

@@ -1,0 +1,116 @@
+package io.capstan.replication.paxos;
+
+import io.capstan.core.log.Entry;
+import io.capstan.core.wire.Codec;
+import io.capstan.core.wire.EntryCodec;
+import io.capstan.core.wire.MalformedDataException;
+import io.capstan.core.wire.WireReader;
+import io.capstan.core.wire.WireWriter;
+import io.capstan.replication.log.LogMessage;
+import io.capstan.replication.log.LogMessageCodec;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+
+/// Encodes the messages of Paxos: a kind, the sender's ballot, then the fields of that kind in
+/// order. What Paxos adds to a shared message follows its shared fields. A number never changes its
+/// meaning.
+enum PaxosCodec implements Codec<PaxosMessage> {
+    INSTANCE;
+
+    private static final int PRE_VOTE = 1;
+    private static final int PRE_VOTE_RESPONSE = 2;
+    private static final int PREPARE = 3;
+    private static final int PROMISE = 4;
+
+    @Override
+    public void write(PaxosMessage value, WireWriter out) {
+        switch (value) {
+            case PaxosMessage.PreVote m ->
+                    begin(out, PRE_VOTE, m)
+                            .varint(m.commit())
+                            .varint(m.lastSlot())
+                            .varint(m.lastBallot());
+            case PaxosMessage.PreVoteResponse m ->
+                    begin(out, PRE_VOTE_RESPONSE, m).varint(m.askedBallot()).bool(m.granted());
+            case PaxosMessage.Prepare m ->
+                    begin(out, PREPARE, m).varint(m.fromSlot()).bool(m.transfer());
+            case PaxosMessage.Promise m -> {
+                begin(out, PROMISE, m).varint(m.commit()).varint(m.commitBallot());
+                out.varint(m.established()).varint(m.fromSlot());
+                writeSlots(m.slots(), out);
+                out.bool(m.more());
+            }
+            case PaxosMessage.Accept m -> {
+                LogMessageCodec.write(m, out);
+                out.varint(m.firstSlot());
+            }
+            case PaxosMessage.Accepted m -> {
+                LogMessageCodec.write(m, out);
+                out.varint(m.beyond().size());
+                for (SlotRange range : m.beyond()) out.varint(range.first()).varint(range.last());
+            }
+            case LogMessage shared -> LogMessageCodec.write(shared, out);
+        }
+    }
+
+    private static WireWriter begin(WireWriter out, int kind, PaxosMessage message) {
+        return out.u8(kind).varint(message.term());
+    }
+
+    static void writeSlots(Collection<Entry> slots, WireWriter out) {
+        out.varint(slots.size());
+        for (Entry slot : slots) EntryCodec.INSTANCE.write(slot, out);
+    }
+
+    @Override
+    public PaxosMessage read(WireReader in) {
+        int kind = in.u8();
+        long ballot = in.varint();
+        return switch (kind) {
+            case PRE_VOTE ->
+                    new PaxosMessage.PreVote(ballot, in.varint(), in.varint(), in.varint());
+            case PRE_VOTE_RESPONSE ->
+                    new PaxosMessage.PreVoteResponse(ballot, in.varint(), in.bool());
+            case PREPARE -> new PaxosMessage.Prepare(ballot, in.varint(), in.bool());
+            case PROMISE -> readPromise(ballot, in);
+            default -> readShared(kind, ballot, in);
+        };
+    }
+
+    private static PaxosMessage readPromise(long ballot, WireReader in) {
+        var promise =
+                new PaxosMessage.Promise(
+                        ballot,
+                        in.varint(),
+                        in.varint(),
+                        in.varint(),
+                        in.varint(),
+                        readSlots(in),
+                        in.bool());
+        if (promise.more() && promise.slots().isEmpty())
+            throw new MalformedDataException("an empty page of a promise is not the last");
+        return promise;
+    }
+
+    private static PaxosMessage readShared(int kind, long ballot, WireReader in) {
+        LogMessage shared = LogMessageCodec.read(kind, ballot, in, new PaxosMessages());
+        if (shared instanceof PaxosMessage.Accept accept) return accept.withFirstSlot(in.varint());
+        if (!(shared instanceof PaxosMessage.Accepted accepted)) return (PaxosMessage) shared;
+        List<SlotRange> beyond = new ArrayList<>();
+        for (int left = in.count(); left > 0; left--)
+            beyond.add(new SlotRange(in.varint(), in.varint()));
+        return new PaxosMessage.Accepted(ballot, accepted.match(), beyond);
+    }
+
+    static List<Entry> readSlots(WireReader in) {
+        List<Entry> slots = new ArrayList<>();
+        for (int left = in.count(); left > 0; left--) {
+            Entry slot = EntryCodec.INSTANCE.read(in);
+            if (!slots.isEmpty() && slot.index() <= slots.getLast().index())
+                throw new MalformedDataException("slot " + slot + " follows " + slots.getLast());
+            slots.add(slot);
+        }
+        return slots;
+    }
+}

@@ -1,0 +1,111 @@
+package io.capstan.replication.paxos;
+
+import io.capstan.core.actor.Message;
+import io.capstan.core.log.Entry;
+import io.capstan.core.log.SnapshotChunk;
+import io.capstan.core.time.HybridTime;
+import io.capstan.replication.log.LogMessage;
+import java.util.List;
+
+/// The messages between the replicas of a shard. `term` is always the highest ballot that the
+/// sender has promised. A *slot* is an index of the log, and an entry's term is the ballot in which
+/// it was accepted.
+public sealed interface PaxosMessage extends Message {
+    long term();
+
+    /// Asks whether the receiver would promise the next ballot. Changes no state.
+    record PreVote(long term, long commit, long lastSlot, long lastBallot)
+            implements PaxosMessage {}
+
+    /// `askedBallot`: the ballot of the question. 0 tells a proposer that its ballot is too low.
+    record PreVoteResponse(long term, long askedBallot, boolean granted) implements PaxosMessage {}
+
+    /// Phase 1a, for all slots from `fromSlot` on. `transfer`: the leader itself asked for this
+    /// ballot, and has given up its lease.
+    record Prepare(long term, long fromSlot, boolean transfer) implements PaxosMessage {}
+
+    /// Phase 1b: what the sender has accepted from `fromSlot` on, ascending and possibly with gaps.
+    /// `fromSlot` is later than asked if the sender no longer has those chosen slots in memory.
+    ///
+    /// - `commit`, `commitBallot`: all slots up to this one are chosen, in at most this ballot.
+    /// - `established`: see [PaxosState#established].
+    /// - `more`: the proposer has to ask for the slots after these.
+    record Promise(
+            long term,
+            long commit,
+            long commitBallot,
+            long established,
+            long fromSlot,
+            List<Entry> slots,
+            boolean more)
+            implements PaxosMessage {
+        public Promise {
+            slots = List.copyOf(slots);
+        }
+    }
+
+    /// Phase 2a, for the slots directly after `previousIndex`. `firstSlot` is the first one for
+    /// which the leader's phase one found no value.
+    record Accept(
+            long term,
+            long previousIndex,
+            long previousTerm,
+            List<Entry> entries,
+            long commit,
+            HybridTime closed,
+            long closedIndex,
+            long firstSlot)
+            implements PaxosMessage, LogMessage.AppendRequest {
+        public Accept {
+            entries = List.copyOf(entries);
+        }
+
+        Accept withFirstSlot(long slot) {
+            return new Accept(
+                    term, previousIndex, previousTerm, entries, commit, closed, closedIndex, slot);
+        }
+    }
+
+    /// Phase 2b: the sender durably holds the leader's values for all slots up to `match`, and for
+    /// those in `beyond`, which are ascending.
+    record Accepted(long term, long match, List<SlotRange> beyond)
+            implements PaxosMessage, LogMessage.AppendResponse {
+        public Accepted {
+            beyond = List.copyOf(beyond);
+        }
+    }
+
+    /// The sender cannot accept slots so far ahead, and needs those after `hintIndex` first.
+    record AcceptRejected(
+            long term, long rejectedIndex, long hintIndex, long hintTerm, boolean uninitialized)
+            implements PaxosMessage, LogMessage.AppendRejected {}
+
+    // The others are explained in LogMessage.
+
+    record Heartbeat(
+            long term,
+            long round,
+            long commit,
+            HybridTime closed,
+            long closedIndex,
+            long lastIndex,
+            boolean quiesce)
+            implements PaxosMessage, LogMessage.Heartbeat {}
+
+    record HeartbeatResponse(long term, long round, long received, long durable, boolean quiesced)
+            implements PaxosMessage, LogMessage.HeartbeatResponse {}
+
+    record ReadIndexRequest(long term, long correlationId)
+            implements PaxosMessage, LogMessage.ReadIndexRequest {}
+
+    record ReadIndexResponse(long term, long correlationId, long index, boolean granted)
+            implements PaxosMessage, LogMessage.ReadIndexResponse {}
+
+    record SnapshotRequest(long term, long stream, HybridTime floor, SnapshotChunk chunk)
+            implements PaxosMessage, LogMessage.SnapshotRequest {}
+
+    record SnapshotResponse(long term, long stream, int nextChunk)
+            implements PaxosMessage, LogMessage.SnapshotResponse {}
+
+    record TimeoutNow(long term) implements PaxosMessage, LogMessage.TimeoutNow {}
+}

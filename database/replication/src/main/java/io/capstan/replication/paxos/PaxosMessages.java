@@ -1,0 +1,85 @@
+package io.capstan.replication.paxos;
+
+import io.capstan.core.log.Entry;
+import io.capstan.core.log.SnapshotChunk;
+import io.capstan.core.time.HybridTime;
+import io.capstan.replication.log.LogMessage;
+import io.capstan.replication.log.LogMessages;
+import java.util.List;
+
+/// Creates the messages of the shared parts as [PaxosMessage]s.
+final class PaxosMessages implements LogMessages {
+    /// The first free slot of the last ballot that this replica has won.
+    long firstSlot;
+
+    @Override
+    public LogMessage.AppendRequest appendRequest(
+            long term,
+            long previousIndex,
+            long previousTerm,
+            List<Entry> entries,
+            long commit,
+            HybridTime closed,
+            long closedIndex) {
+        return new PaxosMessage.Accept(
+                term, previousIndex, previousTerm, entries, commit, closed, closedIndex, firstSlot);
+    }
+
+    @Override
+    public LogMessage.AppendResponse appendResponse(long term, long match) {
+        return new PaxosMessage.Accepted(term, match, List.of());
+    }
+
+    @Override
+    public LogMessage.AppendRejected appendRejected(
+            long term, long rejectedIndex, long hintIndex, long hintTerm, boolean uninitialized) {
+        return new PaxosMessage.AcceptRejected(
+                term, rejectedIndex, hintIndex, hintTerm, uninitialized);
+    }
+
+    @Override
+    public LogMessage.Heartbeat heartbeat(
+            long term,
+            long round,
+            long commit,
+            HybridTime closed,
+            long closedIndex,
+            long lastIndex,
+            boolean quiesce) {
+        return new PaxosMessage.Heartbeat(
+                term, round, commit, closed, closedIndex, lastIndex, quiesce);
+    }
+
+    @Override
+    public LogMessage.HeartbeatResponse heartbeatResponse(
+            long term, long round, long received, long durable, boolean quiesced) {
+        return new PaxosMessage.HeartbeatResponse(term, round, received, durable, quiesced);
+    }
+
+    @Override
+    public LogMessage.ReadIndexRequest readIndexRequest(long term, long correlationId) {
+        return new PaxosMessage.ReadIndexRequest(term, correlationId);
+    }
+
+    @Override
+    public LogMessage.ReadIndexResponse readIndexResponse(
+            long term, long correlationId, long index, boolean granted) {
+        return new PaxosMessage.ReadIndexResponse(term, correlationId, index, granted);
+    }
+
+    @Override
+    public LogMessage.SnapshotRequest snapshotRequest(
+            long term, long stream, HybridTime floor, SnapshotChunk chunk) {
+        return new PaxosMessage.SnapshotRequest(term, stream, floor, chunk);
+    }
+
+    @Override
+    public LogMessage.SnapshotResponse snapshotResponse(long term, long stream, int nextChunk) {
+        return new PaxosMessage.SnapshotResponse(term, stream, nextChunk);
+    }
+
+    @Override
+    public LogMessage.TimeoutNow timeoutNow(long term) {
+        return new PaxosMessage.TimeoutNow(term);
+    }
+}

@@ -1,0 +1,48 @@
+package io.capstan.replication.paxos;
+
+import io.capstan.core.actor.Replica;
+import io.capstan.core.log.RecoveredState;
+import io.capstan.core.policy.ProtocolRules;
+import io.capstan.core.protocol.GroupInvariants;
+import io.capstan.core.protocol.ReplicaContext;
+import io.capstan.core.protocol.ReplicationProtocol;
+import io.capstan.core.trace.CoverageMark;
+import io.capstan.core.wire.Codec;
+import java.util.List;
+
+/// Multi-Paxos with flexible quorums. See the package's documentation.
+public final class PaxosProtocol implements ReplicationProtocol<PaxosMessage> {
+    @Override
+    public ProtocolRules rules() {
+        return new PaxosRules();
+    }
+
+    @Override
+    public Codec<PaxosMessage> codec() {
+        return PaxosCodec.INSTANCE;
+    }
+
+    @Override
+    public Replica<PaxosMessage> open(ReplicaContext context, RecoveredState recovered) {
+        return new PaxosReplica(context, recovered);
+    }
+
+    @Override
+    public GroupInvariants<PaxosMessage> groupInvariants() {
+        return new PaxosGroupInvariants();
+    }
+
+    @Override
+    public List<CoverageMark> marks() {
+        return List.of(PaxosMark.values());
+    }
+
+    @Override
+    public List<String> simulatedPolicies() {
+        return List.of(
+                "",
+                "replicas=4,phase_two_quorum=2",
+                "replicas=5,phase_one_quorum=4,phase_two_quorum=2",
+                "replicas=4,grid_columns=2");
+    }
+}

@@ -1,0 +1,130 @@
+package io.capstan.replication.paxos;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.Invariant;
+import io.capstan.core.log.Entry;
+import io.capstan.core.log.RecoveredState;
+import io.capstan.core.protocol.ReplicaContext;
+import io.capstan.replication.log.HardState;
+import io.capstan.replication.log.LogState;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+
+/// The shared state of a replica, and what a Paxos acceptor adds to it. The term is the promised
+/// ballot, and the vote is the proposer to which it was promised.
+///
+/// The node's log has no gaps, and its ballots never fall. Accepted slots that do not fit into it
+/// are *detached*: they are stored with the hard state until the log reaches them.
+///
+/// ```
+/// slot      4  5  6  7  8  9
+/// log       2  3  3              ballots; slot 7 was lost on its way
+/// detached              3  3
+/// ```
+///
+/// Invariants
+/// 1. Every detached slot lies after the end of the log.
+/// 2. If the log ends with ballot b, all of it has the values that the leader of b had.
+/// 3. The ballot of a chosen slot in the log is at least that in which it was committed.
+/// 4. The records of one step are durable together or not at all, since the node writes a turn as
+///    one batch. So a slot that moves between the log and the detached ones is never in neither.
+final class PaxosState extends LogState {
+    /// The commit index is stored after this many bytes were committed. After a restart the later
+    /// slots count as open: they are read into memory, and a new leader proposes them again.
+    private static final int MAX_UNSTORED_COMMIT_BYTES = 256 << 10;
+
+    final NavigableMap<Long, Entry> detached = new TreeMap<>();
+    final QuorumSystem quorums;
+    final PaxosMessages accepts;
+
+    /// The commit index that was stored before the restart.
+    final long recoveredCommit;
+
+    /// The highest ballot whose leader's first free slot has reached this log. The replica then has
+    /// all values which that leader recovered, and no other value of a lower ballot was committed.
+    long established;
+
+    private long detachedTicket;
+    private long countedCommit;
+    private long unstoredBytes;
+    private long storedConfiguration;
+
+    PaxosState(ReplicaContext context, RecoveredState recovered) {
+        this(
+                context,
+                recovered,
+                new PaxosMessages(),
+                recovered.hardState().map(AcceptorRecord::decoded).orElse(AcceptorRecord.NONE));
+    }
+
+    private PaxosState(
+            ReplicaContext context,
+            RecoveredState recovered,
+            PaxosMessages messages,
+            AcceptorRecord stored) {
+        super(context, recovered, messages, stored.shared());
+        accepts = messages;
+        quorums = PaxosRules.quorumsOf(context.policy());
+        recoveredCommit = Math.max(commit, Math.min(stored.commit(), log.lastIndex()));
+        established = stored.established();
+        for (Entry slot : stored.detached()) detached.put(slot.index(), slot);
+        forgetDetachedInLog();
+        countedCommit = recoveredCommit;
+        storedConfiguration = configurations.index();
+        verified = log.lastTerm() == term() ? log.lastIndex() : recoveredCommit;
+    }
+
+    /// Forgets the detached slots that the log or a snapshot has reached; returns whether any were.
+    boolean forgetDetachedInLog() {
+        if (detached.isEmpty() || detached.firstKey() > log.lastIndex()) return false;
+        detached.headMap(log.lastIndex(), true).clear();
+        return true;
+    }
+
+    /// The entry of a slot that is not known to be chosen; all of these are in memory.
+    Entry openSlot(long slot) {
+        Entry entry = log.entry(slot);
+        if (entry == null) throw Invariant.violation("open slot %s is not in %s", slot, log);
+        return entry;
+    }
+
+    /// Stores a change of [#detached] or [#established].
+    void store() {
+        detachedTicket = persist(hard);
+    }
+
+    boolean areDetachedDurable() {
+        return isDurable(detachedTicket);
+    }
+
+    /// At the end of a step: stores the commit index if it is due. It is due with every new
+    /// configuration, because that shows the one before to be chosen, whose predecessor's voters
+    /// may then leave.
+    void storeCommitIfDue() {
+        for (countedCommit = Math.max(countedCommit, log.previousIndex());
+                countedCommit < commit; ) {
+            Entry entry = log.entry(++countedCommit);
+            if (entry != null) unstoredBytes += entry.weight();
+        }
+        if (unstoredBytes >= MAX_UNSTORED_COMMIT_BYTES
+                || configurations.index() != storedConfiguration) persist(hard);
+    }
+
+    @Override
+    protected Bytes encode(HardState next) {
+        unstoredBytes = 0;
+        storedConfiguration = configurations.index();
+        return new AcceptorRecord(next, commit, established, List.copyOf(detached.values()))
+                .encoded();
+    }
+
+    void checkInvariants() {
+        Invariant.check(
+                detached.isEmpty() || detached.firstKey() > log.lastIndex(),
+                "detached slots %s within %s",
+                detached.keySet(),
+                log);
+        Invariant.check(established <= term(), "established %s, promised %s", established, term());
+    }
+}

@@ -1,0 +1,66 @@
+package io.capstan.replication.paxos;
+
+import io.capstan.core.request.Command;
+import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Operation;
+import io.capstan.core.request.Query;
+import io.capstan.core.request.Request;
+import io.capstan.core.request.TransactionQuery;
+import io.capstan.replication.log.Leader;
+import java.util.ArrayDeque;
+import java.util.function.Consumer;
+
+/// Holds commands back at the leader while it may open no further slot for them.
+///
+/// - Until its first slot is committed. So a later leader never finds the commands of two ballots
+///   side by side, such as a prepared transaction before a split that was checked without it.
+/// - While [#MAX_OPEN_BYTES] are open.
+///
+/// Requests of transactions and administrators keep their place behind waiting commands. At most
+/// `maxUncommittedEntries` requests wait; further ones are refused.
+final class ProposalWindow {
+    /// Bounds what a promise has to report, and what an acceptor may have to detach.
+    private static final int MAX_OPEN_BYTES = 8 << 20;
+
+    private final PaxosState state;
+    private final Consumer<Request> next;
+    private final ArrayDeque<Request> waiting = new ArrayDeque<>();
+
+    ProposalWindow(PaxosState state, Consumer<Request> next) {
+        this.state = state;
+        this.next = next;
+    }
+
+    void requested(Request request) {
+        if (!mustWait(request.operation())) {
+            next.accept(request);
+        } else if (waiting.size() < state.options.maxUncommittedEntries()) {
+            state.mark(PaxosMark.COMMAND_HELD_BACK);
+            waiting.add(request);
+        } else {
+            state.refuse(
+                    request.id(),
+                    ErrorCode.OVERLOADED,
+                    "shard "
+                            + state.configurations.descriptor().shard()
+                            + " has "
+                            + waiting.size()
+                            + " requests waiting for a quorum; retry later");
+        }
+    }
+
+    private boolean mustWait(Operation operation) {
+        if (waiting.isEmpty()) return operation instanceof Command && isClosed();
+        return !(operation instanceof Query) || operation instanceof TransactionQuery;
+    }
+
+    private boolean isClosed() {
+        return state.role instanceof Leader leader
+                && (state.commit < leader.firstIndex || leader.uncommittedBytes >= MAX_OPEN_BYTES);
+    }
+
+    /// Passes on what may go on now. A replica that no longer leads redirects it.
+    void release() {
+        while (!waiting.isEmpty() && !isClosed()) next.accept(waiting.remove());
+    }
+}
