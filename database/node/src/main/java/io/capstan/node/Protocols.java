@@ -4,6 +4,7 @@ import io.capstan.core.policy.ProtocolRegistry;
 import io.capstan.core.protocol.ReplicationProtocol;
 import io.capstan.replication.multiprimary.MultiPrimaryProtocol;
 import io.capstan.replication.paxos.PaxosProtocol;
+import io.capstan.replication.primarybackup.PrimaryBackupProtocol;
 import io.capstan.replication.quorum.QuorumProtocol;
 import io.capstan.replication.raft.RaftProtocol;
 import java.util.List;
@@ -17,7 +18,8 @@ public final class Protocols {
                     new RaftProtocol(),
                     new QuorumProtocol(),
                     new MultiPrimaryProtocol(),
-                    new PaxosProtocol());
+                    new PaxosProtocol(),
+                    new PrimaryBackupProtocol());
 
     /// Their options and guarantees, for modules that cannot import the protocols.
     public static final ProtocolRegistry REGISTRY =

@@ -123,6 +123,7 @@ final class NodeObserver implements HostObserver {
             case ActorEvent.DescriptorInForce _,
                     ActorEvent.LieDetected _,
                     ActorEvent.RowsCompared _,
+                    ActorEvent.EpochProposed _,
                     ActorEvent.TraceRecorded _,
                     ActorEvent.MarkReached _ -> {}
         }

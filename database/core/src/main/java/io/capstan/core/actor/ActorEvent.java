@@ -1,5 +1,6 @@
 package io.capstan.core.actor;
 
+import io.capstan.core.Bytes;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.keys.Lie;
@@ -32,6 +33,9 @@ public sealed interface ActorEvent {
     /// An authenticated message has shown the publisher what no honest replica on that node can do,
     /// however slow it is or however often it restarts.
     record LieDetected(NodeId liar, Lie lie) implements ActorEvent {}
+    /// Asks the system group to set the shard's epoch row to `next` if it is `expected` (empty: if
+    /// there is none). The request may be lost; [ActorInput.EpochChanged] shows what has happened.
+    record EpochProposed(Bytes expected, Bytes next) implements ActorEvent {}
 
     record TraceRecorded(TraceEvent event) implements ActorEvent {}
 

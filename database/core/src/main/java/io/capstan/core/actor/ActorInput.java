@@ -1,5 +1,6 @@
 package io.capstan.core.actor;
 
+import io.capstan.core.Bytes;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.log.FetchResult;
@@ -52,6 +53,10 @@ public sealed interface ActorInput<M extends Message> {
     /// The change of the table's policy has reached another stage. A replica of a table that was
     /// ever altered also gets this when it starts, before any request or message.
     record PolicyChanged<M extends Message>(PolicyChange change) implements ActorInput<M> {}
+
+    /// The shard's epoch row in the system group, which may be new to the replica
+    /// ([ActorEvent.EpochProposed]). A replica whose shard has one also gets this when it starts.
+    record EpochChanged<M extends Message>(Bytes row) implements ActorInput<M> {}
 
     record PressureChanged<M extends Message>(ResourcePressure pressure) implements ActorInput<M> {}
 }

@@ -14,6 +14,7 @@ import io.capstan.core.id.TableId;
 /// | `table_policy/` id in eight bytes | the table's latest [io.capstan.core.policy.PolicyChange] |
 /// | `confirmed/` node id in eight bytes | [ConfirmedSteps] |
 /// | `shard/` id in eight bytes | a [io.capstan.core.shard.ShardDescriptor] |
+/// | `epoch/` shard id in eight bytes | its leader and the replicas in sync, in its protocol's form |
 /// | `node/` id in eight bytes | [NodeEntry] |
 /// | `gone/` id in eight bytes | the [NodeEntry] of a node that was removed; never deleted |
 /// | `job/` id in eight bytes | a [JobEntry] |

@@ -168,6 +168,7 @@ public final class LivenessActor implements Actor<LivenessMessage> {
                     ActorInput.PeerLivenessChanged<LivenessMessage> _,
                     ActorInput.DescriptorChanged<LivenessMessage> _,
                     ActorInput.PolicyChanged<LivenessMessage> _,
+                    ActorInput.EpochChanged<LivenessMessage> _,
                     ActorInput.PressureChanged<LivenessMessage> _ -> {
                 // It asks for nothing and persists nothing; a pressed disk does not make it mute.
             }

@@ -26,6 +26,7 @@ public interface CatalogActor extends Actor<NoMessage> {
             case ActorInput.PeerLivenessChanged<NoMessage> ignored -> {}
             case ActorInput.DescriptorChanged<NoMessage> ignored -> {}
             case ActorInput.PolicyChanged<NoMessage> ignored -> {}
+            case ActorInput.EpochChanged<NoMessage> ignored -> {}
             case ActorInput.PressureChanged<NoMessage> ignored -> {}
         }
     }

@@ -27,15 +27,18 @@ import io.capstan.node.catalog.NoMessage;
 import io.capstan.node.control.ClusterOperations;
 import io.capstan.node.control.JobRunner;
 import io.capstan.node.control.ReplicaReplacer;
+import io.capstan.node.control.epoch.EpochKeeper;
 import io.capstan.transaction.coordinator.TransactionCoordinator;
 
 /// The node's own actors: one for liveness, and those that maintain the catalog, run cluster
-/// operations and jobs, replace lost replicas, and coordinate transactions.
+/// operations and jobs, replace lost replicas, write epochs, and coordinate transactions.
 public final class NodeActors {
     public final LivenessActor liveness;
     public final CatalogPublisher catalogPublisher;
     public final CatalogFetcher catalogFetcher;
     public final JobRunner jobRunner;
+    final EpochKeeper epochKeeper;
+    final ActorSlot<NoMessage> epochKeeperSlot;
     final TransactionCoordinator<NoMessage> coordinator;
     public final ActorSlot<NoMessage> coordinatorSlot;
     public final ActorSlot<LivenessMessage> livenessSlot;
@@ -53,6 +56,7 @@ public final class NodeActors {
             ClusterOperations operations,
             JobRunner jobRunner,
             ReplicaReplacer replicaReplacer,
+            EpochKeeper epochKeeper,
             TransactionCoordinator<NoMessage> coordinator,
             TicketSequence tickets,
             Timers timers,
@@ -77,6 +81,8 @@ public final class NodeActors {
         replicaReplacerSlot = localActor(self, 5, replicaReplacer, tickets, timers, ready);
         this.coordinator = coordinator;
         coordinatorSlot = localActor(self, 6, coordinator, tickets, timers, ready);
+        this.epochKeeper = epochKeeper;
+        epochKeeperSlot = localActor(self, 7, epochKeeper, tickets, timers, ready);
     }
 
     private static ActorSlot<NoMessage> localActor(
@@ -111,6 +117,7 @@ public final class NodeActors {
             case 4 -> jobRunnerSlot;
             case 5 -> replicaReplacerSlot;
             case 6 -> coordinatorSlot;
+            case 7 -> epochKeeperSlot;
             default -> livenessSlot;
         };
     }

@@ -17,6 +17,7 @@ import io.capstan.node.actor.Timers;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.catalog.CatalogPublisher;
 import io.capstan.node.control.JobRunner;
+import io.capstan.node.control.epoch.EpochKeeper;
 import io.capstan.node.replica.CorruptRecord;
 import io.capstan.node.replica.ReplicaSlot;
 import io.capstan.node.replica.Replicas;
@@ -80,6 +81,10 @@ public final class ReplicaEvents implements ReplicaSlot.ApplyListener, SnapshotT
             case ActorEvent.LivenessChanged suspicion -> {}
             case ActorEvent.RowsCompared(long step) -> slot.comparedStep = step;
             case ActorEvent.LieDetected caught -> {}
+            case ActorEvent.EpochProposed proposal -> {
+                actors.epochKeeper.proposed(slot.shard(), proposal);
+                writeEpochs();
+            }
             case ActorEvent.RowsRepaired mended -> {}
             case ActorEvent.TraceRecorded traced -> {}
             case ActorEvent.MarkReached marked -> {}
@@ -113,6 +118,20 @@ public final class ReplicaEvents implements ReplicaSlot.ApplyListener, SnapshotT
         if (isNeeded) requests.fireNow(actors.catalogPublisherSlot, CatalogPublisher.PUBLISH);
     }
 
+    /// The catalog has changed: tells the replicas of their epoch rows.
+    public void followEpochs() {
+        actors.epochKeeper.follow((shard, row) -> {
+            ReplicaSlot<?> slot = replicas.running(shard);
+            if (slot != null) slot.actor.offer(new ActorInput.EpochChanged<>(row));
+        });
+        writeEpochs();
+    }
+
+    private void writeEpochs() {
+        if (actors.epochKeeper.hasWork())
+            requests.fireNow(actors.epochKeeperSlot, EpochKeeper.WRITE);
+    }
+
     public void runJobs(boolean isNeeded) {
         if (isNeeded) requests.fireNow(actors.jobRunnerSlot, JobRunner.ADVANCE);
     }
@@ -144,6 +163,7 @@ public final class ReplicaEvents implements ReplicaSlot.ApplyListener, SnapshotT
     public void opened(ReplicaSlot<?> slot) {
         requests.participants().attachTo(slot);
         stateReplaced(slot);
+        actors.epochKeeper.row(slot.shard()).ifPresent(row -> slot.actor.offer(new ActorInput.EpochChanged<>(row)));
         actors.liveness
                 .allLiveness()
                 .forEach((node, liveness) -> {
@@ -162,6 +182,7 @@ public final class ReplicaEvents implements ReplicaSlot.ApplyListener, SnapshotT
         stopServing(slot, new Outcome.Unknown("replica " + slot.actor.address + " was removed"));
         actors.catalogPublisher.closed(slot.shard());
         actors.jobRunner.closed(slot.shard());
+        actors.epochKeeper.closed(slot.shard());
     }
 
     /// The replica has failed and never runs again under this id.

@@ -137,6 +137,7 @@ final class CatalogSync implements HostPart {
                     catalog.nodes().stream().map(NodeEntry::id).toList(), partners());
             events.publishCatalog(actors.catalogPublisher.hasWork());
             events.runJobs(actors.jobRunner.hasWork());
+            events.followEpochs();
             for (ReplicaSlot<?> slot : policies.follow(nowNanos))
                 events.restart(slot, "its table's policy changes");
             runningSteps = catalog.runningPolicyChanges();

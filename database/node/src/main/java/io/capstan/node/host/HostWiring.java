@@ -28,6 +28,7 @@ import io.capstan.node.control.JobRunner;
 import io.capstan.node.control.ReplicaReplacer;
 import io.capstan.node.control.balance.BalanceReport;
 import io.capstan.node.control.balance.Balancer;
+import io.capstan.node.control.epoch.EpochKeeper;
 import io.capstan.node.control.job.NodeWatch;
 import io.capstan.node.dispatch.CatalogShardDirectory;
 import io.capstan.node.dispatch.MessageDispatcher;
@@ -393,6 +394,7 @@ final class HostWiring {
                         incomingMoves,
                         List.of(balancer)),
                 new ReplicaReplacer(catalog, replacementCalls, self, replicas),
+                new EpochKeeper(catalog, calls, self),
                 new TransactionCoordinator<>(
                         self,
                         new ClientId(random.stream("coordinator").nextLong()),

@@ -25,6 +25,7 @@ import io.capstan.node.catalog.BootstrapRows;
 import io.capstan.node.catalog.BoundsIntent;
 import io.capstan.node.catalog.BoundsKeys;
 import io.capstan.node.catalog.Catalog;
+import io.capstan.node.control.epoch.EpochRows;
 import io.capstan.node.control.job.Jobs;
 import java.util.Collections;
 import java.util.List;
@@ -94,6 +95,8 @@ final class CatalogRewrite {
                             .findFirst()
                             .orElseThrow();
             rows.remove(CatalogKeys.shard(gone.shard()));
+            // It names replicas that the recovered shard does not have.
+            rows.remove(EpochRows.key(gone.shard()));
             if (!old.lacks(gone, Trait.ONE_ORDER))
                 rows.put(
                         BoundsKeys.merged(gone.shard()),
@@ -107,9 +110,7 @@ final class CatalogRewrite {
 
     /// The policy says what is true, so that its guarantees are, and an alteration can raise it.
     void setOneReplica(TableEntry table, int wanted) {
-        if (!(Protocols.REGISTRY.alter(
-                        table.policy(), new TreeMap<>(Collections.singletonMap("replicas", "1")))
-                instanceof PolicyCheck.Accepted one))
+        if (!(withOneReplica(table.policy()) instanceof PolicyCheck.Accepted one))
             throw new RecoveryException(
                     "the policy of table '"
                             + table.name()
@@ -129,6 +130,17 @@ final class CatalogRewrite {
                                                 last.historySince()))));
         if (wanted >= TablePolicy.DEFAULT.replicas())
             rows.put(JobKeys.growing(table.id()), Bytes.EMPTY);
+    }
+
+    /// An option that needs more replicas, such as a minimum of copies, takes its nearest value.
+    private static PolicyCheck withOneReplica(TablePolicy policy) {
+        SortedMap<String, String> changes = new TreeMap<>(Collections.singletonMap("replicas", "1"));
+        while (true) {
+            PolicyCheck check = Protocols.REGISTRY.alter(policy, changes);
+            if (!(check instanceof PolicyCheck.Refused refused)) return check;
+            String[] nearest = refused.nearest().split("=", 2);
+            if (nearest.length < 2 || changes.putIfAbsent(nearest[0], nearest[1]) != null) return check;
+        }
     }
 
     private void put(ShardDescriptor shard) {

@@ -5,6 +5,7 @@ import io.capstan.core.actor.ActorInput;
 import io.capstan.core.actor.CommandResult;
 import io.capstan.core.actor.Message;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.RequestId;
@@ -14,6 +15,7 @@ import io.capstan.core.log.FetchResult;
 import io.capstan.core.policy.PolicyChange;
 import io.capstan.core.port.KvBatch;
 import io.capstan.core.request.Command;
+import io.capstan.core.request.EpochPositions;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
@@ -368,7 +370,10 @@ public final class ReplicaSlot<M extends Message> {
     /// Sends every origin of the request its outcome, now or [later][DelayedAnswers]; there may be
     /// none.
     public void answer(RequestId id, Outcome unmarked, OutcomeReceiver outcomes) {
-        Outcome outcome = participant().withBoundsVersion(unmarked);
+        Outcome outcome =
+                policy.has(Trait.LOSSY_FAILOVER)
+                        ? EpochPositions.mark(unmarked, store.appliedTerm(), store.appliedIndex())
+                        : participant().withBoundsVersion(unmarked);
         if (outcome instanceof Outcome.Done done && delayedAnswers().concerns(done)) {
             WaitingRequests.WaitingRequest entry = waiting.get(id);
             if (entry != null) delayedAnswers().answer(entry, done, outcomes);

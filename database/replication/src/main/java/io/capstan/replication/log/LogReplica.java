@@ -1,5 +1,6 @@
 package io.capstan.replication.log;
 
+import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
 import io.capstan.core.actor.ActorAddress;
 import io.capstan.core.actor.ActorInput;
@@ -53,7 +54,7 @@ public abstract class LogReplica<M extends Message> implements Replica<M> {
     public final LogReplication replication;
     public final AppendHandler appendHandler;
     public final Applier applier;
-    final ReadEvidence readEvidence;
+    public final ReadEvidence readEvidence;
     public final Reads reads;
     public final SnapshotSender snapshotSender;
     public final SnapshotReceiver snapshotReceiver;
@@ -152,6 +153,9 @@ public abstract class LogReplica<M extends Message> implements Replica<M> {
     /// Only for protocols whose members the system group decides.
     protected void descriptorChanged(ShardDescriptor descriptor) {}
 
+    /// Only for protocols whose leader the system group appoints.
+    protected void epochChanged(Bytes row) {}
+
     protected void callAnswered(RequestId id, Outcome outcome) {}
 
     // ------------------------------------------------------------------ inputs
@@ -177,6 +181,7 @@ public abstract class LogReplica<M extends Message> implements Replica<M> {
                     state.commitWait = change.replicaPolicy().commitWait();
             case ActorInput.DescriptorChanged<M>(ShardDescriptor descriptor) ->
                     descriptorChanged(descriptor);
+            case ActorInput.EpochChanged<M>(Bytes row) -> epochChanged(row);
             case ActorInput.CallAnswered<M>(RequestId id, Outcome outcome) ->
                     callAnswered(id, outcome);
         }

@@ -13,7 +13,7 @@ import java.util.Optional;
 ///
 /// Evidence that is the same for most answers is created once and shared: the leader under its
 /// lease, and the members that hold everything committed.
-final class ReadEvidence {
+public final class ReadEvidence {
     private static final Optional<Duration> NEWEST = Optional.of(Duration.ZERO);
 
     private final LogState state;
@@ -28,7 +28,7 @@ final class ReadEvidence {
     }
 
     /// For a read at the leader under its lease.
-    ReplicaEvidence byLease() {
+    public ReplicaEvidence byLease() {
         return localEvidence;
     }
 
@@ -47,7 +47,7 @@ final class ReadEvidence {
     }
 
     /// For a read of this replica's current state, where everything up to `closed` is applied.
-    ReplicaEvidence byLocalState(HybridTime closed) {
+    public ReplicaEvidence byLocalState(HybridTime closed) {
         if (!(state.role instanceof Leader leader) || state.applied < leader.firstIndex)
             return ReplicaEvidence.of(state.node, since(closed));
         // While this replica is the only leader, everything acknowledged is applied here. A later

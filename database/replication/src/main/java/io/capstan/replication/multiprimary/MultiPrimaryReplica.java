@@ -170,6 +170,7 @@ final class MultiPrimaryReplica implements Replica<MultiPrimaryMessage> {
                     peerChanged(node, liveness);
             case ActorInput.PressureChanged<MultiPrimaryMessage>(ResourcePressure pressure) ->
                     state.pressureChanged(pressure);
+            case ActorInput.EpochChanged<MultiPrimaryMessage> _ -> {}
             case ActorInput.DescriptorChanged<MultiPrimaryMessage>(ShardDescriptor row) ->
                     reconfiguration.adopt(row);
             case ActorInput.PolicyChanged<MultiPrimaryMessage>(PolicyChange change) ->

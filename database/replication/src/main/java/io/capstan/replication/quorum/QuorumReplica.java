@@ -161,6 +161,7 @@ final class QuorumReplica implements Replica<QuorumMessage> {
                     peerChanged(node, liveness);
             case ActorInput.PressureChanged<QuorumMessage>(ResourcePressure pressure) ->
                     state.pressureChanged(pressure);
+            case ActorInput.EpochChanged<QuorumMessage> _ -> {}
             case ActorInput.DescriptorChanged<QuorumMessage>(ShardDescriptor row) ->
                     reconfiguration.adoptDescriptor(row);
             case ActorInput.PolicyChanged<QuorumMessage>(PolicyChange change) ->

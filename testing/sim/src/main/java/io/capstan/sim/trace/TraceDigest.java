@@ -49,6 +49,7 @@ public final class TraceDigest {
             case ActorInput.DescriptorChanged<?>(var descriptor) ->
                     combine(descriptor.shard().value(), descriptor.epoch());
             case ActorInput.PolicyChanged<?>(var change) -> change.step();
+            case ActorInput.EpochChanged<?>(var row) -> row.length();
             case ActorInput.PressureChanged<?>(var pressure) -> of(pressure);
         };
     }
@@ -67,6 +68,7 @@ public final class TraceDigest {
             case ActorInput.DescriptorChanged<?> _ -> 9;
             case ActorInput.PressureChanged<?> _ -> 10;
             case ActorInput.PolicyChanged<?> _ -> 11;
+            case ActorInput.EpochChanged<?> _ -> 12;
         };
     }
 

@@ -83,6 +83,7 @@ public final class TraceFormatter {
                     node + " is " + liveness;
             case ActorInput.PolicyChanged<?>(var change) ->
                     "policy change " + change.number() + " " + change.stage();
+            case ActorInput.EpochChanged<?> _ -> "epoch row";
             case ActorInput.DescriptorChanged<?>(var descriptor) -> "descriptor " + descriptor;
             case ActorInput.PressureChanged<?>(var pressure) ->
                     pressure.resource() + " is " + pressure.level();

@@ -74,6 +74,7 @@ public final class SpareReplica implements Replica<QuorumMessage> {
             }
             case ActorInput.PressureChanged<QuorumMessage>(ResourcePressure pressure) ->
                     state.pressureChanged(pressure);
+            case ActorInput.EpochChanged<QuorumMessage> _ -> {}
             case ActorInput.DescriptorChanged<QuorumMessage>(ShardDescriptor row) -> adopt(row);
             case ActorInput.PolicyChanged<QuorumMessage>(PolicyChange change) ->
                     state.policyChanged(change);
