@@ -8,6 +8,7 @@ import io.capstan.core.shard.ShardDescriptor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /// A snapshot of a shard's state at one index, split into numbered chunks on demand. It remembers
 /// the first key of each chunk, so chunks can be read again.
@@ -21,6 +22,7 @@ final class OpenSnapshot implements AutoCloseable {
     private final List<Bytes> starts = new ArrayList<>();
     private long usedAt;
     private boolean fullyRead;
+    private boolean canonical;
 
     private OpenSnapshot(
             ShardId shard, KvStore.Snapshot view, long generation, int chunkBytes, long now) {
@@ -46,6 +48,15 @@ final class OpenSnapshot implements AutoCloseable {
                     new OpenSnapshot(shard, view, pointer.get().generation(), chunkBytes, now));
         view.close();
         return Optional.empty();
+    }
+
+    /// From now on its chunks are those of a [CanonicalCursor]. Call it before reading any.
+    void makeCanonical() {
+        canonical = true;
+    }
+
+    boolean isCanonical() {
+        return canonical;
     }
 
     ShardId shard() {
@@ -83,7 +94,7 @@ final class OpenSnapshot implements AutoCloseable {
         List<Bytes> values = new ArrayList<>();
         Bytes until = Bytes.EMPTY;
         long bytes = 0;
-        try (KvStore.Cursor cursor = new StateCursor(view, layout, descriptor.range(), start, 0)) {
+        try (KvStore.Cursor cursor = cursorAt(start)) {
             while (cursor.next()) {
                 Bytes key = cursor.key();
                 if (key.equals(ChunkData.GC_HORIZON)) continue;
@@ -96,12 +107,24 @@ final class OpenSnapshot implements AutoCloseable {
                 bytes += key.length() + cursor.value().length();
             }
         }
-        view.get(layout.section(StoreKeys.GC_HORIZON))
+        gcHorizon()
                 .ifPresent(horizon -> {
                     keys.add(ChunkData.GC_HORIZON);
                     values.add(horizon);
                 });
         return new ChunkData(start, until, keys, values);
+    }
+
+    private KvStore.Cursor cursorAt(Bytes start) {
+        Function<Bytes, KvStore.Cursor> all =
+                from -> new StateCursor(view, layout, descriptor.range(), from, 0);
+        return canonical ? new CanonicalCursor(all, start, applied.stamp()) : all.apply(start);
+    }
+
+    private Optional<Bytes> gcHorizon() {
+        return canonical
+                ? Optional.of(Bytes.ofLong(applied.stamp().value()))
+                : view.get(layout.section(StoreKeys.GC_HORIZON));
     }
 
     @Override

@@ -8,12 +8,13 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Provides snapshots of a node's shards, chunk by chunk. Times come from the host's monotonic
 /// clock.
 ///
-/// Invariant: at most `maxOpen` snapshots are open. Each call closes those that nobody has used for
-/// `idle`; [#nextIdleNanos] tells when the next one is due.
+/// Invariant: at most `maxOpen` snapshots are open, besides canonical ones. Each call closes those
+/// that nobody has used for `idle`; [#nextIdleNanos] tells when the next one is due.
 public final class SnapshotChunkReader {
     private final KvStore store;
     private final SnapshotOptions options;
@@ -37,6 +38,43 @@ public final class SnapshotChunkReader {
                                 "chunk " + number + " of " + shard + " at " + index));
     }
 
+    /// A chunk of the state at `index` that is the same on every replica. Chunk 0 opens the
+    /// snapshot if the store is at that index. A liar may ask for these, so `maxOpen` limits them
+    /// for each shard alone, and the one that was used least recently makes room.
+    public FetchResult canonicalChunk(ShardId shard, long index, int number, long nowNanos) {
+        expire(nowNanos);
+        return find(shard, index)
+                .or(() -> number == 0 ? openCanonical(shard, index, nowNanos) : Optional.empty())
+                .flatMap(found -> found.chunk(number, nowNanos))
+                .<FetchResult>map(this::chunkResult)
+                .orElseGet(() ->
+                        new FetchResult.Missing(
+                                "chunk " + number + " of " + shard + " at " + index));
+    }
+
+    private Optional<OpenSnapshot> openCanonical(ShardId shard, long index, long now) {
+        OpenSnapshot fresh =
+                OpenSnapshot.open(store, shard, options.chunkBytes(), now).orElse(null);
+        if (fresh == null) return Optional.empty();
+        if (fresh.index() != index) {
+            fresh.close();
+            return Optional.empty();
+        }
+        List<OpenSnapshot> own = open.stream().filter(each -> each.shard().equals(shard)).toList();
+        if (own.size() >= options.maxOpen()) closeLeastRecent(own.stream());
+        fresh.makeCanonical();
+        open.add(fresh);
+        return Optional.of(fresh);
+    }
+
+    private boolean isFull() {
+        return plain().count() >= options.maxOpen();
+    }
+
+    private Stream<OpenSnapshot> plain() {
+        return open.stream().filter(each -> !each.isCanonical());
+    }
+
     private FetchResult first(ShardId shard, long now) {
         Optional<OpenSnapshot> taken = OpenSnapshot.open(store, shard, options.chunkBytes(), now);
         if (taken.isEmpty()) return new FetchResult.Missing(shard + " has no state here");
@@ -46,8 +84,8 @@ public final class SnapshotChunkReader {
             fresh.close();
             return chunkResult(same.get().chunk(0, now).orElseThrow());
         }
-        if (open.size() >= options.maxOpen()) closeOneFullyRead();
-        if (open.size() >= options.maxOpen()) {
+        if (isFull()) closeOneFullyRead();
+        if (isFull()) {
             fresh.close();
             return new FetchResult.Missing(options.maxOpen() + " snapshots are open already");
         }
@@ -59,9 +97,11 @@ public final class SnapshotChunkReader {
     /// for example because a node is replaced, finished snapshots must not block the others until
     /// they are idle. A receiver that still asks for one starts again.
     private void closeOneFullyRead() {
-        open.stream()
-                .filter(OpenSnapshot::isFullyRead)
-                .min(Comparator.comparingLong(OpenSnapshot::usedAt))
+        closeLeastRecent(plain().filter(OpenSnapshot::isFullyRead));
+    }
+
+    private void closeLeastRecent(Stream<OpenSnapshot> among) {
+        among.min(Comparator.comparingLong(OpenSnapshot::usedAt))
                 .ifPresent(done -> {
                     open.remove(done);
                     done.close();

@@ -15,6 +15,7 @@ import io.capstan.core.request.Command;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.time.HybridTime;
+import io.capstan.core.time.VectorClock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,6 +64,38 @@ final class SnapshotTest {
 
     private ShardStore follower() {
         return ShardStore.open(to, SHARD, REPLICA, ShardFixtures.rows()).orElseThrow();
+    }
+
+    private List<SnapshotChunk> canonical() {
+        SnapshotChunkReader reader = new SnapshotChunkReader(from, OPTIONS);
+        List<SnapshotChunk> chunks = new ArrayList<>();
+        while (chunks.isEmpty() || !chunks.getLast().last())
+            chunks.add(
+                    ((FetchResult.Chunk)
+                                    reader.canonicalChunk(
+                                            SHARD, leader.appliedIndex(), chunks.size(), 0))
+                            .chunk());
+        return chunks;
+    }
+
+    @Test
+    void aCanonicalSnapshotDoesNotDependOnGarbageCollection() {
+        fill(50);
+        for (long i = 51; i < 150; i++)
+            leader.apply(
+                    i, 1, new HybridTime(i), put(tag(1, i, i, 1_000_000), "k" + i % 2, "v" + i));
+        ShardFixtures.write(from, leader);
+        List<SnapshotChunk> before = canonical();
+        KvBatch removals = new KvBatch();
+        leader.rows()
+                .garbageCollector(VectorClock.EMPTY)
+                .runStep(new HybridTime(140), 1_000, removals);
+        from.write(removals);
+        assertThat(canonical()).isEqualTo(before).hasSizeGreaterThan(2);
+        ShardFixtures.create(to, Partitioning.HASH);
+        SnapshotInstaller sink = sink();
+        for (SnapshotChunk chunk : before) install(sink, chunk, 0);
+        assertThat(follower().digest()).isEqualTo(leader.digest());
     }
 
     @Test

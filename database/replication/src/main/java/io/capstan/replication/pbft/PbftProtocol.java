@@ -1,0 +1,46 @@
+package io.capstan.replication.pbft;
+
+import io.capstan.core.actor.Replica;
+import io.capstan.core.log.RecoveredState;
+import io.capstan.core.policy.ProtocolRules;
+import io.capstan.core.protocol.GroupInvariants;
+import io.capstan.core.protocol.ReplicaContext;
+import io.capstan.core.protocol.ReplicationProtocol;
+import io.capstan.core.trace.CoverageMark;
+import io.capstan.core.wire.Codec;
+import io.capstan.replication.pbft.message.PbftCodec;
+import io.capstan.replication.pbft.message.PbftMessage;
+import java.util.List;
+
+/// Practical Byzantine Fault Tolerance. See the package's documentation.
+public final class PbftProtocol implements ReplicationProtocol<PbftMessage> {
+    @Override
+    public ProtocolRules rules() {
+        return PbftRules.INSTANCE;
+    }
+
+    @Override
+    public Codec<PbftMessage> codec() {
+        return PbftCodec.INSTANCE;
+    }
+
+    @Override
+    public Replica<PbftMessage> open(ReplicaContext context, RecoveredState recovered) {
+        return new PbftReplica(context, recovered);
+    }
+
+    @Override
+    public GroupInvariants<PbftMessage> groupInvariants() {
+        return new PbftGroupInvariants();
+    }
+
+    @Override
+    public List<CoverageMark> marks() {
+        return List.of(PbftMark.values());
+    }
+
+    @Override
+    public List<String> simulatedPolicies() {
+        return List.of("replicas=4");
+    }
+}

@@ -1,0 +1,239 @@
+package io.capstan.replication.pbft;
+
+import io.capstan.core.actor.ActorAddress;
+import io.capstan.core.actor.ActorEvent;
+import io.capstan.core.actor.Outbox;
+import io.capstan.core.actor.ResourcePressure;
+import io.capstan.core.id.NodeId;
+import io.capstan.core.id.ReplicaId;
+import io.capstan.core.id.RequestId;
+import io.capstan.core.id.ShardId;
+import io.capstan.core.keys.Lie;
+import io.capstan.core.log.LogRecord;
+import io.capstan.core.protocol.ReplicaContext;
+import io.capstan.core.protocol.ReplicationOptions;
+import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Outcome;
+import io.capstan.core.time.CurrentTime;
+import io.capstan.core.trace.TraceEvent;
+import io.capstan.replication.pbft.message.Authenticator;
+import io.capstan.replication.pbft.message.Batch;
+import io.capstan.replication.pbft.message.Checkpoint;
+import io.capstan.replication.pbft.message.Payload;
+import io.capstan.replication.pbft.message.PbftMessage;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/// What all parts of a replica share, and the `now` and `out` of the current step.
+///
+/// Invariant: no vote leaves before the hard state that records it is durable.
+final class PbftState {
+    final ReplicaId self;
+    final NodeId node;
+    final ShardId shard;
+    final ReplicationOptions options;
+    final long heartbeatNanos;
+    final Authenticator authenticator;
+    final Peers peers;
+    final Slots slots;
+    final BatchLog log;
+    final Set<NodeId> deadNodes = new TreeSet<>();
+
+    long view;
+
+    /// False from leaving a view until the next one begins.
+    boolean active;
+
+    long viewSinceNanos;
+
+    /// The view's beginning is durable once this ticket is.
+    long viewTicket;
+
+    /// Views that were left since the last one that worked. Each doubles the timeouts.
+    int failedViews;
+
+    /// A primary proposes before its batch is durable. After a restart it may have forgotten
+    /// proposals, so it makes no more in that view.
+    boolean restartedInView;
+
+    /// The low watermark: a quorum holds the batches up to here.
+    long stable;
+
+    Optional<Checkpoint> installing;
+
+    /// Something has changed that the peers are waiting for.
+    boolean votesAreDue;
+
+    ResourcePressure.Level diskLevel = ResourcePressure.Level.NORMAL;
+    boolean stopping;
+
+    CurrentTime now;
+    Outbox<PbftMessage> out;
+
+    private long durableTicket;
+    private long persistedAnchorIndex;
+    private final EnumSet<PbftMark> marked = EnumSet.noneOf(PbftMark.class);
+    private final Map<NodeId, EnumSet<Lie>> accused = new TreeMap<>();
+
+    @SuppressWarnings("NullAway.Init") // now and out are set before every step
+    PbftState(ReplicaContext context, HardState hard) {
+        self = context.self();
+        node = context.node();
+        shard = context.descriptor().shard();
+        options = context.options();
+        heartbeatNanos = options.heartbeatInterval().toNanos();
+        authenticator = new Authenticator(context.keys(), shard);
+        peers = new Peers(new ActorAddress(node, shard, self), hard.descriptor());
+        slots = new Slots(hard);
+        log = new BatchLog(hard);
+        view = hard.view();
+        active = hard.active();
+        stable = hard.stable();
+        installing = hard.installing();
+    }
+
+    Members members() {
+        return peers.members();
+    }
+
+    long epoch() {
+        return members().epoch();
+    }
+
+    /// Whether the replica has a state of the shard.
+    boolean isInitialized() {
+        return epoch() > 0;
+    }
+
+    boolean isVoter() {
+        return members().isVoter(self);
+    }
+
+    ReplicaId primary() {
+        return members().primaryOf(view);
+    }
+
+    boolean leads() {
+        return active && !restartedInView && primary().equals(self);
+    }
+
+    /// [ReplicaId#NONE] while no primary is at work.
+    ReplicaId leader() {
+        return active && (leads() || !primary().equals(self)) ? primary() : ReplicaId.NONE;
+    }
+
+    boolean isDead(ReplicaId replica) {
+        return deadNodes.contains(members().nodeOf(replica));
+    }
+
+    long committed() {
+        return log.committed().sequence();
+    }
+
+    boolean isBehind() {
+        return !isInitialized() || peers.witnessedCommit() > committed();
+    }
+
+    long nanos() {
+        return now.monotonicNanos();
+    }
+
+    long timeoutNanos() {
+        return options.electionTimeout().toNanos() << Math.clamp(failedViews - 1, 0, 3);
+    }
+
+    // ------------------------------------------------------------------ disk
+
+    /// Writes the hard state; the ticket covers everything written so far.
+    long persist() {
+        persistedAnchorIndex = log.anchor().index();
+        HardState hard =
+                new HardState(
+                        members().descriptor(),
+                        view,
+                        active,
+                        stable,
+                        log.anchor(),
+                        committed(),
+                        slots.head(),
+                        slots.preparedUpTo(),
+                        slots.prePreparedVotes(),
+                        slots.preparedVotes(),
+                        log.displaced(),
+                        installing);
+        return out.persist(new LogRecord.HardState(hard.encode()));
+    }
+
+    /// A restart reads the log from the entry after this one.
+    long persistedAnchorIndex() {
+        return persistedAnchorIndex;
+    }
+
+    void persisted(long ticket) {
+        durableTicket = Math.max(durableTicket, ticket);
+    }
+
+    boolean isDurable(long ticket) {
+        return ticket <= durableTicket;
+    }
+
+    /// Puts the batch after its parent, which is in the log.
+    void append(Batch batch) {
+        if (log.holds(batch.sequence(), batch.digest())) return;
+        truncateAfter(batch.sequence() - 1);
+        log.add(
+                batch,
+                out.persist(new LogRecord.Append(BatchEntries.of(batch, log.last().index()))));
+    }
+
+    /// The hard state comes first: a crash between the two records must not lose a displaced batch.
+    void truncateAfter(long sequence) {
+        if (log.last().sequence() <= sequence) return;
+        mark(PbftMark.BATCH_DISPLACED);
+        log.truncateAfter(sequence, slots::hasPrePrepared);
+        persist();
+        out.persist(new LogRecord.TruncateSuffix(log.last().index() + 1));
+    }
+
+    // ------------------------------------------------------------------ network and events
+
+    void send(Peer to, Payload payload) {
+        send(0, List.of(to), payload);
+    }
+
+    /// Sends once the ticket is durable; 0 waits for nothing.
+    void send(long ticket, List<Peer> receivers, Payload payload) {
+        Authenticator.Encoded encoded = Authenticator.Encoded.of(payload);
+        for (Peer to : receivers) {
+            PbftMessage message = authenticator.seal(self, to.address, encoded).orElse(null);
+            if (message == null) continue;
+            if (isDurable(ticket)) out.send(to.address, message);
+            else out.sendWhenDurable(ticket, to.address, message);
+        }
+    }
+
+    void refuse(RequestId id, ErrorCode code, String why) {
+        out.reply(id, new Outcome.Refused(code, "shard " + shard + " " + why));
+    }
+
+    /// Only for what no honest replica sends, however slow or often restarted.
+    void accuse(ReplicaId liar, Lie lie) {
+        Peer peer = peers.of(liar);
+        if (peer == null || liar.equals(self)) return;
+        if (accused.computeIfAbsent(peer.address.node(), _ -> EnumSet.noneOf(Lie.class)).add(lie))
+            out.publish(new ActorEvent.LieDetected(peer.address.node(), lie));
+    }
+
+    void trace(String kind, String detail) {
+        out.publish(new ActorEvent.TraceRecorded(new TraceEvent(kind, detail)));
+    }
+
+    void mark(PbftMark mark) {
+        if (marked.add(mark)) out.publish(new ActorEvent.MarkReached(mark));
+    }
+}

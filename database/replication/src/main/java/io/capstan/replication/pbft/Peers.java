@@ -1,0 +1,129 @@
+package io.capstan.replication.pbft;
+
+import io.capstan.core.actor.ActorAddress;
+import io.capstan.core.id.ReplicaId;
+import io.capstan.core.shard.Member;
+import io.capstan.core.shard.ShardDescriptor;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/// The members that a replica listens to, itself included, and the counting of their votes.
+///
+/// A new replica knows no members, and those of one that has long been down may all be gone. Such a
+/// replica believes the voters that the catalog names: its *witnesses*.
+final class Peers {
+    private final ActorAddress own;
+    private final SortedMap<ReplicaId, Peer> all = new TreeMap<>();
+    private Members members;
+    private Members witnesses;
+
+    Peers(ActorAddress own, ShardDescriptor descriptor) {
+        this.own = own;
+        members = Members.of(descriptor);
+        witnesses = members;
+        all.put(own.replica(), new Peer(own));
+        update();
+    }
+
+    Members members() {
+        return members;
+    }
+
+    Members witnesses() {
+        return witnesses;
+    }
+
+    void enterEpoch(ShardDescriptor descriptor) {
+        members = Members.of(descriptor);
+        if (witnesses.epoch() <= members.epoch()) witnesses = members;
+        update();
+    }
+
+    void catalogNames(ShardDescriptor descriptor) {
+        if (descriptor.epoch() <= witnesses.epoch()) return;
+        witnesses = Members.of(descriptor);
+        update();
+    }
+
+    private void update() {
+        Set<ReplicaId> known = new TreeSet<>(List.of(own.replica()));
+        for (Members each : List.of(members, witnesses)) {
+            for (Member member : each.descriptor().members()) {
+                known.add(member.replica());
+                all.computeIfAbsent(
+                        member.replica(),
+                        id -> new Peer(new ActorAddress(member.node(), own.shard(), id)));
+            }
+        }
+        all.keySet().retainAll(known);
+    }
+
+    Peer self() {
+        return Objects.requireNonNull(all.get(own.replica()));
+    }
+
+    @Nullable Peer of(ReplicaId replica) {
+        return all.get(replica);
+    }
+
+    /// Null unless the replica is a member, and on this node.
+    @Nullable Peer at(ActorAddress address) {
+        Peer peer = all.get(address.replica());
+        return peer != null && peer.address.equals(address) ? peer : null;
+    }
+
+    List<Peer> others() {
+        List<Peer> others = new ArrayList<>(all.values());
+        others.remove(self());
+        return others;
+    }
+
+    List<Peer> otherVoters(Members of) {
+        List<Peer> voters = others();
+        voters.removeIf(peer -> !of.isVoter(peer.replica()));
+        return voters;
+    }
+
+    int count(Members of, Predicate<Peer> matches) {
+        int count = 0;
+        for (ReplicaId voter : of.voters()) {
+            Peer peer = all.get(voter);
+            if (peer != null && matches.test(peer)) count++;
+        }
+        return count;
+    }
+
+    boolean hasQuorum(Predicate<Peer> matches) {
+        return count(members, matches) >= members.quorum();
+    }
+
+    /// Whether an honest witness is among those that match.
+    boolean isWitnessed(Predicate<Peer> matches) {
+        return count(witnesses, matches) >= witnesses.weakQuorum();
+    }
+
+    /// The highest value that `needed` voters reach; -1 if there are not so many.
+    long reachedBy(int needed, Members of, ToLongFunction<Peer> value) {
+        long[] values = new long[of.voters().size()];
+        for (int i = 0; i < values.length; i++) {
+            Peer peer = all.get(of.voters().get(i));
+            values[i] = peer == null ? -1 : value.applyAsLong(peer);
+        }
+        Arrays.sort(values);
+        return needed > values.length ? -1 : values[values.length - needed];
+    }
+
+    /// A sequence number that an honest replica has committed.
+    long witnessedCommit() {
+        return reachedBy(witnesses.weakQuorum(), witnesses, Peer::committed);
+    }
+}

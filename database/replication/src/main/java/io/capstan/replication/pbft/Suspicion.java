@@ -1,0 +1,147 @@
+package io.capstan.replication.pbft;
+
+import io.capstan.core.actor.ResourcePressure;
+import io.capstan.replication.pbft.message.Payload.Suspect;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/// Decides when the replica leaves its view.
+///
+/// A replica that suspects the primary says so, and goes on working. It joins the suspicion of f +
+/// 1, and leaves once a quorum suspects. So f liars cannot depose a primary, a replica that is cut
+/// off does not leave alone, and if one honest replica leaves, all do.
+///
+/// Bravo, Chockler, Gotsman, "Making Byzantine Consensus Live" (2020), section 3.
+final class Suspicion {
+    /// A router repeats a request after this time, so the primary may get it only then.
+    private static final long ROUTER_REPEAT_NANOS = 1_000_000_000;
+
+    private final PbftState state;
+    private final RequestPool pool;
+    private final PrimarySpeed speed;
+    private long announced;
+    private RequestPool.@Nullable Waiting oldest;
+    private long oldestSinceNanos;
+    private long lastCommitted;
+    private long progressNanos;
+    private boolean hadOpenBatch;
+
+    Suspicion(PbftState state, RequestPool pool, PrimarySpeed speed) {
+        this.state = state;
+        this.pool = pool;
+        this.speed = speed;
+    }
+
+    void on(Peer from, Suspect suspect) {
+        from.suspect = suspect;
+        from.suspectNanos = state.nanos();
+    }
+
+    boolean suspects() {
+        return announced > state.view;
+    }
+
+    /// The view that the replica must go on to, or its present one. `wish`: a view that it wants
+    /// for reasons of other parts, or 0.
+    long viewToEnter(long wish) {
+        Members members = state.members();
+        long entered = state.peers.reachedBy(members.weakQuorum(), members, this::viewOf);
+        if (!state.isVoter() || entered > state.view) return Math.max(entered, state.view);
+        long own = Math.max(wish, hasReason() ? nextLiveView() : 0);
+        ToLongFunction<Peer> wanted =
+                peer -> peer.replica().equals(state.self) ? own : wantedBy(peer);
+        long joined = Math.max(own, state.peers.reachedBy(members.weakQuorum(), members, wanted));
+        boolean isNew = joined > announced;
+        announced = joined;
+        if (isNew) announce();
+        return Math.max(
+                state.view,
+                state.peers.reachedBy(
+                        members.quorum(),
+                        members,
+                        peer -> peer.replica().equals(state.self) ? joined : wantedBy(peer)));
+    }
+
+    private long viewOf(Peer peer) {
+        return peer.votes.epoch() == state.epoch() ? peer.votes.view() : 0;
+    }
+
+    private long wantedBy(Peer peer) {
+        return Math.max(viewOf(peer), suspectedBy(peer));
+    }
+
+    /// A suspicion ends unless it is repeated.
+    private long suspectedBy(Peer peer) {
+        Suspect suspect = peer.suspect;
+        boolean holds =
+                suspect != null
+                        && suspect.epoch() == state.epoch()
+                        && state.nanos() - peer.suspectNanos < 3 * state.heartbeatNanos;
+        return suspect != null && holds ? suspect.view() : 0;
+    }
+
+    void heartbeat() {
+        announce();
+        pool.releaseUpTo(
+                state.nanos() - 2 * patienceNanos(), "has not ordered the request in time");
+    }
+
+    private void announce() {
+        if (suspects())
+            state.send(
+                    0,
+                    state.peers.otherVoters(state.members()),
+                    new Suspect(state.epoch(), announced));
+    }
+
+    long nextLiveView() {
+        for (long view = state.view + 1;
+                view <= state.view + state.members().voters().size();
+                view++) if (!state.isDead(state.members().primaryOf(view))) return view;
+        return state.view + 1;
+    }
+
+    private boolean hasReason() {
+        watchProgress();
+        Peer primary = state.peers.of(state.primary());
+        if (primary == null || state.isDead(primary.replica()) || wantedBy(primary) > state.view)
+            return true;
+        if (!state.active) return hasPassed(state.viewSinceNanos, state.timeoutNanos());
+        if (state.primary().equals(state.self) && resigns()) return true;
+        // A replica that is catching up cannot judge the primary.
+        if (state.isBehind()) return false;
+        return speed.isTooSlow()
+                || (hadOpenBatch && hasPassed(progressNanos, patienceNanos()))
+                || (oldest != null && hasPassed(oldestSinceNanos, patienceNanos()));
+    }
+
+    /// The pause keeps the views from racing when all nodes stop.
+    private boolean resigns() {
+        boolean isUnfit = state.stopping || state.diskLevel == ResourcePressure.Level.STALLED;
+        return state.restartedInView
+                || (isUnfit && hasPassed(state.viewSinceNanos, state.timeoutNanos()));
+    }
+
+    private void watchProgress() {
+        if (oldest != pool.oldest()) {
+            oldest = pool.oldest();
+            oldestSinceNanos = state.nanos();
+        }
+        if (lastCommitted != state.committed() || !hadOpenBatch) progressNanos = state.nanos();
+        lastCommitted = state.committed();
+        hadOpenBatch = state.slots.head().sequence() > state.committed();
+        if (state.active && !hadOpenBatch) state.failedViews = 0;
+    }
+
+    private long patienceNanos() {
+        return Math.max(state.timeoutNanos(), ROUTER_REPEAT_NANOS) + 2 * state.heartbeatNanos;
+    }
+
+    private boolean hasPassed(long sinceNanos, long nanos) {
+        return state.nanos() - Math.max(sinceNanos, state.viewSinceNanos) > nanos;
+    }
+
+    void forgetView() {
+        announced = 0;
+    }
+}

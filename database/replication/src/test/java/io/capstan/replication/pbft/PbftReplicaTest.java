@@ -1,0 +1,244 @@
+package io.capstan.replication.pbft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.actor.ActorEvent;
+import io.capstan.core.id.NodeId;
+import io.capstan.core.keys.Digests;
+import io.capstan.core.keys.Lie;
+import io.capstan.core.log.SnapshotChunk;
+import io.capstan.core.random.Randomness;
+import io.capstan.core.request.Command;
+import io.capstan.core.wire.CommandCodec;
+import io.capstan.replication.pbft.message.Authenticator;
+import io.capstan.replication.pbft.message.Batch;
+import io.capstan.replication.pbft.message.Chain;
+import io.capstan.replication.pbft.message.Checkpoint;
+import io.capstan.replication.pbft.message.Payload;
+import io.capstan.replication.pbft.message.Payload.PrePrepare;
+import io.capstan.replication.pbft.message.Payload.SnapshotReply;
+import io.capstan.replication.pbft.message.Payload.Suspect;
+import io.capstan.replication.pbft.message.Payload.Votes;
+import io.capstan.replication.pbft.message.PayloadCodec;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/// Tests a group of four, of which `r2` is the first primary and `r3` the second.
+final class PbftReplicaTest {
+    private final TestGroup group = new TestGroup();
+
+    private PrePrepare firstBatch(Command command, long millisAhead) {
+        return new PrePrepare(
+                1,
+                0,
+                Batch.of(
+                        1,
+                        Checkpoint.start(TestGroup.SHARD).digest(),
+                        group.now().hybrid().plusMillis(millisAhead),
+                        0,
+                        List.of(CommandCodec.INSTANCE.encode(command)),
+                        List.of(),
+                        Optional.empty()));
+    }
+
+    private boolean hasAccepted(int replica) {
+        return group.sent.stream()
+                .anyMatch(sent ->
+                        sent.from() == replica
+                                && sent.payload() instanceof Votes votes
+                                && votes.accepted().last() > 0);
+    }
+
+    private static boolean isCommit(Payload payload) {
+        return payload instanceof Votes votes && (votes.prepared() > votes.committed().last());
+    }
+
+    private void assertApplied(List<Command> commands, int... replicas) {
+        for (int replica : replicas)
+            assertThat(group.member(replica).applied).as("r" + replica).isEqualTo(commands);
+    }
+
+    private List<Command> write(int count) {
+        return new ArrayList<>(Stream.generate(group::write).limit(count).toList());
+    }
+
+    @Test
+    void allApplyTheSameOrderAndThenSetNoTimers() {
+        List<Command> commands = write(3 * Slots.WINDOW);
+        assertApplied(commands, 1, 2, 3, 4);
+        group.run(12_000);
+        assertThat(group.members)
+                .noneMatch(TestMember::hasTimers)
+                .allMatch(member -> member.view() == 0);
+    }
+
+    @Test
+    void aVoteIsNotSentBeforeItIsDurable() {
+        group.member(1).isDiskStalled = true;
+        group.write();
+        assertThat(hasAccepted(1)).isFalse();
+        assertThat(hasAccepted(3)).isTrue();
+    }
+
+    @Test
+    void anInventedCommandIsNotAccepted() {
+        group.deliver(2, 1, firstBatch(group.command(), 0));
+        group.run(200);
+        assertThat(hasAccepted(1)).isFalse();
+    }
+
+    @Test
+    void aStampMustFitTheClock() {
+        Command command = group.command();
+        for (int backup : List.of(1, 3, 4)) group.request(backup, command);
+        group.lose(_ -> true);
+        group.deliver(2, 1, firstBatch(command, 60_000));
+        group.deliver(2, 3, firstBatch(command, -60_000));
+        group.deliver(2, 4, firstBatch(command, 0));
+        group.run(0);
+        assertThat(List.of(hasAccepted(1), hasAccepted(3), hasAccepted(4)))
+                .containsExactly(false, false, true);
+    }
+
+    @Test
+    void aBackupWithoutTheRequestFollowsAnHonestOne() {
+        group.lose(sent -> sent.from() == 4);
+        Command command = group.command();
+        group.request(2, command);
+        group.request(3, command);
+        group.run(0);
+        assertApplied(List.of(command), 1, 2, 3);
+    }
+
+    @Test
+    void anEquivocatingPrimaryIsAccusedAndSplitsNobody() {
+        group.network =
+                sent ->
+                        Optional.of(
+                                sent.to() == 1 && sent.payload() instanceof PrePrepare real
+                                        ? firstBatch(
+                                                CommandCodec.INSTANCE.decode(
+                                                        real.batch().commands().getFirst()),
+                                                -1)
+                                        : sent.payload());
+        Command command = group.write();
+        group.run(500);
+        assertApplied(List.of(command), 1, 3, 4);
+        assertThat(group.member(1).events)
+                .contains(new ActorEvent.LieDetected(new NodeId(2), Lie.EQUIVOCATION));
+    }
+
+    @Test
+    void whatOneReplicaHasCommittedSurvivesRestartsAndAViewChange() {
+        group.lose(sent ->
+                (sent.from() == 2
+                                && sent.payload() instanceof Votes votes
+                                && votes.committed().last() > 0)
+                        || (sent.to() != 2 && isCommit(sent.payload())));
+        Command command = group.write();
+        assertApplied(List.of(command), 2);
+        assertApplied(List.of(), 1, 3, 4);
+        group.lose(sent ->
+                sent.from() == 2
+                        || sent.to() == 2
+                        || (sent.payload() instanceof Votes votes && votes.view() == 0));
+        group.members.forEach(TestMember::restart);
+        group.run(2_000);
+        assertThat(group.member(3).replica.status().isLeader()).isTrue();
+        assertApplied(List.of(command), 1, 3, 4);
+    }
+
+    @Test
+    void oneLiarCannotDeposeThePrimary() {
+        for (int replica : List.of(1, 2, 3)) {
+            group.deliver(4, replica, new Suspect(1, 9));
+            group.deliver(
+                    4, replica, new Votes(1, 9, true, 99, Chain.EMPTY, Chain.EMPTY, 99, false));
+        }
+        group.run(2_000);
+        assertThat(group.members).allMatch(member -> member.view() == 0);
+    }
+
+    @Test
+    void aSlowPrimaryIsReplacedBeforeAnyTimeout() {
+        for (int i = 0; i < 6; i++) {
+            Command command = group.command();
+            for (int backup : List.of(1, 3, 4)) group.request(backup, command);
+            group.run(500);
+            group.request(2, command);
+            group.run(0);
+            if (group.member(1).view() > 0) break;
+        }
+        assertThat(group.member(1).applied).hasSizeGreaterThan(2);
+        assertThat(group.member(3).replica.status().isLeader()).isTrue();
+    }
+
+    @Test
+    void aCorruptSnapshotIsRejectedAndItsSenderAccused() {
+        group.lose(sent -> sent.to() == 4 || sent.from() == 4);
+        List<Command> commands = write(20);
+        group.network =
+                sent ->
+                        Optional.of(
+                                sent.from() == 1 && sent.payload() instanceof SnapshotReply reply
+                                        ? corrupted(reply)
+                                        : sent.payload());
+        group.run(1_000);
+        assertApplied(commands, 4);
+        assertThat(group.member(4).events)
+                .contains(new ActorEvent.LieDetected(new NodeId(1), Lie.CORRUPT_SNAPSHOT));
+    }
+
+    private static Payload corrupted(SnapshotReply reply) {
+        SnapshotChunk real = reply.chunk().orElseThrow();
+        return SnapshotReply.of(
+                reply.checkpoint(),
+                new SnapshotChunk(
+                        real.index(), 1, real.descriptor(), 0, true, Bytes.wrap(new byte[1])),
+                true);
+    }
+
+    /// Only `r1` has executed the last batch, so no two replicas can vouch for one state.
+    @Test
+    void aReplicaWithoutTheStateHelpsTheOthersToReachTheSameOne() {
+        group.lose(sent -> sent.to() == 4 || sent.from() == 4);
+        List<Command> commands = write(20);
+        group.lose(sent ->
+                sent.to() == 4
+                        || sent.from() == 4
+                        || (sent.from() == 2 && sent.to() == 3 && isCommit(sent.payload())));
+        commands.add(group.write());
+        assertThat(group.member(3).applied).hasSize(20);
+        group.lose(sent -> sent.to() == 2 || sent.from() == 2);
+        group.run(15_000);
+        assertApplied(commands, 1, 3, 4);
+    }
+
+    @Test
+    void damagedMessagesOfOnePeerDoNoHarm() {
+        write(3);
+        List<Payload> real = group.sent.stream().map(TestGroup.Sent::payload).toList();
+        Randomness random = new Randomness(1);
+        for (int i = 0; i < 2_000; i++) {
+            byte[] bytes =
+                    PayloadCodec.INSTANCE
+                            .encode(random.pick(i % 2 == 0 ? real : PayloadCodecTest.SAMPLES))
+                            .toArray();
+            bytes[random.below(Math.min(bytes.length, random.nextBoolean() ? 8 : 999))] =
+                    (byte) random.below(random.nextBoolean() ? 4 : 256);
+            group.deliver(
+                    4,
+                    1 + random.below(3),
+                    new Authenticator.Encoded(
+                            Bytes.wrap(bytes), Digests.sha256(Bytes.wrap(bytes))));
+            group.run(0);
+        }
+        Command last = group.write();
+        assertThat(group.members.subList(0, 3))
+                .allMatch(member -> member.applied.size() == 4 && member.applied.contains(last));
+    }
+}
