@@ -8,6 +8,7 @@ import io.capstan.core.id.ClientId;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
+import io.capstan.core.port.Entropy;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
@@ -34,6 +35,7 @@ public final class ClientCore {
     private final DirectRoutes routes;
     private final FramePacker frames;
     private final Session session = new Session();
+    private final AttestedTables attested;
     private final PendingRequests requests;
     private long lastTicket;
     private final ClusterClock clock = new ClusterClock();
@@ -63,6 +65,7 @@ public final class ClientCore {
         this.routes = new DirectRoutes(isDirect, random);
         InFlightWindow window = new InFlightWindow(endpoint, id, options);
         this.frames = new FramePacker(endpoint);
+        this.attested = new AttestedTables(endpoint, id, contacts, frames);
         this.requests =
                 new PendingRequests(
                         this.contacts,
@@ -71,7 +74,14 @@ public final class ClientCore {
                         window,
                         new RetrySchedule(options, random),
                         session,
-                        clock);
+                        clock,
+                        attested);
+    }
+
+    /// The table's replicas may lie: from now on an answer counts only if f+1 of them have
+    /// authenticated it for this session. The session's secret is drawn from `entropy`, once.
+    public void requireAttestations(TableId table, int replicas, Entropy entropy) {
+        attested.add(table, replicas, entropy);
     }
 
     public Session session() {
@@ -183,6 +193,7 @@ public final class ClientCore {
         contacts.nodeIdLearned(delivery.node(), from);
         routes.received(delivery, contacts.contains(from) ? from : NodeId.NONE, monotonicNanos);
         clock.observe(delivery.hybrid(), monotonicNanos);
+        requests.proofsReceived(from, delivery, monotonicNanos);
         requests.received(from, delivery.lamport(), delivery.answers(), monotonicNanos);
     }
 

@@ -33,6 +33,11 @@ final class Contacts {
         if (current().equals(contact)) current = (current + 1) % nodes.size();
     }
 
+    /// The contact whose turn comes after this one's.
+    NodeId after(NodeId contact) {
+        return nodes.get((nodes.indexOf(contact) + 1) % nodes.size());
+    }
+
     boolean contains(NodeId contact) {
         return nodes.contains(contact);
     }

@@ -1,6 +1,8 @@
 package io.capstan.client;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.attest.Attestation;
+import io.capstan.core.attest.Roster;
 import io.capstan.core.id.ClusterId;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
@@ -25,6 +27,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// Packs a session's requests into frames, one per contact if they fit, and unpacks the answers.
 ///
@@ -49,11 +53,14 @@ final class FramePacker {
             HybridTime hybrid,
             List<RequestOutcome> answers,
             List<LeaderHint> hints,
+            List<Attestation> attestations,
+            List<Roster> rosters,
             Optional<Outcome.Refused> refusal) {}
 
     private final NodeId endpoint;
     private final Map<NodeId, List<Envelope>> batches = new LinkedHashMap<>();
     private ClusterId cluster = ClusterId.UNKNOWN;
+    private @Nullable Envelope opening;
     private long lamport;
     private long dropped;
 
@@ -72,7 +79,16 @@ final class FramePacker {
                         trace,
                         Math.max(1, remainingMillis),
                         request);
+        add(to, envelope);
+    }
+
+    void add(NodeId to, Envelope envelope) {
         batches.computeIfAbsent(to, unused -> new ArrayList<>()).add(envelope);
+    }
+
+    /// Every frame begins with this from now on, because any other frame may be lost.
+    void beginWith(Envelope envelope) {
+        opening = envelope;
     }
 
     /// Sends a frame there, even without requests. A node closes a connection that brings none.
@@ -94,7 +110,7 @@ final class FramePacker {
         long bytes = 0;
         for (Envelope envelope : envelopes) {
             boolean full =
-                    load.size() == FrameCodec.MAX_ENVELOPES
+                    load.size() == FrameCodec.MAX_ENVELOPES - 1
                             || bytes + envelope.body().length() > FRAME_BYTES;
             if (full && !load.isEmpty()) {
                 out.add(new OutboundFrame(to, encode(load, seen)));
@@ -108,6 +124,7 @@ final class FramePacker {
     }
 
     private Bytes encode(List<Envelope> load, HybridTime seen) {
+        if (opening != null) load.add(0, opening);
         Frame.Header header =
                 new Frame.Header(
                         Network.Priority.DATA, cluster, endpoint, INCARNATION, seen, ++lamport);
@@ -128,6 +145,8 @@ final class FramePacker {
                     header.hybrid(),
                     answers(frame.envelopes()),
                     hints(frame.envelopes()),
+ decoded(frame, Envelope.ATTESTATION, Attestation::decode),
+ decoded(frame, Envelope.ROSTER, Roster::decode),
                     Optional.empty());
         } catch (MalformedDataException e) {
             return droppedFrame();
@@ -159,7 +178,7 @@ final class FramePacker {
     }
 
     private static ReceivedFrame withoutSender(Optional<Outcome.Refused> refusal) {
-        return new ReceivedFrame(NodeId.NONE, 0, HybridTime.ZERO, List.of(), List.of(), refusal);
+        return new ReceivedFrame(NodeId.NONE, 0, HybridTime.ZERO, List.of(), List.of(), List.of(), List.of(), refusal);
     }
 
     private static ReceivedFrame refusal(Frame frame) {
@@ -171,6 +190,14 @@ final class FramePacker {
                         .map(Outcome.Refused.class::cast)
                         .findFirst();
         return withoutSender(why);
+    }
+
+    private <T> List<T> decoded(Frame frame, int kind, Function<Bytes, T> decoder) {
+        if (opening == null) return List.of();
+        List<T> all = new ArrayList<>();
+        for (Envelope envelope : frame.envelopes())
+            if (envelope.kind() == kind) all.add(decoder.apply(envelope.body()));
+        return all;
     }
 
     private static List<LeaderHint> hints(List<Envelope> envelopes) {

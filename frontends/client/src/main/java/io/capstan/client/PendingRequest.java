@@ -1,15 +1,21 @@
 package io.capstan.client;
 
+import io.capstan.client.attest.Offer;
 import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.LevelChoice;
 import io.capstan.core.id.NodeId;
+import io.capstan.core.id.ShardId;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Query;
+import io.capstan.core.scan.MultiShardScan;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.wire.LeaderHint;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// One request of the session that is not finished yet, and its progress.
@@ -23,7 +29,10 @@ import org.jspecify.annotations.Nullable;
 /// one, certainly had no effect.
 final class PendingRequest {
     final long ticket;
-    final ClientRequest request;
+
+    /// Changes only when an attested scan goes on in the next shard.
+    ClientRequest request;
+
     final LevelChoice levels;
     private HybridTime startTime;
     final long submittedNanos;
@@ -83,6 +92,15 @@ final class PendingRequest {
 
     private boolean mayHaveWritten;
 
+    /// What each contact has sent under its number, if its table is attested ([AttestedTables]).
+    private @Nullable Map<NodeId, Offer> offers;
+
+    /// The pages so far of an attested scan.
+    @Nullable MultiShardScan scan;
+
+    /// Whether a contact that may lie has refused it, and too few others have confirmed that.
+    boolean isRefusalInDoubt;
+
     long nextTimerNanos;
     Optional<Outcome.Refused> lastRefusal = Optional.empty();
     Optional<Outcome.Unknown> lastUnknown = Optional.empty();
@@ -106,6 +124,21 @@ final class PendingRequest {
 
     Operation operation() {
         return request.ask();
+    }
+
+    Map<NodeId, Offer> offers() {
+        if (offers == null) offers = new TreeMap<>();
+        return offers;
+    }
+
+    Offer offerOf(NodeId whom) {
+        return offers().computeIfAbsent(whom, unused -> new Offer());
+    }
+
+    /// From now on it asks this shard for the next page, as a request that was never sent.
+    void continueScan(ShardId shard, Query.Scan page) {
+        request = new ClientRequest(request.table(), shard, request.levels(), request.replicaCount(), page, request.trace(), request.deadline());
+        startOver();
     }
 
     /// When it began, later than everything known to precede it.
@@ -198,7 +231,7 @@ final class PendingRequest {
 
     /// Whether an attempt under its number may have had an effect, or may still have one.
     boolean mayHaveTakenEffect() {
-        return !asksTime && (mayHaveWritten || awaiting);
+        return !asksTime && (mayHaveWritten || awaiting || isRefusalInDoubt);
     }
 
     boolean hasFallback() {
@@ -226,6 +259,8 @@ final class PendingRequest {
 
     private void startOver() {
         number = 0;
+        offers = null;
+        isRefusalInDoubt = false;
         encoded = Bytes.EMPTY;
         levelAttempts = 0;
         directTo = NodeId.NONE;

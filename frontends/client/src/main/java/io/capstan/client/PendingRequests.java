@@ -1,5 +1,8 @@
 package io.capstan.client;
 
+import io.capstan.client.attest.OfferCheck;
+import io.capstan.core.attest.Attestation;
+import io.capstan.core.attest.Roster;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.request.ErrorCode;
@@ -36,6 +39,7 @@ final class PendingRequests {
     private final RetrySchedule schedule;
     private final Session session;
     private final ClusterClock clock;
+    private final AttestedTables attested;
     private final WriteOrder order = new WriteOrder();
     private final Map<Long, PendingRequest> unfinished = new LinkedHashMap<>();
     private final List<RequestResult> results = new ArrayList<>();
@@ -47,7 +51,9 @@ final class PendingRequests {
             InFlightWindow window,
             RetrySchedule schedule,
             Session session,
-            ClusterClock clock) {
+            ClusterClock clock,
+            AttestedTables attested) {
+        this.attested = attested;
         this.contacts = contacts;
         this.routes = routes;
         this.frames = frames;
@@ -90,9 +96,67 @@ final class PendingRequests {
             window.of(answer.id())
                     .ifPresent(pending -> {
                         boolean current = pending.isCurrentAnswer(from, lamport);
-                        answered(pending, from, current, answer.outcome(), now);
+                        if (attested.covers(pending)) offered(pending, from, current, answer.outcome(), now);
+                        else answered(pending, from, current, answer.outcome(), now);
                     });
         sendWaiting(now);
+    }
+
+    /// Takes a frame's proofs. Call it before [#received] with the same frame.
+    void proofsReceived(NodeId from, FramePacker.ReceivedFrame frame, long now) {
+        for (Roster roster : frame.rosters())
+            if (attested.rosterReceived(from, roster))
+                for (PendingRequest pending : List.copyOf(unfinished.values()))
+                    if (attested.covers(pending))
+                        for (NodeId contact : List.copyOf(pending.offers().keySet()))
+                            if (finishIfProven(pending, contact, now)) break;
+        for (Attestation attestation : frame.attestations())
+            window.of(attestation.id())
+                    .filter(attested::covers)
+                    .ifPresent(pending -> {
+                        pending.offerOf(from).add(attestation);
+                        finishIfProven(pending, from, now);
+                    });
+    }
+
+    /// An answer about an attested table, which the contact may have made up.
+    private void offered(PendingRequest pending, NodeId from, boolean current, Outcome outcome, long now) {
+        pending.offerOf(from).claim(outcome);
+        if (outcome instanceof Outcome.Done) {
+            finishIfProven(pending, from, now);
+        } else if (outcome instanceof Outcome.Refused refused) {
+            refusalOffered(pending, from, current, refused, now);
+        } else if (current) {
+            if (outcome instanceof Outcome.Unknown unknown) pending.lastUnknown = Optional.of(unknown);
+            pending.outcomeUnknown();
+            contacts.failed(from);
+            pause(pending, now);
+        }
+    }
+
+    /// What is refused only for the moment may be carried out later, however many contacts refuse.
+    private void refusalOffered(PendingRequest pending, NodeId from, boolean current, Outcome.Refused refused, long now) {
+        boolean isMomentary = refused.code().retry() == ErrorCode.Retry.SAFE;
+        if (isMomentary && current && !attested.trustsEachContact(pending)) pending.outcomeUnknown();
+        if (isMomentary || attested.isConfirmed(pending, refused)) {
+            if (!isMomentary) pending.isRefusalInDoubt = false;
+            refused(pending, from, current, refused, now);
+        } else if (current) {
+            pending.lastRefusal = Optional.of(refused);
+            pending.isRefusalInDoubt = true;
+            pending.failedCleanly();
+            contacts.failed(from);
+            attempt(pending, contacts.after(from), now);
+        }
+    }
+
+    private boolean finishIfProven(PendingRequest pending, NodeId contact, long now) {
+        OfferCheck.Proven proven = attested.proven(pending, contact, now).orElse(null);
+        if (proven == null) return false;
+        Optional<Outcome> whole = attested.complete(pending, proven, window);
+        if (whole.isPresent()) answered(pending, contact, true, whole.get(), now);
+        else schedule.scheduleDeadline(pending);
+        return true;
     }
 
     /// A node refuses the connection without naming a request. The requests that wait for it

@@ -22,6 +22,7 @@ public record ClusterProblems(List<String> problems) {
                     problems.add(failed(node, replica));
         }
         problems.addAll(report.refusals());
+        CaughtLiar.findIn(report).forEach(liar -> problems.add(liar.line()));
         for (ShardReport shard : report.shards()) {
             if (shard.missesLeader()) problems.add(missingLeader(shard));
             if (shard.onlyCatchesUp())

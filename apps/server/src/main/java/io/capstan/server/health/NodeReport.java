@@ -24,7 +24,13 @@ public record NodeReport(
         List<ReplicaReport> replicas,
         List<LostReport> lost,
         List<PeerReport> peers,
-        VersionsReport version) {
+        VersionsReport version,
+        List<AccusationReport> accusations) {
+    public NodeReport(String id, String name, String cluster, String stopped, String disk,
+            List<ReplicaReport> replicas, List<LostReport> lost, List<PeerReport> peers, VersionsReport version) {
+        this(id, name, cluster, stopped, disk, replicas, lost, peers, version, List.of());
+    }
+
     public NodeReport(
             String id,
             String name,
@@ -75,6 +81,9 @@ public record NodeReport(
             return role.leads();
         }
     }
+
+    /// A lie that the node says it has seen, of the shard's replica on the node with this id.
+    public record AccusationReport(long shard, String node, String lie) {}
 
     /// A replica that stays closed because it has lost records.
     public record LostReport(long shard, String why) {}
@@ -134,7 +143,12 @@ public record NodeReport(
                 objects(top, "replicas").stream().map(NodeReport::replica).toList(),
                 objects(top, "lost").stream().map(NodeReport::lost).toList(),
                 objects(top, "peers").stream().map(NodeReport::peer).toList(),
-                VersionsReport.of(top));
+                VersionsReport.of(top),
+                objects(top, "accusations").stream().map(NodeReport::accusation).toList());
+    }
+
+    private static AccusationReport accusation(Map<String, Object> fields) {
+        return new AccusationReport(number(fields, "shard"), text(fields, "node"), text(fields, "lie"));
     }
 
     /// The fields of a JSON object: numbers as `Long`, other plain values as text. Throws

@@ -2,6 +2,7 @@ package io.capstan.server.health;
 
 import io.capstan.core.actor.ActorStatus;
 import io.capstan.node.host.NodeStatus;
+import io.capstan.node.keys.Accusation;
 import java.io.StringWriter;
 import java.util.List;
 import java.util.Locale;
@@ -53,6 +54,13 @@ public final class StatusJson {
         objects("replicas", status.replicas(), this::replica);
         objects("lost", status.lost(), this::lost);
         objects("peers", status.peers(), this::peer);
+        if (!status.accusations().isEmpty()) objects("accusations", status.accusations(), this::accusation);
+    }
+
+    private void accusation(Accusation accusation) {
+        out.writeNumberProperty("shard", accusation.shard().value());
+        out.writeStringProperty("node", accusation.liar().toString());
+        out.writeStringProperty("lie", accusation.lie().description());
     }
 
     private void replica(NodeStatus.ReplicaStatus replica) {

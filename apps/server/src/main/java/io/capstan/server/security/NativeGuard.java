@@ -20,7 +20,8 @@ import javax.net.ssl.SSLSession;
 /// Guards one accepted connection of the native port.
 ///
 /// Invariant: unless the other side has a node's certificate, the node gets nothing from it before
-/// its login, and afterwards only requests of the session that has logged in.
+/// its login, and afterwards only requests of the session that has logged in, its key, and
+/// questions for rosters, which tell nothing that it cannot read in the catalog.
 final class NativeGuard implements PortSecurity.FrameGuard {
     private sealed interface State {}
 
@@ -107,7 +108,7 @@ final class NativeGuard implements PortSecurity.FrameGuard {
     private static void requireOwnRequests(OfClient client, Frame frame) {
         if (!frame.header().from().equals(client.endpoint())) throw notANode(client.user());
         for (Envelope envelope : frame.envelopes())
-            if (envelope.kind() != Envelope.REQUEST) throw notANode(client.user());
+            if (envelope.kind() != Envelope.REQUEST && envelope.kind() != Envelope.SESSION_KEY && envelope.kind() != Envelope.ROSTER) throw notANode(client.user());
     }
 
     private static ConnectionRefused notANode(String who) {

@@ -23,6 +23,7 @@ enum LogEventKind {
             "replica.stopped", Level.ERROR, "a replica on this node has stopped permanently"),
     SNAPSHOT_INSTALLED(
             "snapshot.installed", Level.INFO, "a replica on this node installed a snapshot"),
+    LIE_SEEN("lie.seen", Level.WARNING, "this node has seen a replica on another node lie"),
     ROWS_MENDED(
             "rows.mended",
             Level.WARNING,

@@ -21,7 +21,9 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
@@ -42,6 +44,7 @@ final class NodeObserver implements HostObserver {
     private final BiConsumer<NodeId, String> onRefusedFrame;
     private final DisplayNames names;
     private final Map<ShardId, NodeId> leaders = new TreeMap<>();
+    private final Set<NodeId> liars = new TreeSet<>();
     private long fullSinceNanos;
 
     /// `known` receives each node entry of the catalog. `onRefusedFrame` receives the sender of
@@ -119,14 +122,24 @@ final class NodeObserver implements HostObserver {
         switch (event) {
             case ActorEvent.LeaderKnown leadership -> leadershipChanged(actor, leadership);
             case ActorEvent.LivenessChanged suspicion -> suspicionChanged(suspicion);
+            case ActorEvent.LieDetected seen -> lieSeen(actor, seen);
             case ActorEvent.RowsRepaired mended -> rowsRepaired(actor, mended);
             case ActorEvent.DescriptorInForce _,
-                    ActorEvent.LieDetected _,
                     ActorEvent.RowsCompared _,
                     ActorEvent.EpochProposed _,
                     ActorEvent.TraceRecorded _,
                     ActorEvent.MarkReached _ -> {}
         }
+    }
+
+    /// Once for each node, or a liar could fill the log.
+    private void lieSeen(ActorAddress actor, ActorEvent.LieDetected seen) {
+        if (!liars.add(seen.liar())) return;
+        String member = names.node(seen.liar().toString());
+        log.log(
+                LogEvent.of(LogEventKind.LIE_SEEN, member + " " + seen.lie().description())
+                        .with("shard", actor.shard().toString())
+                        .with("member", member));
     }
 
     private void rowsRepaired(ActorAddress actor, ActorEvent.RowsRepaired now) {

@@ -16,6 +16,7 @@ import io.capstan.core.id.TableId;
 /// | `shard/` id in eight bytes | a [io.capstan.core.shard.ShardDescriptor] |
 /// | `epoch/` shard id in eight bytes | its leader and the replicas in sync, in its protocol's form |
 /// | `node/` id in eight bytes | [NodeEntry] |
+/// | `node_key/` id in eight bytes | the node's `PublicKeys`; never deleted |
 /// | `gone/` id in eight bytes | the [NodeEntry] of a node that was removed; never deleted |
 /// | `job/` id in eight bytes | a [JobEntry] |
 /// | `hold/` id in eight bytes | a [VersionHold] |

@@ -86,6 +86,19 @@ public record Envelope(
     /// a connection, and never reaches the host.
     public static final int IDENTITY = 16;
 
+    /// A `SessionKey` for the requests that follow. It and the next three kinds are sent only for
+    /// tables whose replicas may lie.
+    public static final int SESSION_KEY = 20;
+
+    /// A `VoterAnswer`, which takes the place of an [#OUTCOME] between nodes.
+    public static final int VOTER_ANSWER = 21;
+
+    /// An `Attestation`, for a client that has sent its key.
+    public static final int ATTESTATION = 22;
+
+    /// A client asks for a table's `Roster`, or a node answers that.
+    public static final int ROSTER = 23;
+
     /// A message that concerns no shard and no request.
     public static Envelope ofNode(int kind, Bytes body) {
         return new Envelope(

@@ -12,6 +12,7 @@ import io.capstan.core.format.Feature;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.id.ShardId;
+import io.capstan.core.keys.PublicKeys;
 import io.capstan.core.locality.Localities;
 import io.capstan.core.locality.Locality;
 import io.capstan.core.policy.PolicyChange;
@@ -33,7 +34,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /// Publishes in the system table what this node is responsible for: the bootstrap rows (as the
-/// first leader of the system group), the node's row and locality, the steps of policy changes that
+/// first leader of the system group), the node's row, locality and keys, the steps of policy changes that
 /// it has completed, and the rows of the shards it leads.
 ///
 /// It compares the actual state with the catalog and writes the differences, one conditional change
@@ -66,6 +67,7 @@ public final class CatalogPublisher implements CatalogActor {
     private final SortedMap<ShardId, Long> ledShards = new TreeMap<>();
     private final SortedMap<RequestId, RowChange> pending = new TreeMap<>();
     private List<PolicyChange> completedSteps = List.of();
+    private Bytes keys = Bytes.EMPTY;
 
     public CatalogPublisher(
             Catalog catalog,
@@ -117,6 +119,12 @@ public final class CatalogPublisher implements CatalogActor {
         return isConfirmationDue();
     }
 
+    /// The node has these keys. Returns whether there is something to write.
+    public boolean keys(PublicKeys own) {
+        keys = own.encode();
+        return areKeysDue();
+    }
+
     /// The local replica was closed.
     public void closed(ShardId shard) {
         committed.remove(shard);
@@ -128,6 +136,7 @@ public final class CatalogPublisher implements CatalogActor {
         return isBootstrapDue()
                 || isOwnRowDue()
                 || isLocalityDue()
+                || areKeysDue()
                 || isConfirmationDue()
                 || ledShards.keySet().stream().anyMatch(this::isShardRowDue)
                 || catalog.intents().stream().anyMatch(intent -> !newBounds(intent).isEmpty());
@@ -140,6 +149,7 @@ public final class CatalogPublisher implements CatalogActor {
         if (isLocalityDue()) writeRow(now, Localities.key(self.id()), locality, out);
         if (isBootstrapDue()) writeBootstrapRows(now, out);
         else if (isOwnRowDue()) writeOwnRow(now, out);
+        if (areKeysDue()) writeRow(now, PublicKeys.rowKey(self.id()), keys, out);
         if (isConfirmationDue())
             writeRow(
                     now,
@@ -172,6 +182,12 @@ public final class CatalogPublisher implements CatalogActor {
     private boolean isLocalityDue() {
         return !catalog.row(Localities.key(self.id())).orElse(Bytes.EMPTY).equals(locality)
                 && catalog.wantedVersion() >= Feature.REGIONS.since()
+                && !catalog.isRemoved(self.id());
+    }
+
+    private boolean areKeysDue() {
+        return !keys.isEmpty()
+                && !catalog.row(PublicKeys.rowKey(self.id())).equals(Optional.of(keys))
                 && !catalog.isRemoved(self.id());
     }
 

@@ -196,6 +196,8 @@ public final class MessageDispatcher implements IncomingFrames.Receiver {
             case Envelope.STATISTICS -> {
                 if (ofNode) requests.statisticsReceived(from, envelope);
             }
+            case Envelope.SESSION_KEY, Envelope.VOTER_ANSWER, Envelope.ROSTER ->
+                    requests.attestationReceived(from, envelope);
             case Envelope.SYSTEM_GROUP -> lookup.received(from, envelope.body());
             default -> observer.frameRefused(from, "unknown message kind " + envelope.kind());
         }

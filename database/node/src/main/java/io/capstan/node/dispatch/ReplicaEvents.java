@@ -5,6 +5,7 @@ import io.capstan.core.actor.ActorInput;
 import io.capstan.core.actor.Liveness;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
+import io.capstan.core.keys.PublicKeys;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Result;
 import io.capstan.core.shard.Position;
@@ -18,6 +19,7 @@ import io.capstan.node.catalog.Catalog;
 import io.capstan.node.catalog.CatalogPublisher;
 import io.capstan.node.control.JobRunner;
 import io.capstan.node.control.epoch.EpochKeeper;
+import io.capstan.node.keys.Accusation;
 import io.capstan.node.replica.CorruptRecord;
 import io.capstan.node.replica.ReplicaSlot;
 import io.capstan.node.replica.Replicas;
@@ -80,11 +82,12 @@ public final class ReplicaEvents implements ReplicaSlot.ApplyListener, SnapshotT
             }
             case ActorEvent.LivenessChanged suspicion -> {}
             case ActorEvent.RowsCompared(long step) -> slot.comparedStep = step;
-            case ActorEvent.LieDetected caught -> {}
             case ActorEvent.EpochProposed proposal -> {
                 actors.epochKeeper.proposed(slot.shard(), proposal);
                 writeEpochs();
             }
+            case ActorEvent.LieDetected(var liar, var lie) ->
+ requests.lies().add(new Accusation(slot.shard(), liar, lie));
             case ActorEvent.RowsRepaired mended -> {}
             case ActorEvent.TraceRecorded traced -> {}
             case ActorEvent.MarkReached marked -> {}
@@ -112,6 +115,10 @@ public final class ReplicaEvents implements ReplicaSlot.ApplyListener, SnapshotT
                                 !Protocols.REGISTRY.serves(
                                         slot.policy(), slot.store.descriptor(), alive));
         if (lost && storeWriter.unflushedBytes() > 0) storeWriter.requestFlush();
+    }
+
+    public void publishKeys(PublicKeys keys) {
+        publishCatalog(actors.catalogPublisher.keys(keys));
     }
 
     public void publishCatalog(boolean isNeeded) {

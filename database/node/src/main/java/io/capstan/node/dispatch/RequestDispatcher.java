@@ -1,13 +1,17 @@
 package io.capstan.node.dispatch;
 
+import io.capstan.core.actor.ActorAddress;
+import io.capstan.core.actor.ActorEvent;
 import io.capstan.core.actor.ActorInput;
 import io.capstan.core.actor.Liveness;
 import io.capstan.core.actor.Timer;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.ClientId;
 import io.capstan.core.id.NodeId;
+import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.id.ShardId;
+import io.capstan.core.keys.Keyring;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.ErrorCode;
@@ -26,6 +30,10 @@ import io.capstan.node.catalog.Catalog;
 import io.capstan.node.catalog.CatalogChangeReads;
 import io.capstan.node.catalog.CatalogCopyReads;
 import io.capstan.node.catalog.CatalogFetcher;
+import io.capstan.node.keys.Accusation;
+import io.capstan.node.keys.Attestations;
+import io.capstan.node.keys.Vote;
+import io.capstan.node.keys.WitnessedLies;
 import io.capstan.node.message.MessageSender;
 import io.capstan.node.replica.ReplicaSlot;
 import io.capstan.node.replica.Replicas;
@@ -62,6 +70,7 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
     private final HostObserver observer;
     private final RequestTracer tracer;
     private final Router router;
+    private final Attestations attestations;
     private final LeaderHints hints;
     private final StatisticsCollector statistics;
     private final Participants participants;
@@ -83,6 +92,7 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
             HostObserver observer,
             RequestTracer tracer,
             StatisticsCollector statistics,
+            Keyring keys,
             CurrentTime now) {
         this.self = self;
         this.replicas = replicas;
@@ -98,7 +108,9 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
         this.tracer = tracer;
         this.statistics = statistics;
         this.now = now;
-        router = new Router(this, catalog, random);
+        attestations =
+                new Attestations(self, catalog, keys, new WitnessedLies(catalog, this::falseAnswerSeen), messages::send);
+        router = new Router(this, catalog, random, attestations);
         hints = new LeaderHints(self, catalog);
         participants =
                 new Participants(
@@ -133,6 +145,7 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
     /// Starts a turn at this time.
     void startTurn(CurrentTime turn) {
         now = turn;
+        attestations.startTurn();
         tracer.startTurn(turn.monotonicNanos());
     }
 
@@ -228,7 +241,9 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
         ReplicaSlot<?> slot = replicas.of(request.shard());
         Outcome refused = slot == null ? noReplicaHere(request.shard()) : refusal(slot, request);
         if (slot == null || refused != null) {
-            if (refused != null) replicaAnswered(request.origin(), request.id(), refused);
+            if (refused == null) return;
+            if (slot == null) replicaAnswered(request.origin(), request.id(), refused);
+            else replicaAnswered(slot, request.origin(), request, refused);
             return;
         }
         long remaining = (request.tag().expiry().millis() - now.hybrid().millis()) * 1_000_000L;
@@ -315,6 +330,36 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
         }
         if (relay.equals(self)) router.answered(now, self, id, outcome);
         else messages.sendOutcome(relay, id, outcome);
+    }
+
+    @Override
+    public void replicaAnswered(ReplicaSlot<?> slot, NodeId relay, Request request, Outcome answer) {
+        if (slot.policy().has(Trait.BYZANTINE) && Attestations.goesToAllVoters(request)) {
+            if (!tracer.isIdle()) tracer.replicaAnswered(request.id(), answer);
+            attestations.answer(relay, request, answer).ifPresent(this::voteReceived);
+        } else {
+            replicaAnswered(relay, request.id(), answer);
+        }
+    }
+
+    /// An envelope of the exchange with replicas that may lie.
+    void attestationReceived(NodeId from, Envelope envelope) {
+        attestations.received(from, envelope).ifPresent(this::voteReceived);
+    }
+
+    private void voteReceived(Vote vote) {
+        if (!tracer.isIdle()) tracer.answerReceived(vote.id(), vote.voter());
+        router.voted(now, vote);
+    }
+
+    public WitnessedLies lies() {
+        return attestations.lies();
+    }
+
+    private void falseAnswerSeen(Accusation seen) {
+        observer.eventPublished(
+                new ActorAddress(self, seen.shard(), ReplicaId.NONE),
+                new ActorEvent.LieDetected(seen.liar(), seen.lie()));
     }
 
     @Override

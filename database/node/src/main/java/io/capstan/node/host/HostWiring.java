@@ -7,6 +7,7 @@ import io.capstan.core.format.ClusterVersion;
 import io.capstan.core.id.ClientId;
 import io.capstan.core.id.ClusterId;
 import io.capstan.core.id.NodeId;
+import io.capstan.core.keys.PublicKeys;
 import io.capstan.core.random.Randomness;
 import io.capstan.membership.liveness.LivenessActor;
 import io.capstan.node.actor.HostObserver;
@@ -41,6 +42,7 @@ import io.capstan.node.handshake.PeerProcesses;
 import io.capstan.node.handshake.StartOptions;
 import io.capstan.node.identity.Identity;
 import io.capstan.node.identity.InitialCluster;
+import io.capstan.node.keys.NodeKeys;
 import io.capstan.node.message.IncomingFrames;
 import io.capstan.node.message.MessageSender;
 import io.capstan.node.message.OutgoingFrames;
@@ -93,6 +95,7 @@ final class HostWiring {
     private final RowCache rows;
     private final SnapshotTransfers snapshots;
     private final VersionGc versionGc;
+    private final NodeKeys keys;
     private final Replicas replicas;
     private final StatisticsCollector statistics;
     private final IncomingMoves incomingMoves;
@@ -166,6 +169,7 @@ final class HostWiring {
         versions =
                 new ClusterVersionTracker(
                         self, program.supported(), catalog, members, ports.disk(), ports.store());
+        keys = new NodeKeys(catalog, ports.disk(), ports.entropy(), this::publishKeys);
         replicas =
                 new Replicas(
                         self,
@@ -183,7 +187,8 @@ final class HostWiring {
                                 timers,
                                 runQueue,
                                 versions,
-                                new CachedLocalities(catalog)),
+                                new CachedLocalities(catalog),
+ keys.keyring()),
                         snapshots,
                         outdated,
                         observer);
@@ -212,6 +217,7 @@ final class HostWiring {
                         observer,
                         tracer,
                         statistics,
+                        keys.keyring(),
                         clock.now());
         events =
                 new ReplicaEvents(
@@ -329,6 +335,7 @@ final class HostWiring {
                 _ -> lifecycle.checkExclusion(),
                 catalogSync,
                 versionSync,
+                keys,
                 // 3. Step the actors. The coordinator runs before the replicas and again after
                 // them, so that a commit takes no more turns than a plain write. Only the step of
                 // the liveness actor shows whether a peer has a newer catalog.
@@ -354,6 +361,7 @@ final class HostWiring {
                 .required(ClusterVersionTracker.TICKET, versionSync::synced)
                 .required(FolderHistory.TICKET, handshakes::historySynced)
                 .optional(CatalogSync.TICKET, catalogSync::saved, catalogSync::saveFailed)
+                .optional(NodeKeys.TICKET, keys::synced, keys::syncFailed)
                 .optional(PeerProcesses.TICKET, peers::synced, peers::synced);
     }
 
@@ -448,7 +456,8 @@ final class HostWiring {
                 replicas,
                 actors.liveness,
                 messages,
-                versions);
+                versions,
+                requests.lies());
     }
 
     MetricsBuilder metrics() {
@@ -510,6 +519,11 @@ final class HostWiring {
     /// For the actors, which are created before [#events].
     private void runJobs() {
         events.runJobs(true);
+    }
+
+    /// For [#keys], which are created before [#events].
+    private void publishKeys(PublicKeys own) {
+        events.publishKeys(own);
     }
 
     /// For the objects that are created before [#versions].

@@ -10,6 +10,7 @@ import io.capstan.core.id.ClusterId;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.node.keys.Accusation;
 import java.util.List;
 import java.util.Optional;
 
@@ -23,6 +24,7 @@ import java.util.Optional;
 /// - `lost`: shards whose replica here has lost records and stays closed.
 /// - `peers`: every other node in the catalog, ascending by id.
 /// - `version`: the cluster's version, and what the node's program supports.
+/// - `accusations`: the lies that this node has seen since it started.
 public record NodeStatus(
         NodeId id,
         String name,
@@ -34,7 +36,8 @@ public record NodeStatus(
         List<ReplicaStatus> replicas,
         List<LostReplica> lost,
         List<PeerStatus> peers,
-        VersionStatus version) {
+        VersionStatus version,
+        List<Accusation> accusations) {
     /// Of a node that can write to its log, in a cluster that was never raised.
     public NodeStatus(
             NodeId id,
@@ -57,7 +60,8 @@ public record NodeStatus(
                 replicas,
                 lost,
                 peers,
-                VersionStatus.FIRST);
+                VersionStatus.FIRST,
+ List.of());
     }
 
     public NodeStatus {

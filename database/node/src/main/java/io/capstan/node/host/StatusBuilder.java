@@ -9,6 +9,7 @@ import io.capstan.membership.liveness.LivenessActor;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.dispatch.MessageDispatcher;
 import io.capstan.node.identity.Identity;
+import io.capstan.node.keys.WitnessedLies;
 import io.capstan.node.replica.ReplicaSlot;
 import io.capstan.node.replica.Replicas;
 import io.capstan.node.version.ClusterVersionTracker;
@@ -27,7 +28,8 @@ record StatusBuilder(
         Replicas replicas,
         LivenessActor liveness,
         MessageDispatcher messages,
-        ClusterVersionTracker versions) {
+        ClusterVersionTracker versions,
+        WitnessedLies lies) {
     NodeStatus build() {
         return new NodeStatus(
                 identity.id(),
@@ -40,7 +42,8 @@ record StatusBuilder(
                 openReplicas(),
                 lost(),
                 peers(),
-                new VersionStatus(versions.active(), catalog.wantedVersion(), versions.program()));
+                new VersionStatus(versions.active(), catalog.wantedVersion(), versions.program()),
+ lies.all());
     }
 
     private List<NodeStatus.ReplicaStatus> openReplicas() {

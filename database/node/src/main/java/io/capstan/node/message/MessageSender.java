@@ -65,6 +65,10 @@ public final class MessageSender {
         send(to, Envelope.OUTCOME, ShardId.NONE, 0, TraceContext.NONE, 0, scratch.bytes());
     }
 
+    public void send(NodeId to, Envelope envelope) {
+        outgoing.add(to, Priority.DATA, envelope);
+    }
+
     public void sendHint(NodeId client, LeaderHint hint) {
         Bytes body = LeaderHintCodec.INSTANCE.encode(hint);
         outgoing.add(client, Priority.DATA, Envelope.ofNode(Envelope.LEADER_HINT, body));

@@ -44,6 +44,7 @@ public final class ReplicaFactory {
     private final RunQueue ready;
     private final ClusterVersion version;
     private final Supplier<Localities> localities;
+    private final Keyring keys;
 
     public ReplicaFactory(
             NodeId self,
@@ -54,7 +55,9 @@ public final class ReplicaFactory {
             Timers timers,
             RunQueue ready,
             ClusterVersion version,
-            Supplier<Localities> localities) {
+            Supplier<Localities> localities,
+            Keyring keys) {
+        this.keys = keys;
         this.self = self;
         this.log = log;
         this.random = random;
@@ -97,7 +100,7 @@ public final class ReplicaFactory {
                         version,
                         store.appliedStamp(),
                         localities,
-                        Keyring.NONE);
+                        keys);
         Replica<M> actor = protocol.open(context, recovered);
         ActorSlot<M> slot =
                 new ActorSlot<>(

@@ -55,6 +55,11 @@ public final class ReplicaSlot<M extends Message> {
     /// Receives the outcomes of requests.
     public interface OutcomeReceiver {
         void replicaAnswered(NodeId origin, RequestId id, Outcome outcome);
+
+        /// `request` is the one that has waited at `slot`.
+        default void replicaAnswered(ReplicaSlot<?> slot, NodeId origin, Request request, Outcome outcome) {
+            replicaAnswered(origin, request.id(), outcome);
+        }
     }
 
     /// Is notified of every applied entry.
@@ -237,6 +242,8 @@ public final class ReplicaSlot<M extends Message> {
         int done = 0;
         List<CommandResult> results = new ArrayList<>();
         for (Step step = nextStep(); step != null; step = nextStep()) {
+            // The answers of replicas that may lie are compared, so they must come from one state.
+            if (!queries.isEmpty() && policy.has(Trait.BYZANTINE)) answerDueQueries(outcomes);
             Outcome outcome;
             try {
                 outcome = apply(step, listener);
@@ -385,7 +392,7 @@ public final class ReplicaSlot<M extends Message> {
     void send(RequestId id, Outcome outcome, OutcomeReceiver outcomes) {
         WaitingRequests.WaitingRequest entry = waiting.remove(id);
         if (entry == null) return;
-        for (NodeId origin : entry.origins) outcomes.replicaAnswered(origin, id, outcome);
+        for (NodeId origin : entry.origins) outcomes.replicaAnswered(this, origin, entry.request, outcome);
     }
 
     public void queueQueries() {
@@ -410,7 +417,11 @@ public final class ReplicaSlot<M extends Message> {
             failure = e;
         }
         delayedAnswers().repeatDueReads(outcomes);
-        if (queries.isEmpty()) return;
+        if (!queries.isEmpty()) answerDueQueries(outcomes);
+    }
+
+    private void answerDueQueries(OutcomeReceiver outcomes) {
+        long applied = store.appliedIndex();
         queries.removeIf(serve -> {
             if (serve.notBefore().index() > applied) return false;
             answerQuery(serve.id(), serve.evidence(), outcomes);
@@ -467,7 +478,7 @@ public final class ReplicaSlot<M extends Message> {
         rowReads.clear();
         for (WaitingRequests.WaitingRequest entry : waiting.removeAll())
             for (NodeId origin : entry.origins)
-                outcomes.replicaAnswered(origin, entry.request.id(), outcome);
+                outcomes.replicaAnswered(this, origin, entry.request, outcome);
     }
 
     public TablePolicy policy() {

@@ -9,7 +9,9 @@ import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.TransactionCommand;
+import io.capstan.core.scan.MultiShardScan;
 import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.node.keys.Tally;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +41,13 @@ final class RoutedRequest {
     Outcome.@Nullable Refused lastRefusal;
     @Nullable MultiShardScan scan;
     boolean mayHaveWritten;
+
+    /// The votes so far, if the shard's replicas may lie.
+    @Nullable Tally tally;
+
+    /// Whether a weak read is asked as a linearizable one, because the votes on it differed.
+    boolean isOrdered;
+
     int attempts;
     int redirects;
     long hintTag;

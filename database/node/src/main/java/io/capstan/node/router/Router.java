@@ -12,12 +12,15 @@ import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.Result;
+import io.capstan.core.scan.MultiShardScan;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.CurrentTime;
 import io.capstan.core.wire.LeaderHint;
 import io.capstan.node.actor.HostPart;
 import io.capstan.node.catalog.Catalog;
+import io.capstan.node.keys.Attestations;
+import io.capstan.node.keys.Vote;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -67,12 +70,18 @@ public final class Router implements HostPart {
     private final Randomness random;
     private final LeaderCache leaders = new LeaderCache();
     private final ReplicaSelector selector;
+    private final Voting voting;
     private final Map<RequestId, RoutedRequest> pending = new LinkedHashMap<>();
     private final List<RoutedRequest> due = new ArrayList<>();
     private long pendingBytes;
     private long nextCheckNanos = Long.MAX_VALUE;
 
     public Router(RouterContext context, Catalog catalog, Randomness random) {
+        this(context, catalog, random, Attestations.none(context.self(), catalog));
+    }
+
+    public Router(RouterContext context, Catalog catalog, Randomness random, Attestations attestations) {
+        this.voting = new Voting(context, catalog, attestations);
         this.context = context;
         this.catalog = catalog;
         this.random = random;
@@ -136,6 +145,11 @@ public final class Router implements HostPart {
     public void answered(CurrentTime now, NodeId from, RequestId id, Outcome outcome) {
         RoutedRequest asked = pending.get(id);
         if (asked == null || asked.shard == null) return;
+        if (asked.tally != null) {
+            // Only a node without a replica answers without a vote.
+            context.catalogIsStale();
+            return;
+        }
         switch (outcome) {
             case Outcome.Done done -> done(now, asked, from, done);
             case Outcome.Redirected redirected -> redirected(now, asked, from, redirected);
@@ -147,6 +161,30 @@ public final class Router implements HostPart {
                 pause(now, asked);
             }
         }
+    }
+
+    /// The answer of a replica that may lie ([Voting]).
+    public void voted(CurrentTime now, Vote vote) {
+        RoutedRequest asked = pending.get(vote.id());
+        if (asked == null || asked.shard == null || asked.tally == null) return;
+        Voting.Step step = Voting.count(asked, asked.tally, vote);
+        if (step instanceof Voting.Step.Agreed(Outcome.Done done)) {
+            done(now, asked, vote.voter(), done);
+        } else if (step instanceof Voting.Step.Agreed(Outcome.Refused refused)) {
+            asked.lastRefusal = refused;
+            if (!RefusalRules.isRetriedElsewhere(refused.code()))
+                finish(asked, RefusalRules.truthfulOutcome(asked, refused));
+            else if (asked.currentNode != null) askVotersSoon(now, asked);
+        } else if (step == Voting.Step.Open.ASK_NOW) {
+            retry(now, asked);
+        } else if (step == Voting.Step.Open.ASK_SOON) {
+            askVotersSoon(now, asked);
+        }
+    }
+
+    private void askVotersSoon(CurrentTime now, RoutedRequest asked) {
+        asked.outcomeUnknown();
+        pause(now, asked);
     }
 
     /// Ends requests whose deadline has passed, and repeats those without an answer.
@@ -217,13 +255,19 @@ public final class Router implements HostPart {
 
     private void ask(CurrentTime now, RoutedRequest each, ShardDescriptor shard) {
         Optional<Outcome.Refused> refusal = selector.refusal(each.request, shard);
+        if (refusal.isEmpty() && each.tally == null) refusal = voting.refusal(each.request, shard);
         if (refusal.isPresent()) {
             finish(each, RefusalRules.truthfulOutcome(each, refusal.get()));
             return;
         }
         each.moveTo(shard);
-        if (each.scan == null && spansShards(each.request, shard))
+        if (each.scan == null && spansShards(each.request, shard) && !voting.leavesScanToClient(each.request, shard))
             each.scan = new MultiShardScan((Query.Scan) each.request.operation());
+        if (voting.isNeeded(each.request, shard)) {
+            checkAfter(now, each, ATTEMPT_TIMEOUT_NANOS);
+            voting.ask(each, shard);
+            return;
+        }
         NodeId node = selector.select(each, shard);
         each.attemptStarted(node);
         checkAfter(now, each, ATTEMPT_TIMEOUT_NANOS);
@@ -242,7 +286,7 @@ public final class Router implements HostPart {
 
     private void done(CurrentTime now, RoutedRequest asked, NodeId from, Outcome.Done answer) {
         Outcome.Done done = answer.withEvidence(answer.evidence().withAsked(asked.askedNodes));
-        if (asked.changesState()) leaders.put(done.shard(), from);
+        if (asked.changesState() && asked.tally == null) leaders.put(done.shard(), from);
         ShardDescriptor shard = asked.shard;
         if (shard != null) context.served(asked.request, asked.hintTag, shard, from);
         if (shard == null

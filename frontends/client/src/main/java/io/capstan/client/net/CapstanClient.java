@@ -199,6 +199,7 @@ public final class CapstanClient implements AutoCloseable {
     }
 
     private Table table(TablePolicyRefresher.SharedEntry entry) {
+        connection.requireAttestations(entry.get());
         return new Table(
                 this, entry, TraceContext.NONE, deadline, ReplicaCount.AS_TABLE, Expiry.NONE);
     }

@@ -12,7 +12,9 @@ import io.capstan.client.net.security.SessionSecret;
 import io.capstan.client.net.security.SessionTransactionIds;
 import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
+import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.Consistency;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.request.ErrorCode;
@@ -202,6 +204,17 @@ final class ClientEventLoop
                     () -> {
                         if (!closed) task.run();
                     });
+        } catch (RejectedExecutionException e) {
+            // The client is closed.
+        }
+    }
+
+    /// From any thread, before the table's first request. The client of a node trusts that node.
+    void requireAttestations(TableEntry table) {
+        if (ownGroup.isEmpty() || !table.policy().has(Trait.BYZANTINE)) return;
+        try {
+            runtime.execute(() ->
+                    core.requireAttestations(table.id(), table.policy().replicas(), runtime::randomLong));
         } catch (RejectedExecutionException e) {
             // The client is closed.
         }

@@ -232,7 +232,8 @@ class ArchitectureTest {
                             "java.nio.charset..",
                             "java.security..",
                             "java.time..",
-                            "java.util..")
+                            "java.util..",
+                            "javax.crypto..")
                     .and(not(resideInAnyPackage("java.util.concurrent..", "java.util.logging..")))
                     .and(not(PurityRules.environmentTypes()))
                     .or(PurityRules.primitivesAndArrays())

@@ -1,13 +1,16 @@
 package io.capstan.server.port.disk;
 
 import io.capstan.core.Bytes;
+import io.capstan.node.keys.NodeKeys;
 import io.capstan.server.port.NoSpaceErrors;
 import io.capstan.storage.log.NodeLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 
 /// An open file of a [FileDisk] and its size, including this process's writes.
 ///
@@ -48,6 +51,8 @@ final class OpenFile {
                         StandardOpenOption.READ,
                         StandardOpenOption.WRITE,
                         StandardOpenOption.CREATE);
+        if (path.getFileName().toString().startsWith(NodeKeys.FILE))
+            Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rw-------"));
         isSegment = NodeLog.isSegment(path.getFileName().toString());
         size = channel.size();
     }

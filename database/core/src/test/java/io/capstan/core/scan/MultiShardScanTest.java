@@ -1,4 +1,4 @@
-package io.capstan.node.router;
+package io.capstan.core.scan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

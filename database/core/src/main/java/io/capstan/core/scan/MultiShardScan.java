@@ -1,4 +1,4 @@
-package io.capstan.node.router;
+package io.capstan.core.scan;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.consistency.ReadPosition;
@@ -27,7 +27,7 @@ import java.util.TreeMap;
 /// An answer has room for the positions of [SessionToken#MAX_POSITIONS] shards, and a session that
 /// misses one could later read something older there. So it ends before that, unless there is no
 /// row yet to go on from; then the client knows by their number that some are missing.
-final class MultiShardScan {
+public final class MultiShardScan {
     private final Query.Scan scan;
     private final List<Row> rows = new ArrayList<>();
     private final TreeMap<ShardId, ReadPosition> positions = new TreeMap<>();
@@ -36,12 +36,12 @@ final class MultiShardScan {
     private boolean first = true;
     private int bytes;
 
-    MultiShardScan(Query.Scan scan) {
+    public MultiShardScan(Query.Scan scan) {
         this.scan = scan;
     }
 
     /// The query for the next shard.
-    Query.Scan next() {
+    public Query.Scan next() {
         return new Query.Scan(
                 scan.from(),
                 scan.until(),
@@ -51,7 +51,7 @@ final class MultiShardScan {
 
     /// Adds a shard's rows. Returns the whole answer if the scan ends here; if it is empty, the
     /// shard that begins at this one's end is next.
-    Optional<Outcome> addPage(Outcome.Done done, Result.Rows page, ShardDescriptor shard) {
+    public Optional<Outcome> addPage(Outcome.Done done, Result.Rows page, ShardDescriptor shard) {
         evidence = first ? done.evidence() : evidence.merge(done.evidence());
         first = false;
         rows.addAll(page.rows());
@@ -78,7 +78,7 @@ final class MultiShardScan {
     }
 
     /// Whether a later shard can hold rows of the scan.
-    boolean reachesPast(ShardDescriptor shard) {
+    public boolean reachesPast(ShardDescriptor shard) {
         Bytes end = shard.range().until();
         return !end.isEmpty()
                 && (shard.partitioning() != Partitioning.RANGE

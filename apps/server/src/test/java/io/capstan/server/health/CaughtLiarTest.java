@@ -1,0 +1,44 @@
+package io.capstan.server.health;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.capstan.client.net.Address;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class CaughtLiarTest {
+    private static final String ACCUSES_N1 = "{\"shard\":2,\"node\":\"id1\",\"lie\":\"gave a false answer\"}";
+
+    private static ClusterReport.Node node(int number, int voters, String accusations) {
+        NodeReport report =
+                NodeReport.parse(
+                        "{\"replicas\":[{\"shard\":2,\"role\":\"L\",\"voters\":" + voters + "}],"
+                                + "\"peers\":[{\"id\":\"id1\",\"name\":\"n1\"}],"
+                                + "\"accusations\":[" + accusations + "]}");
+        return new ClusterReport.Node("n" + number, "", new Address("127.0.0.1", 1), Optional.of(report), "", "alive");
+    }
+
+    private static List<String> problems(ClusterReport.Node... nodes) {
+        return ClusterProblems.of(new ClusterReport("k", List.of(nodes))).problems();
+    }
+
+    @Test
+    void twoWitnessesNameOneOfFourReplicas() {
+        assertThat(problems(node(1, 4, ""), node(2, 4, ACCUSES_N1), node(3, 4, ACCUSES_N1)))
+                .containsExactly(
+                        "s2 on n1 was caught lying: it gave a false answer, as n2, n3 have seen;"
+                                + " stop n1, then: capstan node replace n1 --with NEW");
+    }
+
+    @Test
+    void oneWitnessNamesNobodyHoweverOftenItAccuses() {
+        assertThat(problems(node(1, 4, ""), node(2, 4, ACCUSES_N1 + "," + ACCUSES_N1))).isEmpty();
+    }
+
+    @Test
+    void twoLiarsOfSevenCannotPretendThatThereAreFour() {
+        assertThat(problems(node(1, 7, ""), node(2, 4, ACCUSES_N1), node(3, 4, ACCUSES_N1), node(4, 7, ""), node(5, 7, "")))
+                .isEmpty();
+    }
+}

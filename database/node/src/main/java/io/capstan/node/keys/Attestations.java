@@ -1,0 +1,148 @@
+package io.capstan.node.keys;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.attest.Attestation;
+import io.capstan.core.attest.Roster;
+import io.capstan.core.attest.SessionKey;
+import io.capstan.core.attest.Statement;
+import io.capstan.core.attest.VoterAnswer;
+import io.capstan.core.id.NodeId;
+import io.capstan.core.id.RequestId;
+import io.capstan.core.id.TableId;
+import io.capstan.core.keys.Keyring;
+import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Query;
+import io.capstan.core.request.Request;
+import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.core.wire.Envelope;
+import io.capstan.node.catalog.Catalog;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+
+/// A node's part in the exchange that [io.capstan.core.attest] describes, as voter and as router.
+public final class Attestations {
+    /// The most rosters sent in one turn, because they are far larger than their questions. Further
+    /// questions are dropped; clients repeat them.
+    static final int MAX_ROSTERS_PER_TURN = 64;
+
+    private final NodeId self;
+    private final Catalog catalog;
+    private final Keyring keyring;
+    private final BiConsumer<NodeId, Envelope> network;
+    private final SessionKeys sessions;
+    private final WitnessedLies lies;
+    private int rostersSent;
+
+    public Attestations(
+            NodeId self,
+            Catalog catalog,
+            Keyring keyring,
+            WitnessedLies lies,
+            BiConsumer<NodeId, Envelope> network) {
+        this.self = self;
+        this.catalog = catalog;
+        this.keyring = keyring;
+        this.lies = lies;
+        this.network = network;
+        sessions = new SessionKeys(keyring);
+    }
+
+    /// Of a node that has no keys.
+    public static Attestations none(NodeId self, Catalog catalog) {
+        return new Attestations(
+                self, catalog, Keyring.NONE, new WitnessedLies(catalog, _ -> {}), (_, _) -> {});
+    }
+
+    /// A digest does not: it describes one replica, which it names.
+    public static boolean goesToAllVoters(Request request) {
+        return !(request.operation() instanceof Query.Digest);
+    }
+
+    public WitnessedLies lies() {
+        return lies;
+    }
+
+    public void startTurn() {
+        rostersSent = 0;
+    }
+
+    /// Takes a session's key, a question for a roster, or a voter's answer. Returns the vote, if it
+    /// is one and authentic.
+    public Optional<Vote> received(NodeId from, Envelope envelope) {
+        if (envelope.kind() == Envelope.VOTER_ANSWER)
+            return authentic(from, VoterAnswer.decode(envelope.body()));
+        if (envelope.kind() == Envelope.SESSION_KEY) {
+            SessionKey key = SessionKey.decode(envelope.body());
+            if (!from.isClient() || from.equals(key.endpoint())) sessions.put(from, key);
+        } else if (from.isClient() && rostersSent++ < MAX_ROSTERS_PER_TURN) {
+            network.accept(from, roster(Roster.decode(envelope.body()).table()).toEnvelope());
+        }
+        return Optional.empty();
+    }
+
+    private Roster roster(TableId table) {
+        List<ShardDescriptor> shards = List.copyOf(catalog.shardsOf(table).values());
+        SortedMap<NodeId, Bytes> keys = new TreeMap<>();
+        for (ShardDescriptor shard : shards)
+            for (NodeId voter : Statement.voters(shard))
+                NodeKeys.published(catalog, voter).ifPresent(its -> keys.put(voter, its.agreement()));
+        return new Roster(table, shards, keys);
+    }
+
+    // ---- as router --------------------------------------------------------------------------
+
+    /// Whether the request's client checks the answers itself.
+    public boolean hasKey(Request request) {
+        return sessions.of(request).isPresent();
+    }
+
+    /// Gives a voter the key of the client, if it has one. Call it before sending the request.
+    public void introduce(Request ofClient, NodeId voter) {
+        SessionKey key = sessions.of(ofClient).orElse(null);
+        if (key == null) return;
+        if (voter.equals(self)) sessions.put(self, key);
+        else network.accept(voter, key.toEnvelope());
+    }
+
+    private Optional<Vote> authentic(NodeId from, VoterAnswer answer) {
+        Statement statement = new Statement(answer.question(), Statement.answer(answer.outcome()));
+        return keyring.verifyMac(from, statement.bytes(), answer.mac())
+                ? Optional.of(accept(from, statement, answer))
+                : Optional.empty();
+    }
+
+    /// Also passes on attestations that come after the outcome has left: the router cannot see
+    /// whether the earlier ones are valid.
+    private Vote accept(NodeId voter, Statement statement, VoterAnswer answer) {
+        if (answer.client().isClient() && sessions.of(answer.client(), answer.id()).isPresent())
+            network.accept(
+                    answer.client(),
+                    new Attestation(answer.id(), voter, answer.clientMac()).toEnvelope());
+        Vote vote = new Vote(voter, answer.id(), statement, answer.outcome());
+        lies.check(vote);
+        return vote;
+    }
+
+    // ---- as voter ---------------------------------------------------------------------------
+
+    /// Sends a replica's outcome to a router; returns the vote instead if that is this node's.
+    ///
+    /// `request` must be the one that the replica has worked on. A router can send two under one id,
+    /// and must not get the outcome of one attested for the other.
+    public Optional<Vote> answer(NodeId router, Request request, Outcome outcome) {
+        Statement statement = Statement.of(request, outcome);
+        Bytes data = statement.bytes();
+        RequestId id = request.id();
+        Bytes clientMac = outcome instanceof Outcome.Done ? sessions.mac(router, id, data) : Bytes.EMPTY;
+        NodeId client =
+                clientMac.isEmpty() ? NodeId.NONE : sessions.of(router, id).orElseThrow().endpoint();
+        Bytes mac = router.equals(self) ? Bytes.EMPTY : keyring.mac(router, data).orElse(Bytes.EMPTY);
+        VoterAnswer answer = new VoterAnswer(id, statement.question(), outcome, mac, client, clientMac);
+        if (router.equals(self)) return Optional.of(accept(self, statement, answer));
+        if (!mac.isEmpty()) network.accept(router, answer.toEnvelope());
+        return Optional.empty();
+    }
+}
