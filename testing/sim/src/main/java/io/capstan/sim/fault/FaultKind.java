@@ -134,7 +134,27 @@ public enum FaultKind {
     SUSPEND(Group.PROCESS),
     /// The target crashes, its data folder is copied, and it restarts. After the duration it
     /// crashes again and restarts from the copy.
-    RESTORE(Group.DISK);
+    RESTORE(Group.DISK),
+
+    /// The liars tell some replicas another history than the rest, and vote for both.
+    EQUIVOCATE(Group.BYZANTINE),
+    /// The liars' replicas give false answers, or true ones that the client cannot verify.
+    FALSE_ANSWER(Group.BYZANTINE),
+    /// The liars give their own clients false keys, outcomes and refusals.
+    FORGE_ANSWER(Group.BYZANTINE),
+    /// The liars send old messages and answers again.
+    REPLAY(Group.BYZANTINE),
+    /// The liars invent commands, times and votes, and speak in the name of other replicas.
+    FORGE_MESSAGE(Group.BYZANTINE),
+    /// The liars spoil the snapshots and batches that other replicas fetch.
+    CORRUPT_SNAPSHOT(Group.BYZANTINE),
+    /// The liars' replicas send nothing, to some nodes or to all, while their nodes seem alive.
+    SILENCE(Group.BYZANTINE),
+    /// The liars hold their proposals back, for just less than it takes to replace a primary.
+    SLOW_PRIMARY(Group.BYZANTINE),
+    /// One replica more than the table tolerates gives the same false answers. This negative control
+    /// must end in a violation, so it occurs only if no other fault is asked for.
+    COLLUDE(Group.BYZANTINE);
 
     /// What a kind affects.
     public enum Group {

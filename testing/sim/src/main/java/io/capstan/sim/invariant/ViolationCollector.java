@@ -51,6 +51,9 @@ public final class ViolationCollector {
     /// An invariant of a replica, or across the replicas of a shard, does not hold.
     public static final String REPLICA_INVARIANT = "invariant";
 
+    /// An honest node says that an honest replica has lied.
+    public static final String ACCUSATION = "accusation";
+
     /// A simulated node threw an unexpected exception.
     public static final String DEFECT = "defect";
 
@@ -71,6 +74,7 @@ public final class ViolationCollector {
                     CONVERGENCE,
                     AGREEMENT,
                     REPLICA_INVARIANT,
+                    ACCUSATION,
                     DEFECT);
 
     private final VirtualTime time;

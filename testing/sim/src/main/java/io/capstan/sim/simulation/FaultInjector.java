@@ -1,5 +1,6 @@
 package io.capstan.sim.simulation;
 
+import io.capstan.sim.byzantine.Liars;
 import io.capstan.sim.fault.Fault;
 import io.capstan.sim.workload.ClientLoad;
 import io.capstan.sim.world.SimNode;
@@ -23,6 +24,7 @@ final class FaultInjector {
     private final DurabilityFaults durabilityFaults;
     private final StaleSnapshotFault staleSnapshotFault;
     private final LeaderlessFaults leaderlessFaults;
+    private final Liars liars;
     private boolean stopped;
 
     FaultInjector(
@@ -30,7 +32,9 @@ final class FaultInjector {
             SimulationPlan plan,
             ClusterAdmin admin,
             ClientLoad workload,
-            RunCounters counters) {
+            RunCounters counters,
+            Liars liars) {
+        this.liars = liars;
         this.world = world;
         this.plan = plan;
         FaultActions actions = new FaultActions(world, workload, this::isStopped);
@@ -131,6 +135,7 @@ final class FaultInjector {
             case STALE_SNAPSHOT -> staleSnapshotFault.inject(fault);
             case LONG_ISOLATION -> leaderlessFaults.longIsolation(fault);
             case RESTART_LOOP -> leaderlessFaults.restartLoop(fault);
+            case EQUIVOCATE, FALSE_ANSWER, FORGE_ANSWER, REPLAY, FORGE_MESSAGE, CORRUPT_SNAPSHOT, SILENCE, SLOW_PRIMARY, COLLUDE -> liars.inject(fault);
             case MEMBERSHIP -> clusterChanges.changeMembers(fault);
             case TRANSFER -> clusterChanges.transferLeadership(fault);
             case CREATE_TABLE -> clusterChanges.createTable();

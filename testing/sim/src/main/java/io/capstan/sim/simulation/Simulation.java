@@ -7,6 +7,7 @@ import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.random.Randomness;
 import io.capstan.node.Protocols;
+import io.capstan.sim.byzantine.Liars;
 import io.capstan.sim.fault.FaultKind;
 import io.capstan.sim.invariant.AllowedAnomalies;
 import io.capstan.sim.invariant.ConsistencyLevelCheck;
@@ -69,6 +70,7 @@ public final class Simulation {
     private final ClusterAdmin admin;
     private final ClientLoad workload;
     private final IsolationCheck isolation;
+    private final Liars liars;
     private final FaultInjector faults;
     private final TableAlterations alterations;
     private final Optional<Resharding> resharding;
@@ -159,7 +161,8 @@ public final class Simulation {
                                             allowedAnomalies.failovers(),
                                             new SiblingsCheck(violations, allowedAnomalies)));
                 };
-        this.faults = new FaultInjector(world, plan, admin, workload, counters);
+        this.liars = new Liars(world, violations);
+        this.faults = new FaultInjector(world, plan, admin, workload, counters, liars);
         this.alterations = new TableAlterations(world, admin, plan.overrides().alter());
         this.resharding =
                 plan.overrides().reshard()
@@ -292,6 +295,8 @@ public final class Simulation {
                                 table,
                                 id,
                                 plan.overrides().asClaimed(table, config.protocol()).guarantees());
+                        liars.addTable(id, table.policy(), clients);
+                        liars.addTable(id, table.policy(), readers);
                         tablesMade++;
                     });
         }

@@ -23,6 +23,9 @@ public final class FaultScheduleGenerator {
     /// The mean time between two changes of the cluster.
     private static final long CHANGE_GAP_MILLIS = 2_000;
 
+    /// The mean time between two faults of lying replicas; they often overlap.
+    private static final long LIE_GAP_MILLIS = 1_200;
+
     private final SimulationConfig config;
     private final Randomness random;
     private final List<Fault> faults = new ArrayList<>();
@@ -44,6 +47,7 @@ public final class FaultScheduleGenerator {
         draw.addFaults("changes", CHANGE_GAP_MILLIS, FaultKind.Group.CHANGE);
         draw.addFaults("aimed", simulationConfig.roleFaultGapMillis(), FaultKind.Group.AIMED);
         draw.addFaults("lies", simulationConfig.roleFaultGapMillis(), FaultKind.Group.BYZANTINE);
+        draw.addFaults("lies", LIE_GAP_MILLIS, FaultKind.Group.BYZANTINE);
         return new FaultSchedule(draw.faults);
     }
 
@@ -132,6 +136,9 @@ public final class FaultScheduleGenerator {
             case SLOW_TRANSFER_TARGET -> roleFault(draw, at, kind, duration(draw, 1_200, 4_000));
             case LONG_ISOLATION -> roleFault(draw, at, kind, duration(draw, 4_000, 16_000));
             case RESTART_LOOP -> roleFault(draw, at, kind, duration(draw, 1_000, 5_000));
+            case EQUIVOCATE, FALSE_ANSWER, FORGE_ANSWER, REPLAY, FORGE_MESSAGE, SILENCE, SLOW_PRIMARY ->
+                    roleFault(draw, at, kind, duration(draw, 500, 6_000));
+            case CORRUPT_SNAPSHOT, COLLUDE -> roleFault(draw, at, kind, duration(draw, 4_000, 12_000));
             case MEMBERSHIP, TRANSFER -> nodeFault(draw, at, kind, 0, draw.below(1_000));
             case CREATE_TABLE -> new Fault(at, kind, List.of(), 0, 0);
         };

@@ -13,6 +13,7 @@ import io.capstan.core.id.ClientId;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
+import io.capstan.core.port.Entropy;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
@@ -70,6 +71,19 @@ public final class SimClient implements Endpoint {
         this.clock = new SimClock(world.scheduler(), random.below(1L << 50), error);
         clock.setOffset(random.between(-error, error));
         world.addClient(place, endpoint, this);
+    }
+
+    public NodeId endpoint() {
+        return endpoint;
+    }
+
+    public List<NodeId> contacts() {
+        return contacts;
+    }
+
+    /// See [ClientCore#requireAttestations].
+    public void requireAttestations(TableId table, int replicas, Entropy entropy) {
+        core.requireAttestations(table, replicas, entropy);
     }
 
     /// What the session has seen.

@@ -37,7 +37,7 @@ public final class NodeDevices {
         store = new SimStore(StoreProfile.DEFAULT, devices, random.stream("store"));
     }
 
-    SimDisk disk() {
+    public SimDisk disk() {
         return disk;
     }
 

@@ -20,6 +20,7 @@ import io.capstan.sim.clock.SimClock;
 import io.capstan.sim.fault.FaultKind;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// A node at a place of the world: its devices, which outlive its process, its clocks, and its
@@ -54,6 +55,7 @@ public final class SimNode implements Endpoint {
     private List<String> joinAddresses = List.of();
     private boolean folderIsCopy;
     private ProgramVersions program;
+    private @Nullable BiConsumer<NodeId, Bytes> interceptor;
 
     SimNode(World world, int place, HostOptions options, NodeDevices devices, Randomness random) {
         this.world = world;
@@ -188,7 +190,8 @@ public final class SimNode implements Endpoint {
             @Override
             public void send(NodeId to, Priority priority, Bytes frame) {
                 mine.beforeEffect();
-                world.network().send(place, id, to, frame);
+                if (interceptor == null) world.network().send(place, id, to, frame);
+                else interceptor.accept(to, frame);
             }
 
             @Override
@@ -225,6 +228,11 @@ public final class SimNode implements Endpoint {
     }
 
     // Faults
+
+    /// From now on its frames and their receivers go here instead of to the network.
+    public void interceptFrames(BiConsumer<NodeId, Bytes> instead) {
+        interceptor = instead;
+    }
 
     /// Pauses the node: at its `calls`-th port call from now on or, if that is 0, at once between
     /// two turns.
