@@ -4,6 +4,7 @@ import io.capstan.core.policy.ProtocolRegistry;
 import io.capstan.core.protocol.ReplicationProtocol;
 import io.capstan.replication.multiprimary.MultiPrimaryProtocol;
 import io.capstan.replication.paxos.PaxosProtocol;
+import io.capstan.replication.pbft.PbftProtocol;
 import io.capstan.replication.primarybackup.PrimaryBackupProtocol;
 import io.capstan.replication.quorum.QuorumProtocol;
 import io.capstan.replication.raft.RaftProtocol;
@@ -19,7 +20,8 @@ public final class Protocols {
                     new QuorumProtocol(),
                     new MultiPrimaryProtocol(),
                     new PaxosProtocol(),
-                    new PrimaryBackupProtocol());
+                    new PrimaryBackupProtocol(),
+                    new PbftProtocol());
 
     /// Their options and guarantees, for modules that cannot import the protocols.
     public static final ProtocolRegistry REGISTRY =

@@ -1,6 +1,7 @@
 package io.capstan.node.replica;
 
 import io.capstan.core.actor.Message;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.log.FetchRequest;
 import io.capstan.core.log.FetchResult;
@@ -99,8 +100,10 @@ public final class SnapshotTransfers {
         if (cleanupAtNanos == Long.MAX_VALUE) cleanupAtNanos = nowNanos + CLEANUP_PAUSE_NANOS;
     }
 
-    /// A chunk of the local replica's state.
+    /// A chunk of the local replica's state. If replicas may lie, receivers compare their chunks.
     public FetchResult chunk(ReplicaSlot<?> slot, FetchRequest.Chunk wanted) {
+        if (slot.policy.has(Trait.BYZANTINE))
+            return source.canonicalChunk(slot.shard(), wanted.index(), wanted.number(), nowNanos);
         return source.chunk(slot.shard(), wanted.index(), wanted.number(), nowNanos);
     }
 
