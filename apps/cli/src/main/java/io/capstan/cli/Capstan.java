@@ -16,6 +16,7 @@ import io.capstan.cli.help.HelpCommand;
 import io.capstan.cli.job.JobCommand;
 import io.capstan.cli.job.SettingsCommands;
 import io.capstan.cli.job.ShardMoveCommand;
+import io.capstan.cli.kv.CrdtCommand;
 import io.capstan.cli.kv.KvCommand;
 import io.capstan.cli.logs.LogsCommand;
 import io.capstan.cli.mutant.MutantsCommand;
@@ -157,6 +158,7 @@ public final class Capstan {
                 () ->
                         KvCommand.with(terminal)
                                 .addSubcommand(new KvTxnCommand(terminal, System.in)));
+        verbs.put("crdt", () -> new CrdtCommand(terminal));
         verbs.put(
                 "shard",
                 () -> ShardCommand.with(terminal).addSubcommand(new ShardMoveCommand(terminal)));

@@ -50,6 +50,8 @@ final class StoreFailures {
                     NOT_ENOUGH_NODES,
                     NOT_TRANSACTIONAL,
                     SEVERAL_VALUES,
+                    WRONG_TYPE,
+                    VALUE_FULL,
                     CONTEXT_REFUSED,
                     INCOMPATIBLE_VERSION,
                     MALFORMED ->

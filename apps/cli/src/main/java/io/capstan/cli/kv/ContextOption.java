@@ -19,7 +19,7 @@ final class ContextOption {
             names = "--context",
             paramLabel = "TEXT",
             description =
-                    "For tables with conflict=siblings: replace exactly the values that `kv get`"
+                    "For tables with conflict=siblings or crdt: replace exactly the values that `kv get`"
                             + " printed with this context (default: none).")
     void context(String text) {
         try {

@@ -19,11 +19,14 @@ public enum PolicyChangeCodec implements Codec<PolicyChange> {
     private static final int FROM_SHIFT = 48;
     private static final int TO_SHIFT = FROM_SHIFT + StoredPolicy.MARK_BITS;
 
+    /// No change alters the conflict rule, so the mark of `to` stands for both.
+    private static final long QUORUM_MARKS = StoredPolicy.CRDT - 1;
+
     @Override
     public void write(PolicyChange value, WireWriter out) {
         StoredPolicy from = StoredPolicy.of(value.from());
         StoredPolicy to = StoredPolicy.of(value.to());
-        long marks = ((long) from.marks() << FROM_SHIFT) | ((long) to.marks() << TO_SHIFT);
+        long marks = ((from.marks() & QUORUM_MARKS) << FROM_SHIFT) | ((long) to.marks() << TO_SHIFT);
         out.i64(value.table().value()).varint(value.number() | marks).u8(value.stage().number());
         TablePolicyCodec.INSTANCE.write(from.base(), out);
         TablePolicyCodec.INSTANCE.write(to.base(), out);
@@ -34,12 +37,14 @@ public enum PolicyChangeCodec implements Codec<PolicyChange> {
     public PolicyChange read(WireReader in) {
         TableId table = new TableId(in.i64());
         long numberAndMarks = in.varint();
+        long toMarks = numberAndMarks >> TO_SHIFT;
+        long fromMarks = ((numberAndMarks >> FROM_SHIFT) & QUORUM_MARKS) | (toMarks & StoredPolicy.CRDT);
         return new PolicyChange(
                 table,
                 numberAndMarks % (1L << FROM_SHIFT),
                 stage(in.u8()),
-                policy(in, (numberAndMarks % (1L << TO_SHIFT)) >> FROM_SHIFT),
-                policy(in, numberAndMarks >> TO_SHIFT),
+                policy(in, fromMarks),
+                policy(in, toMarks),
                 new HybridTime(in.i64()));
     }
 

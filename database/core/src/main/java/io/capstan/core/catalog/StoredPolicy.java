@@ -3,6 +3,7 @@ package io.capstan.core.catalog;
 import io.capstan.core.consistency.QuorumPolicy;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.quorum.ReplicaCount;
+import io.capstan.core.version.ConflictRule;
 import io.capstan.core.wire.MalformedDataException;
 import java.util.Optional;
 
@@ -10,8 +11,15 @@ import java.util.Optional;
 /// `local_majority`. So `base` says `one` instead, which promises them nothing false, and `marks`
 /// has a bit for each quorum that is local. The rows keep the bits where older clients do not look
 /// (decision 28).
+///
+/// Likewise `base` says `siblings` for `conflict=crdt`. Such clients then read one value with a
+/// context, and can replace it with that context.
 record StoredPolicy(TablePolicy base, int marks) {
+    /// The bits for the quorums.
     static final int MARK_BITS = 2;
+
+    static final int CRDT = 4;
+
 
     private static final int LOCAL_READS = 1;
     private static final int LOCAL_WRITES = 2;
@@ -22,18 +30,19 @@ record StoredPolicy(TablePolicy base, int marks) {
         boolean reads = quorum.readQuorum().isLocal();
         boolean writes = quorum.writeQuorum().isLocal();
         int marks = (reads ? LOCAL_READS : 0) | (writes ? LOCAL_WRITES : 0);
-        return new StoredPolicy(withMarked(policy, marks, ReplicaCount.ONE), marks);
+        if (quorum.conflict() == ConflictRule.CRDT) marks |= CRDT;
+        return new StoredPolicy(withMarked(policy, marks, ReplicaCount.ONE, ConflictRule.SIBLINGS), marks);
     }
 
     /// Throws [MalformedDataException] unless [#of] could have made this.
     TablePolicy policy() {
-        TablePolicy policy = withMarked(base, marks, ReplicaCount.LOCAL_MAJORITY);
+        TablePolicy policy = withMarked(base, marks, ReplicaCount.LOCAL_MAJORITY, ConflictRule.CRDT);
         if (!of(policy).equals(this))
             throw new MalformedDataException("the marks " + marks + " do not fit " + base);
         return policy;
     }
 
-    private static TablePolicy withMarked(TablePolicy policy, int marks, ReplicaCount count) {
+    private static TablePolicy withMarked(TablePolicy policy, int marks, ReplicaCount count, ConflictRule rule) {
         QuorumPolicy quorum = policy.quorum().orElse(null);
         if (quorum == null || marks == 0) return policy;
         return new TablePolicy(
@@ -48,7 +57,7 @@ record StoredPolicy(TablePolicy base, int marks) {
                         new QuorumPolicy(
                                 (marks & LOCAL_READS) == 0 ? quorum.readQuorum() : count,
                                 (marks & LOCAL_WRITES) == 0 ? quorum.writeQuorum() : count,
-                                quorum.conflict(),
+                                (marks & CRDT) == 0 ? quorum.conflict() : rule,
                                 quorum.ttl(),
                                 quorum.conditional(),
                                 quorum.sloppy())),

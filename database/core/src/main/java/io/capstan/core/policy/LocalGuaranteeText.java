@@ -3,7 +3,6 @@ package io.capstan.core.policy;
 import io.capstan.core.consistency.QuorumPolicy;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.quorum.ReplicaCount;
-import io.capstan.core.version.ConflictRule;
 import java.util.Locale;
 
 /// The guarantee card of a quorum table that reads or writes with `local_majority`.
@@ -37,7 +36,7 @@ record LocalGuaranteeText(Guarantees guarantees, QuorumPolicy quorum) {
                 size(quorum.readQuorum()),
                 size(quorum.writeQuorum()),
                 quorum.sloppy() ? " sloppy" : "",
-                quorum.conflict() == ConflictRule.LWW ? "last writer wins" : "siblings");
+                ConflictText.name(quorum.conflict()));
     }
 
     private String readsLine() {
@@ -76,9 +75,7 @@ record LocalGuaranteeText(Guarantees guarantees, QuorumPolicy quorum) {
                                 + " and writes with "
                                 + describe(quorum.writeQuorum());
         return sides
-                + (quorum.conflict() == ConflictRule.LWW
-                        ? "; of two concurrent writes to one row one is LOST"
-                        : "; concurrent writes to one row are both kept");
+                + ConflictText.inPartition(quorum.conflict());
     }
 
     private String size(ReplicaCount count) {

@@ -2,7 +2,6 @@ package io.capstan.core.policy;
 
 import io.capstan.core.consistency.QuorumPolicy;
 import io.capstan.core.consistency.TablePolicy;
-import io.capstan.core.version.ConflictRule;
 import java.util.Locale;
 
 /// The guarantee card of a table with `replication=quorum`.
@@ -43,7 +42,7 @@ final class QuorumGuaranteeText {
                 read,
                 write,
                 quorum.sloppy() ? " sloppy" : "",
-                quorum.conflict() == ConflictRule.LWW ? "last writer wins" : "siblings");
+                ConflictText.name(quorum.conflict()));
     }
 
     private String readsLine() {
@@ -87,9 +86,7 @@ final class QuorumGuaranteeText {
     private String partitionLine() {
         if (replicas == 1) return "answers only on the side that has the one copy";
         return sides()
-                + (quorum.conflict() == ConflictRule.LWW
-                        ? "; of two concurrent writes to one row one is LOST"
-                        : "; concurrent writes to one row are both kept");
+                + ConflictText.inPartition(quorum.conflict());
     }
 
     private String sides() {

@@ -25,7 +25,7 @@ public final class QuorumOptions {
                             "conflict",
                             "HOW",
                             "How to resolve concurrent writes to a row. lww: the later one wins;"
-                                    + " siblings: both are kept until a client merges them. Required.")
+                                    + " siblings: both are kept until a client merges them; crdt: counters, sets, maps and registers merge by themselves. Required.")
                     .fixed("replicas with different rules would keep different values");
 
     public static final ProtocolOption TTL =
@@ -136,10 +136,7 @@ public final class QuorumOptions {
         return switch (value) {
             case "lww" -> ConflictRule.LWW;
             case "siblings" -> ConflictRule.SIBLINGS;
-            case "crdt" ->
-                    throw new InvalidOptionException(
-                            "this release does not support conflict=crdt; use lww or siblings",
-                            "conflict=siblings");
+            case "crdt" -> ConflictRule.CRDT;
             default ->
                     throw new InvalidOptionException(
                             "conflict cannot be '" + value + "'", "conflict=lww");
@@ -149,7 +146,11 @@ public final class QuorumOptions {
     /// [Duration#ZERO] if values live until they are replaced.
     public static Duration ttl(OptionValues given) {
         Duration ttl = parseTtl(given);
-        if (ttl.isZero() || conflict(given) != ConflictRule.SIBLINGS) return ttl;
+        if (ttl.isZero() || conflict(given) == ConflictRule.LWW) return ttl;
+        if (conflict(given) == ConflictRule.CRDT)
+            throw new InvalidOptionException(
+                    "conflict=crdt does not allow a ttl: replicas must merge alike whatever their clocks say",
+                    "ttl=none, or conflict=lww");
         throw new InvalidOptionException(
                 "this release does not support ttl with conflict=siblings: expired values would"
                         + " remain beside the live ones",

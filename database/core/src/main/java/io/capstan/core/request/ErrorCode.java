@@ -173,6 +173,16 @@ public enum ErrorCode {
             Retry.NEVER,
             "The row has several concurrent values, but the request expects one.",
             "Read all values, merge them, and write the result with the context of that read."),
+    WRONG_TYPE(
+            1409,
+            Retry.AFTER_CHECK,
+            "The key or field is a counter, register, set or map, and the update is for another type.",
+            "Use another key or field, or delete this one first."),
+    VALUE_FULL(
+            1410,
+            Retry.AFTER_CHECK,
+            "The set, map or register would exceed the size in the message, or the counter 64 bits.",
+            "Remove something, or spread the value over several keys."),
     MEMBER_CHANGE_REFUSED(
             1501,
             Retry.AFTER_CHECK,

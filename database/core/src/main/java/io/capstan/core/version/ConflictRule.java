@@ -40,6 +40,24 @@ public enum ConflictRule implements Conflict {
                 if (all.values().stream().noneMatch(other -> replaces(other, each))) kept.add(each);
             return kept;
         }
+    },
+
+    /// Every version is a whole state of a counter, set, register or map. Concurrent ones stay, and
+    /// readers get their join (`io.capstan.core.crdt`).
+    ///
+    /// A version replaces another only if it has also seen all that the other had seen. A replica
+    /// that has removed a deletion begins the row anew, and so covers the deletion's dot without
+    /// knowing what it deleted; an old state elsewhere would bring that back.
+    CRDT {
+        @Override
+        List<RowVersion> merged(List<RowVersion> ours, List<RowVersion> theirs) {
+            TreeMap<Dot, RowVersion> byDot = new TreeMap<>();
+            for (RowVersion each : theirs) byDot.put(each.dot(), each);
+            for (RowVersion each : ours) byDot.put(each.dot(), each);
+            return byDot.values().stream()
+                    .filter(older -> byDot.values().stream().noneMatch(newer -> newer.past().covers(older.past().with(older.dot()))))
+                    .toList();
+        }
     };
 
     abstract List<RowVersion> merged(List<RowVersion> ours, List<RowVersion> theirs);

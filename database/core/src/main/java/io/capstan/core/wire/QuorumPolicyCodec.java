@@ -11,6 +11,7 @@ enum QuorumPolicyCodec implements Codec<QuorumPolicy> {
 
     private static final int LWW = 1;
     private static final int SIBLINGS = 2;
+    private static final int CRDT = 3;
 
     private static final int CONDITIONAL = 1;
     private static final int SLOPPY = 2;
@@ -23,6 +24,7 @@ enum QuorumPolicyCodec implements Codec<QuorumPolicy> {
                 switch (value.conflict()) {
                     case LWW -> LWW;
                     case SIBLINGS -> SIBLINGS;
+                    case CRDT -> CRDT;
                 });
         out.varint(value.ttl().toMillis());
         out.u8((value.conditional() ? CONDITIONAL : 0) | (value.sloppy() ? SLOPPY : 0));
@@ -45,6 +47,7 @@ enum QuorumPolicyCodec implements Codec<QuorumPolicy> {
         return switch (kind) {
             case LWW -> ConflictRule.LWW;
             case SIBLINGS -> ConflictRule.SIBLINGS;
+            case CRDT -> ConflictRule.CRDT;
             default -> throw new MalformedDataException("unknown conflict rule: " + kind);
         };
     }

@@ -23,6 +23,7 @@ import io.capstan.core.request.Outcome;
 import io.capstan.core.request.RequestLimits;
 import io.capstan.core.shard.PartitionLayout;
 import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.core.version.ConflictRule;
 import io.capstan.core.wire.PartitionLayoutCodec;
 import io.capstan.core.wire.ShardDescriptorCodec;
 import io.capstan.node.Protocols;
@@ -74,6 +75,8 @@ public record TableCreation(TableEntry table, List<Condition> conditions, List<M
     }
 
     private static Optional<Outcome.Refused> versionRefusal(Catalog catalog, TablePolicy policy) {
+        if (policy.quorum().filter(quorum -> quorum.conflict() == ConflictRule.CRDT).isPresent())
+            return catalog.versionRefusal(Feature.CRDTS, "conflict=crdt");
         if (policy.describesProtocol())
             return catalog.versionRefusal(
                     Feature.MORE_PROTOCOLS, "replication=" + policy.replication());

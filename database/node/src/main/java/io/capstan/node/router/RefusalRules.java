@@ -50,6 +50,8 @@ final class RefusalRules {
                     CONTEXT_REFUSED,
                     TOO_MANY_SIBLINGS,
                     SEVERAL_VALUES,
+                    WRONG_TYPE,
+                    VALUE_FULL,
                     MEMBER_CHANGE_REFUSED,
                     TRANSFER_REFUSED,
                     NOT_OF_THIS_CLUSTER,

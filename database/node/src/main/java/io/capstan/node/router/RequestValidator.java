@@ -153,7 +153,7 @@ public final class RequestValidator {
         boolean keepsSeveral =
                 table.policy()
                         .quorum()
-                        .filter(q -> q.conflict() == ConflictRule.SIBLINGS)
+                        .filter(q -> q.conflict() != ConflictRule.LWW)
                         .isPresent();
         if (keepsSeveral || operation.mutations().stream().allMatch(m -> m.context().isEmpty()))
             return Optional.empty();

@@ -8,6 +8,7 @@ import io.capstan.core.actor.Outbox;
 import io.capstan.core.actor.ResourcePressure;
 import io.capstan.core.actor.Timer;
 import io.capstan.core.consistency.QuorumPolicy;
+import io.capstan.core.crdt.CrdtRows;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.RequestId;
@@ -26,6 +27,7 @@ import io.capstan.core.request.Row;
 import io.capstan.core.shard.Member;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.CurrentTime;
+import io.capstan.core.version.ConflictRule;
 import io.capstan.core.version.RowVersion;
 import io.capstan.core.version.VersionedRow;
 import io.capstan.core.wire.CausalContextCodec;
@@ -221,12 +223,9 @@ public abstract class ReplicaState<M extends Message> {
     public List<Row> visibleRows(VersionedRow row) {
         List<RowVersion> values = row.values(now.hybrid());
         if (values.isEmpty()) return List.of();
+        if (policy.conflict() == ConflictRule.CRDT) return CrdtRows.visible(descriptor.table(), row);
         Bytes context =
-                switch (policy.conflict()) {
-                    case LWW -> Bytes.EMPTY;
-                    case SIBLINGS ->
-                            CausalContextCodec.write(descriptor.table(), row.key(), row.seen());
-                };
+                policy.conflict() == ConflictRule.LWW ? Bytes.EMPTY : CausalContextCodec.write(descriptor.table(), row.key(), row.seen());
         List<Row> shown = new ArrayList<>();
         for (RowVersion each : values)
             shown.add(

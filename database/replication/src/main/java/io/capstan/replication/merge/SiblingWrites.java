@@ -1,6 +1,7 @@
 package io.capstan.replication.merge;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.crdt.CrdtWrite;
 import io.capstan.core.log.FetchRequest;
 import io.capstan.core.log.FetchResult;
 import io.capstan.core.request.Command;
@@ -9,6 +10,7 @@ import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Request;
+import io.capstan.core.time.HybridTime;
 import io.capstan.core.version.ConflictRule;
 import io.capstan.core.version.VersionedRow;
 import java.util.ArrayList;
@@ -20,7 +22,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Writes to rows that keep concurrent values. The coordinator first reads its own copy of the
+/// Writes to rows that keep concurrent values, or merge them ([CrdtWrite]). The coordinator first reads its own copy of the
 /// rows, and then sends the complete rows that result from the write.
 ///
 /// Invariant: a replica that has a version also has every earlier version that the same coordinator
@@ -55,7 +57,11 @@ public final class SiblingWrites {
         /// The size of what it writes and of the rows that were read.
         long bytes;
 
-        RowLookup(Request request, Command.ConditionalWrite operation) {
+        /// The rows include what other replicas have coordinated until then.
+        final HybridTime completeUntil;
+
+        RowLookup(Request request, Command.ConditionalWrite operation, HybridTime completeUntil) {
+            this.completeUntil = completeUntil;
             this.request = request;
             this.operation = operation;
             for (Mutation each : operation.mutations()) changes.put(each.key(), each);
@@ -100,8 +106,9 @@ public final class SiblingWrites {
         return replacement.maxValues();
     }
 
-    public void readRows(Request request, Command.ConditionalWrite operation) {
-        RowLookup each = new RowLookup(request, operation);
+    /// `completeUntil`: this replica holds all that others have coordinated until then.
+    public void readRows(Request request, Command.ConditionalWrite operation, HybridTime completeUntil) {
+        RowLookup each = new RowLookup(request, operation, completeUntil);
         fetch(each, List.copyOf(each.changes.keySet()));
     }
 
@@ -118,8 +125,10 @@ public final class SiblingWrites {
         found.rows().forEach(each::found);
         List<Bytes> keys = List.copyOf(each.changes.keySet());
         if (each.isTooLarge()) refuse(each);
-        else if (found.continuation().isEmpty()) decide(each, ready);
-        else fetch(each, keys.subList(keys.indexOf(found.continuation()), keys.size()));
+        else if (!found.continuation().isEmpty())
+            fetch(each, keys.subList(keys.indexOf(found.continuation()), keys.size()));
+        else if (state.policy.conflict() == ConflictRule.CRDT) decideUpdates(each, ready);
+        else decide(each, ready);
         return true;
     }
 
@@ -132,6 +141,21 @@ public final class SiblingWrites {
                         + " rows, which are more than "
                         + Command.Merge.MAX_BYTES
                         + " bytes; write fewer rows in one request");
+    }
+
+    private void decideUpdates(RowLookup each, PreparedWriteHandler ready) {
+        var coordinator = new CrdtWrite.Coordinator(state.descriptor.table(), state.now.hybrid(), each.completeUntil, state.versionAgeMillis);
+        List<CrdtWrite> updates = new ArrayList<>();
+        for (Mutation change : each.changes.values())
+            updates.add(new CrdtWrite(coordinator, each.operation.tag(), change, newest(each, change.key())));
+        Optional<Outcome.Refused> refused = CrdtWrite.refusalOfAll(updates);
+        if (refused.isPresent()) state.out.reply(each.request.id(), refused.get());
+        else ready.write(each.request, each.operation, name -> updates.stream().map(update -> unapplied(update.toRow(name.dot(), name.coordinatorTime()))).toList());
+    }
+
+    private VersionedRow unapplied(VersionedRow row) {
+        unappliedRows.put(row.key(), new UnappliedRow(row, log.last() + 1));
+        return row;
     }
 
     private void decide(RowLookup each, PreparedWriteHandler ready) {
@@ -153,17 +177,13 @@ public final class SiblingWrites {
         VersionedRow stored = each.found.get(key);
         UnappliedRow ours = unappliedRows.get(key);
         if (ours == null) return stored;
-        return stored == null ? ours.row : ConflictRule.SIBLINGS.merge(stored, ours.row);
+        return stored == null ? ours.row : state.policy.conflict().merge(stored, ours.row);
     }
 
     private List<VersionedRow> rows(
             List<SiblingReplacement.RowReplacement> steps, MutationHeader name) {
         List<VersionedRow> rows = new ArrayList<>();
-        for (SiblingReplacement.RowReplacement step : steps) {
-            VersionedRow row = step.toRow(name);
-            unappliedRows.put(row.key(), new UnappliedRow(row, log.last() + 1));
-            rows.add(row);
-        }
+        for (SiblingReplacement.RowReplacement step : steps) rows.add(unapplied(step.toRow(name)));
         return rows;
     }
 

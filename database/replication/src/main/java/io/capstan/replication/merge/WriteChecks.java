@@ -1,6 +1,7 @@
 package io.capstan.replication.merge;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.crdt.CrdtWrite;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
@@ -14,6 +15,10 @@ import java.util.Optional;
 /// write passes it.
 public record WriteChecks(ReplicaState<?> state, LocalLog log) {
     public Optional<Outcome.Refused> ofRows(Command.ConditionalWrite operation) {
+        if (state.policy.conflict() == ConflictRule.CRDT) {
+            Optional<Outcome.Refused> invalid = CrdtWrite.refusal(operation.mutations());
+            if (invalid.isPresent()) return invalid;
+        }
         if (state.policy.conflict() == ConflictRule.SIBLINGS)
             for (Mutation mutation : operation.mutations())
                 if (mutation instanceof Mutation.Delete && mutation.context().isEmpty())

@@ -39,13 +39,15 @@ final class LocalWrites {
 
     private final PrimaryState state;
     private final DeliveryLog log;
+    private final MemberProgress members;
     private final Reports reports;
     private final CountedAnswers answers;
     private final WriteChecks checks;
     private final ArrayDeque<OwnWrite> pending = new ArrayDeque<>();
     final SiblingWrites siblingWrites;
 
-    LocalWrites(PrimaryState state, DeliveryLog log, Reports reports, CountedAnswers answers) {
+    LocalWrites(PrimaryState state, DeliveryLog log, MemberProgress members, Reports reports, CountedAnswers answers) {
+        this.members = members;
         this.state = state;
         this.log = log;
         this.reports = reports;
@@ -67,7 +69,7 @@ final class LocalWrites {
         if (refused.isPresent()) state.out.reply(request.id(), refused.get());
         else if (state.policy.conflict() == ConflictRule.LWW)
             accept(request, operation, header -> header.rows(operation));
-        else siblingWrites.readRows(request, operation);
+        else siblingWrites.readRows(request, operation, members.completeUntil());
     }
 
     private static Optional<Outcome.Refused> checkConditions(Command.ConditionalWrite operation) {

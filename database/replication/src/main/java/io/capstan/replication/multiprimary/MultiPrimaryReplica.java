@@ -81,7 +81,7 @@ final class MultiPrimaryReplica implements Replica<MultiPrimaryMessage> {
         catchUp = new CatchUp(state, log, members, delivery, comparison);
         source = new CatchUpSource(state, log, retention, reports);
         answers = new CountedAnswers(state, members, reports);
-        writes = new LocalWrites(state, log, reports, answers);
+        writes = new LocalWrites(state, log, members, reports, answers);
         reads = new LocalReads(state, log, members, reports, dependencies, answers);
         tombstones = new TombstoneRelease(state, members);
         reconfiguration = new Reconfiguration(state, log, members, reports, this::membersChanged);

@@ -116,6 +116,7 @@ record MultiPrimaryRules() implements ProtocolRules {
             case LWW -> "of two concurrent writes to one row one is LOST";
             case SIBLINGS ->
                     "concurrent writes to one row are both kept until a client merges them";
+            case CRDT -> "concurrent updates of one row are merged, a register keeps the later";
         };
     }
 

@@ -7,6 +7,7 @@ import io.capstan.client.net.Table;
 import io.capstan.core.Bytes;
 import io.capstan.core.consistency.QuorumPolicy;
 import io.capstan.core.consistency.Trait;
+import io.capstan.core.crdt.CrdtUpdate;
 import io.capstan.core.request.Expiry;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.shard.ShardDescriptor;
@@ -37,6 +38,7 @@ public final class TableWriter {
     private final Optional<SqlDatabase> database;
     private final CurrentRows currentRows;
     private final boolean keepsSiblings;
+    private final boolean mergesUpdates;
     private final int batchRows;
     private final NavigableSet<Bytes> shardStarts = new TreeSet<>();
     private final List<Mutation> batch = new ArrayList<>();
@@ -50,8 +52,9 @@ public final class TableWriter {
         this.table = table;
         currentRows = new CurrentRows(client, table);
         Optional<QuorumPolicy> quorum = table.policy().quorum();
-        keepsSiblings =
-                quorum.filter(policy -> policy.conflict() == ConflictRule.SIBLINGS).isPresent();
+        ConflictRule conflict = quorum.map(QuorumPolicy::conflict).orElse(ConflictRule.LWW);
+        keepsSiblings = conflict != ConflictRule.LWW;
+        mergesUpdates = conflict == ConflictRule.CRDT;
         batchRows =
                 keepsSiblings || quorum.filter(QuorumPolicy::conditional).isPresent()
                         ? 1
@@ -68,6 +71,11 @@ public final class TableWriter {
         Bytes key = Bytes.wrap(table.policy().partitioning().key(wanted.routingKey()).toArray());
         Bytes context =
                 keepsSiblings && !current.isDeleted() ? currentRows.context(key) : Bytes.EMPTY;
+        if (mergesUpdates) {
+            CrdtUpdate update = wanted.isDeleted() ? CrdtUpdate.delete() : CrdtUpdate.replace(wanted.values().getFirst().bytes().utf8());
+            add(update.withContext(context).toPut(key), 0);
+            return;
+        }
         if (wanted.isDeleted()) add(new Mutation.Delete(key, context), 0);
         for (SavedRow.Value value : wanted.values()) {
             Expiry expiry =

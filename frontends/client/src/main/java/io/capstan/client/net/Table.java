@@ -113,6 +113,12 @@ public final class Table {
         return new TableWithReceipts(this);
     }
 
+    /// The counters, sets, maps and registers of a table with `conflict=crdt`. Other tables are
+    /// refused with `CAP-1409`.
+    public CrdtTable crdts() {
+        return new CrdtTable(this);
+    }
+
     /// The table as the catalog had it when it was looked up.
     public TableEntry entry() {
         return entry.get();

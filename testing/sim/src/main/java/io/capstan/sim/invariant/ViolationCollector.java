@@ -17,7 +17,7 @@ public final class ViolationCollector {
     /// Transactions showed an anomaly that their isolation level forbids.
     public static final String ISOLATION = "isolation";
 
-    /// SQL or the catalog lost a row or an update that it had acknowledged.
+    /// SQL, the catalog or a CRDT lost a row or an update that it had acknowledged.
     public static final String LOST_WRITE = "lost-write";
 
     /// A SQL index differs from its table.

@@ -8,6 +8,7 @@ import io.capstan.core.id.NodeId;
 import io.capstan.core.random.Randomness;
 import io.capstan.node.Protocols;
 import io.capstan.sim.byzantine.Liars;
+import io.capstan.sim.crdt.CrdtLoad;
 import io.capstan.sim.fault.FaultKind;
 import io.capstan.sim.invariant.AllowedAnomalies;
 import io.capstan.sim.invariant.ConsistencyLevelCheck;
@@ -144,7 +145,7 @@ public final class Simulation {
                     case RegionsPlan _ -> new RegionsLoad(run, admin);
                     case NodesPlan _ -> new CatalogLoad(run, admin, clients);
                     case null, default ->
-                            new Workload(
+                            CrdtLoad.isWanted(config) ? new CrdtLoad(world, config, clients, violations, operationCounts) : new Workload(
                                     world,
                                     config.workload(),
                                     new Randomness(plan.seed()).stream("traffic"),
@@ -283,6 +284,7 @@ public final class Simulation {
                 || config.tables().stream().anyMatch(TableSpec::needsNewVersion)
                 || alterations.areWanted()
                 || resharding.isPresent()
+                || workload instanceof CrdtLoad
                 || plan.overrides().direct()
                 || plan.overrides().transactions().isPresent()
                 || config.faultKinds().contains(FaultKind.RESTORE)) world.useNewestVersion();

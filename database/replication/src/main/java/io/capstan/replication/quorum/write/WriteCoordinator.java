@@ -87,8 +87,8 @@ public final class WriteCoordinator {
             state.out.reply(request.id(), refused.get());
         } else if (state.sizes.isConditional()) {
             registers.change(request, operation);
-        } else if (state.policy.conflict() == ConflictRule.SIBLINGS) {
-            siblingWrites.readRows(request, operation);
+        } else if (state.policy.conflict() != ConflictRule.LWW) {
+            siblingWrites.readRows(request, operation, closedTimestamps.completeUntil());
         } else if (state.sizes.supportsLinearizable() && !operation.tag().startTimeConfirmed()) {
             timestampQuery.begin(request, operation);
         } else {

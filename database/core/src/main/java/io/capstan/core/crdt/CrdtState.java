@@ -1,0 +1,138 @@
+package io.capstan.core.crdt;
+
+import io.capstan.core.crdt.Contribution.Increments;
+import io.capstan.core.time.Dot;
+import io.capstan.core.time.VectorClock;
+import io.capstan.core.version.RowVersion;
+import io.capstan.core.version.VersionedRow;
+import java.util.Collections;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/// All that is known of one row: the events seen, the contributions that are not removed, and the
+/// recent updates. [#join] is commutative, associative and idempotent.
+///
+/// Removed elements leave nothing behind. If one state has `x` from event `a.3`, and another has
+/// seen `a.5` but lacks `x`, then `x` was removed. If the other has seen only `a.2`, `x` is new.
+final class CrdtState {
+    VectorClock clock = VectorClock.EMPTY;
+
+    /// No inner map is empty.
+    final NavigableMap<Place, NavigableMap<Dot, Contribution>> places = new TreeMap<>();
+
+    final RecentUpdates updates = new RecentUpdates();
+
+    /// The join of all versions of the row.
+    static CrdtState of(VersionedRow row) {
+        CrdtState state = CrdtStateCodec.decode(row.versions().getFirst());
+        for (RowVersion version : row.versions().subList(1, row.versions().size()))
+            state.join(CrdtStateCodec.decode(version));
+        return state;
+    }
+
+    NavigableMap<Dot, Contribution> at(Place place) {
+        return places.getOrDefault(place, Collections.emptyNavigableMap());
+    }
+
+    void put(Place place, Dot dot, Contribution contribution) {
+        places.computeIfAbsent(place, unused -> new TreeMap<>()).put(dot, contribution);
+    }
+
+    /// Called whenever contributions were removed.
+    void completeRemovals() {
+        dropCopiesOfRemoved();
+        places.values().removeIf(Map::isEmpty);
+    }
+
+    void join(CrdtState other) {
+        places.forEach((place, ours) -> ours.entrySet().removeIf(each -> other.hasRemoved(place, each)));
+        other.places.forEach((place, theirs) -> {
+            for (Map.Entry<Dot, Contribution> each : theirs.entrySet()) {
+                Contribution ours = at(place).get(each.getKey());
+                if (ours != null) put(place, each.getKey(), ours.join(each.getValue()));
+                else if (!hasRemoved(place, each)) put(place, each.getKey(), each.getValue());
+            }
+        });
+        clock = clock.merge(other.clock);
+        updates.join(other.updates);
+        completeRemovals();
+    }
+
+    private boolean hasRemoved(Place place, Map.Entry<Dot, Contribution> contribution) {
+        Dot last = contribution.getValue().lastDot(contribution.getKey());
+        return clock.count(last.writer()) >= last.number() && !at(place).containsKey(contribution.getKey());
+    }
+
+    /// Who has removed one copy of an addition or assignment has removed the update itself.
+    private void dropCopiesOfRemoved() {
+        TreeMap<Dot, UpdateRecord> duplicated = new TreeMap<>();
+        for (UpdateRecord record : updates.records.values())
+            if (record.isDuplicated()) record.copies().forEach(copy -> duplicated.put(copy, record));
+        if (duplicated.isEmpty()) return;
+        places.forEach((place, contributions) -> {
+            if (place.type() == CrdtType.COUNTER) return;
+            for (Dot dot : new TreeSet<>(contributions.keySet())) {
+                UpdateRecord record = duplicated.get(dot);
+                if (record != null && !contributions.keySet().containsAll(record.copies())) contributions.remove(dot);
+            }
+        });
+    }
+
+    /// The counters that have increments, each update counted once.
+    SortedMap<Place, Tally> counters() {
+        TreeMap<Place, Tally> counters = new TreeMap<>();
+        places.forEach((place, contributions) -> {
+            for (Contribution each : contributions.values())
+                if (each instanceof Increments increments && !increments.isRemoved())
+                    counters.merge(place, increments.added().minus(increments.removed()), Tally::plus);
+        });
+        for (UpdateRecord record : updates.records.values())
+            if (record.isDuplicated())
+                record.increments().forEach((place, increment) ->
+                        counters.merge(place, Tally.of(correction(record, place, increment), increment.amount()), Tally::plus));
+        counters.values().removeIf(Tally.ZERO::equals);
+        return counters;
+    }
+
+    /// How many more times the writers' sums must count an increment. It should count once, or not
+    /// at all if any copy was deleted.
+    long correction(UpdateRecord record, Place place, UpdateRecord.Increment increment) {
+        long counted = record.copies().stream().filter(copy -> isCounted(place, copy)).count();
+        long wanted = counted == record.copies().size() ? 1 : 0;
+        for (Map.Entry<Dot, Long> each : increment.corrections().entrySet())
+            if (isCounted(place, each.getKey())) counted += each.getValue();
+        return wanted - counted;
+    }
+
+    private boolean isCounted(Place place, Dot dot) {
+        Map.Entry<Dot, Contribution> begun = at(place).floorEntry(dot);
+        return begun != null
+                && begun.getKey().writer().equals(dot.writer())
+                && begun.getValue() instanceof Increments increments
+                && dot.number() > increments.removedUntil()
+                && dot.number() <= increments.last();
+    }
+
+    /// Counts `more` in event `dot`. A writer continues its increments unless all were deleted.
+    void count(Place place, Dot dot, Tally more) {
+        Map.Entry<Dot, Contribution> own = at(place).floorEntry(dot);
+        if (own != null
+                && own.getKey().writer().equals(dot.writer())
+                && own.getValue() instanceof Increments increments
+                && !increments.isRemoved()) put(place, own.getKey(), increments.plus(dot, more));
+        else put(place, dot, Increments.NONE.plus(dot, more));
+    }
+
+    /// The size of the value: roughly its stored bytes, and at least those of its JSON.
+    long weight() {
+        long weight = 0;
+        for (Map.Entry<Place, NavigableMap<Dot, Contribution>> each : places.entrySet()) {
+            weight += each.getKey().weight();
+            for (Contribution contribution : each.getValue().values()) weight += contribution.weight();
+        }
+        return weight;
+    }
+}

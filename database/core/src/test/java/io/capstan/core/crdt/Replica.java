@@ -1,0 +1,96 @@
+package io.capstan.core.crdt;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.id.ClientId;
+import io.capstan.core.id.ReplicaId;
+import io.capstan.core.id.RequestId;
+import io.capstan.core.id.TableId;
+import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Mutation;
+import io.capstan.core.request.Outcome;
+import io.capstan.core.request.RequestTag;
+import io.capstan.core.request.Row;
+import io.capstan.core.time.Dot;
+import io.capstan.core.time.HybridTime;
+import io.capstan.core.time.WriterIncarnation;
+import io.capstan.core.version.ConflictRule;
+import io.capstan.core.version.VersionedRow;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// One replica's copy of one row.
+final class Replica {
+    static final TableId TABLE = new TableId(7);
+    static final Bytes KEY = Bytes.utf8("k");
+    static final long DEADLINE_MILLIS = 10_000;
+
+    private final WriterIncarnation writer;
+    private long events;
+    private long requests;
+    @Nullable VersionedRow row;
+    long millis = 1_000;
+    HybridTime completeUntil = HybridTime.ZERO;
+
+    Replica(int number) {
+        writer = new WriterIncarnation(new ReplicaId(number), 1);
+    }
+
+    static RequestTag tag(long client, long number, long startMillis) {
+        return new RequestTag(new RequestId(new ClientId(client), number), 0, HybridTime.ofMillis(startMillis), HybridTime.ofMillis(startMillis + DEADLINE_MILLIS));
+    }
+
+    Optional<ErrorCode> write(RequestTag tag, Mutation mutation) {
+        var coordinator = new CrdtWrite.Coordinator(TABLE, HybridTime.ofMillis(millis), completeUntil, 600_000);
+        CrdtWrite write = new CrdtWrite(coordinator, tag, mutation, row);
+        Optional<Outcome.Refused> refusal = CrdtWrite.refusal(List.of(mutation)).or(() -> CrdtWrite.refusalOfAll(List.of(write)));
+        if (refusal.isEmpty()) merge(write.toRow(new Dot(writer, ++events), coordinator.now()));
+        return refusal.map(Outcome.Refused::code);
+    }
+
+    /// A new request of this replica's own client.
+    Optional<ErrorCode> write(Mutation mutation) {
+        return write(tag(100 + writer.replica().value(), ++requests, ++millis), mutation);
+    }
+
+    /// Removals remove what this replica shows, unless they have a context.
+    Optional<ErrorCode> update(CrdtUpdate update) {
+        return write((update.lacksContext() ? update.withContext(context()) : update).toPut(KEY));
+    }
+
+    Optional<ErrorCode> put(String json, Bytes context) {
+        return write(new Mutation.Put(KEY, Bytes.utf8(json), context));
+    }
+
+    void merge(@Nullable VersionedRow other) {
+        if (other != null) row = row == null ? other : ConflictRule.CRDT.merge(row, other);
+    }
+
+    void exchange(Replica other) {
+        merge(other.row);
+        other.merge(row);
+    }
+
+    /// This much time passes, and the replica holds everything that others have written until then.
+    void settleAfter(long passedMillis) {
+        millis += passedMillis;
+        completeUntil = HybridTime.ofMillis(millis);
+    }
+
+    private Optional<Row> read() {
+        return Optional.ofNullable(row).flatMap(its -> CrdtRows.visible(TABLE, its).stream().findFirst());
+    }
+
+    /// Empty if there is no value.
+    String json() {
+        return read().map(found -> found.value().utf8()).orElse("");
+    }
+
+    Bytes context() {
+        return read().map(Row::context).orElse(Bytes.EMPTY);
+    }
+
+    CrdtState state() {
+        return row == null ? new CrdtState() : CrdtState.of(row);
+    }
+}

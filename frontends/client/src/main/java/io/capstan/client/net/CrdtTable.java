@@ -1,0 +1,60 @@
+package io.capstan.client.net;
+
+import io.capstan.client.ReadOptions;
+import io.capstan.client.Requests;
+import io.capstan.core.Bytes;
+import io.capstan.core.consistency.Consistency;
+import io.capstan.core.crdt.CrdtUpdate;
+import io.capstan.core.crdt.CrdtValue;
+import io.capstan.core.request.ErrorCode;
+import io.capstan.core.version.ConflictRule;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+
+/// The counters, sets, maps and registers of a table with `conflict=crdt`; see [Table#crdts].
+public final class CrdtTable {
+    private final Table table;
+
+    /// Any other table would store an update as a value.
+    CrdtTable(Table table) {
+        if (table.policy().quorum().filter(quorum -> quorum.conflict() == ConflictRule.CRDT).isEmpty())
+            throw CapstanException.refused(
+                    ErrorCode.WRONG_TYPE,
+                    "table " + table.name() + " keeps plain values; use a table that was created with conflict=crdt");
+        this.table = table;
+    }
+
+    public CrdtRead get(Bytes key) {
+        return get(key, ReadOptions.DEFAULT).value();
+    }
+
+    public Response<CrdtRead> get(Bytes key, ReadOptions options) {
+        return CapstanClient.await(getAsync(key, options));
+    }
+
+    public CompletionStage<Response<CrdtRead>> getAsync(Bytes key, ReadOptions options) {
+        return table.withReceipts().siblingsAsync(key, options).thenApply(answer -> answer.map(CrdtTable::read));
+    }
+
+    private static CrdtRead read(Siblings found) {
+        return new CrdtRead(found.values().stream().findFirst().map(json -> CrdtValue.fromJson(json.utf8())), found.context());
+    }
+
+    public Receipt update(Bytes key, CrdtUpdate update) {
+        return CapstanClient.await(updateAsync(key, update));
+    }
+
+    /// An update that removes and has no context reads the key first, so updates that are submitted
+    /// after it may overtake it. That read has the default level, but `read_your_writes` in place of
+    /// `eventual`.
+    public CompletionStage<Receipt> updateAsync(Bytes key, CrdtUpdate update) {
+        if (update.lacksContext())
+            return table.siblingsAsync(key, levelOfContext()).thenCompose(read -> updateAsync(key, update.withContext(read.context())));
+        return table.commandWithReceipt(Requests.operation(List.of(), List.of(update.toPut(key)))).thenApply(Response::receipt);
+    }
+
+    private ReadOptions levelOfContext() {
+        Consistency usual = table.defaultLevel();
+        return ReadOptions.at(usual.equals(Consistency.EVENTUAL) ? Consistency.READ_YOUR_WRITES : usual);
+    }
+}
