@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Invariants
 /// 1. A request is done only with an outcome that f+1 voters have attested.
-/// 2. A command counts as refused only if [enough contacts][Rosters#witnesses] have refused it alike.
-///    One alone could have passed it on nevertheless.
+/// 2. A command counts as refused only if [enough contacts][Rosters#witnesses] have refused it
+///    alike. One alone could have passed it on nevertheless.
 final class AttestedTables {
     private final NodeId endpoint;
     private final ClientId session;
@@ -102,13 +102,17 @@ final class AttestedTables {
     }
 
     boolean isConfirmed(PendingRequest pending, Outcome.Refused refusal) {
-        long alike = pending.offers().values().stream().filter(its -> its.isRefusal(refusal.code())).count();
+        long alike =
+                pending.offers().values().stream()
+                        .filter(its -> its.isRefusal(refusal.code()))
+                        .count();
         return alike >= rostersOf(pending).witnesses();
     }
 
     /// The router cannot join the pages of several shards for this session, because each needs its
     /// own proof. Returns the whole outcome, or else turns the request to the next shard.
-    Optional<Outcome> complete(PendingRequest pending, OfferCheck.Proven proven, InFlightWindow window) {
+    Optional<Outcome> complete(
+            PendingRequest pending, OfferCheck.Proven proven, InFlightWindow window) {
         ShardDescriptor shard = proven.shard();
         if (pending.scan == null
                 && pending.request.shard().isNone()
@@ -117,13 +121,17 @@ final class AttestedTables {
         MultiShardScan scan = pending.scan;
         if (scan == null) return Optional.of(proven.done());
 
-        Optional<ShardDescriptor> next = rostersOf(pending).believed().shardAt(shard.range().until());
+        Optional<ShardDescriptor> next =
+                rostersOf(pending).believed().shardAt(shard.range().until());
         if (next.isEmpty() && scan.reachesPast(shard))
             return Optional.of(
                     new Outcome.Refused(
                             ErrorCode.SHARD_MOVED,
-                            "the nodes do not know the shard after " + shard.shard() + "; try again"));
-        Optional<Outcome> whole = scan.addPage(proven.done(), (Result.Rows) proven.done().result(), shard);
+                            "the nodes do not know the shard after "
+                                    + shard.shard()
+                                    + "; try again"));
+        Optional<Outcome> whole =
+                scan.addPage(proven.done(), (Result.Rows) proven.done().result(), shard);
         if (whole.isPresent()) return whole;
         window.remove(pending);
         pending.continueScan(next.orElseThrow().shard(), scan.next());

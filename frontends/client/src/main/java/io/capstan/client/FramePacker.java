@@ -145,8 +145,8 @@ final class FramePacker {
                     header.hybrid(),
                     answers(frame.envelopes()),
                     hints(frame.envelopes()),
- decoded(frame, Envelope.ATTESTATION, Attestation::decode),
- decoded(frame, Envelope.ROSTER, Roster::decode),
+                    decoded(frame, Envelope.ATTESTATION, Attestation::decode),
+                    decoded(frame, Envelope.ROSTER, Roster::decode),
                     Optional.empty());
         } catch (MalformedDataException e) {
             return droppedFrame();
@@ -178,7 +178,15 @@ final class FramePacker {
     }
 
     private static ReceivedFrame withoutSender(Optional<Outcome.Refused> refusal) {
-        return new ReceivedFrame(NodeId.NONE, 0, HybridTime.ZERO, List.of(), List.of(), List.of(), List.of(), refusal);
+        return new ReceivedFrame(
+                NodeId.NONE,
+                0,
+                HybridTime.ZERO,
+                List.of(),
+                List.of(),
+                List.of(),
+                List.of(),
+                refusal);
     }
 
     private static ReceivedFrame refusal(Frame frame) {

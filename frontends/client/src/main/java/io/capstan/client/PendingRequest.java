@@ -137,7 +137,15 @@ final class PendingRequest {
 
     /// From now on it asks this shard for the next page, as a request that was never sent.
     void continueScan(ShardId shard, Query.Scan page) {
-        request = new ClientRequest(request.table(), shard, request.levels(), request.replicaCount(), page, request.trace(), request.deadline());
+        request =
+                new ClientRequest(
+                        request.table(),
+                        shard,
+                        request.levels(),
+                        request.replicaCount(),
+                        page,
+                        request.trace(),
+                        request.deadline());
         startOver();
     }
 

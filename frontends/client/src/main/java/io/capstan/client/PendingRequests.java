@@ -96,7 +96,8 @@ final class PendingRequests {
             window.of(answer.id())
                     .ifPresent(pending -> {
                         boolean current = pending.isCurrentAnswer(from, lamport);
-                        if (attested.covers(pending)) offered(pending, from, current, answer.outcome(), now);
+                        if (attested.covers(pending))
+                            offered(pending, from, current, answer.outcome(), now);
                         else answered(pending, from, current, answer.outcome(), now);
                     });
         sendWaiting(now);
@@ -120,14 +121,16 @@ final class PendingRequests {
     }
 
     /// An answer about an attested table, which the contact may have made up.
-    private void offered(PendingRequest pending, NodeId from, boolean current, Outcome outcome, long now) {
+    private void offered(
+            PendingRequest pending, NodeId from, boolean current, Outcome outcome, long now) {
         pending.offerOf(from).claim(outcome);
         if (outcome instanceof Outcome.Done) {
             finishIfProven(pending, from, now);
         } else if (outcome instanceof Outcome.Refused refused) {
             refusalOffered(pending, from, current, refused, now);
         } else if (current) {
-            if (outcome instanceof Outcome.Unknown unknown) pending.lastUnknown = Optional.of(unknown);
+            if (outcome instanceof Outcome.Unknown unknown)
+                pending.lastUnknown = Optional.of(unknown);
             pending.outcomeUnknown();
             contacts.failed(from);
             pause(pending, now);
@@ -135,9 +138,15 @@ final class PendingRequests {
     }
 
     /// What is refused only for the moment may be carried out later, however many contacts refuse.
-    private void refusalOffered(PendingRequest pending, NodeId from, boolean current, Outcome.Refused refused, long now) {
+    private void refusalOffered(
+            PendingRequest pending,
+            NodeId from,
+            boolean current,
+            Outcome.Refused refused,
+            long now) {
         boolean isMomentary = refused.code().retry() == ErrorCode.Retry.SAFE;
-        if (isMomentary && current && !attested.trustsEachContact(pending)) pending.outcomeUnknown();
+        if (isMomentary && current && !attested.trustsEachContact(pending))
+            pending.outcomeUnknown();
         if (isMomentary || attested.isConfirmed(pending, refused)) {
             if (!isMomentary) pending.isRefusalInDoubt = false;
             refused(pending, from, current, refused, now);

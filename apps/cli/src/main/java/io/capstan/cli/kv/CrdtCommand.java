@@ -55,16 +55,25 @@ public final class CrdtCommand implements Runnable {
         @Mixin private TableOptions common = new TableOptions();
         @Mixin private ResponseOptions answers = new ResponseOptions();
 
-        @Option(names = "--field", paramLabel = "NAME", description = "Change this field of the key's map. Repeat it for maps within maps.")
+        @Option(
+                names = "--field",
+                paramLabel = "NAME",
+                description = "Change this field of the key's map. Repeat it for maps within maps.")
         private List<String> fields = new ArrayList<>();
 
-        @Option(names = "--id", paramLabel = "TEXT", description = "The same update with the same id takes effect once, so it can be repeated after an unknown outcome, within the table's version_age.")
+        @Option(
+                names = "--id",
+                paramLabel = "TEXT",
+                description =
+                        "The same update with the same id takes effect once, so it can be repeated after an unknown outcome, within the table's version_age.")
         private String id = "";
     }
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "a command is missing: get, increment, add, remove, assign or delete");
+        throw new ParameterException(
+                spec.commandLine(),
+                "a command is missing: get, increment, add, remove, assign or delete");
     }
 
     @Command(
@@ -81,17 +90,30 @@ public final class CrdtCommand implements Runnable {
             @Mixin ConsistencyOptions read,
             @Parameters(paramLabel = "KEY", description = "The row's key.") String key) {
         read.check();
-        return answers.withSession(server, terminal, client -> {
-            Table table = common.openTable(client, read);
-            return print(key, table.crdts().get(Bytes.utf8(key), read.readOptions(table)), common, answers);
-        });
+        return answers.withSession(
+                server,
+                terminal,
+                client -> {
+                    Table table = common.openTable(client, read);
+                    return print(
+                            key,
+                            table.crdts().get(Bytes.utf8(key), read.readOptions(table)),
+                            common,
+                            answers);
+                });
     }
 
-    private int print(String key, Response<CrdtRead> answer, TableOptions common, ResponseOptions answers) {
+    private int print(
+            String key, Response<CrdtRead> answer, TableOptions common, ResponseOptions answers) {
         Optional<String> json = answer.value().value().map(CrdtValue::toJson);
-        if (json.isEmpty()) terminal.err().println("capstan crdt get: there is no key '" + key + "'");
+        if (json.isEmpty())
+            terminal.err().println("capstan crdt get: there is no key '" + key + "'");
         if (common.json() && json.isPresent()) {
-            JsonObject row = new JsonObject().put("key", key).put("value", new JsonObject.Raw(json.get())).put("context", ContextOption.text(answer.value().context()));
+            JsonObject row =
+                    new JsonObject()
+                            .put("key", key)
+                            .put("value", new JsonObject.Raw(json.get()))
+                            .put("context", ContextOption.text(answer.value().context()));
             terminal.out().println(answers.json(terminal, row, answer.receipt()));
         } else {
             json.ifPresent(terminal.out()::println);
@@ -100,11 +122,19 @@ public final class CrdtCommand implements Runnable {
         return json.isPresent() ? ExitCode.OK : ExitCode.FAILED;
     }
 
-    @Command(name = "increment", description = "Adds to a counter.", mixinStandardHelpOptions = true)
+    @Command(
+            name = "increment",
+            description = "Adds to a counter.",
+            mixinStandardHelpOptions = true)
     int increment(
             @Mixin Target target,
             @Parameters(paramLabel = "KEY", description = "The row's key.") String key,
-            @Parameters(paramLabel = "AMOUNT", arity = "0..1", defaultValue = "1", description = "How much; it may be negative (default: 1).") long amount) {
+            @Parameters(
+                            paramLabel = "AMOUNT",
+                            arity = "0..1",
+                            defaultValue = "1",
+                            description = "How much; it may be negative (default: 1).")
+                    long amount) {
         return update(target, key, Bytes.EMPTY, () -> CrdtUpdate.increment(amount));
     }
 
@@ -112,19 +142,32 @@ public final class CrdtCommand implements Runnable {
     int add(
             @Mixin Target target,
             @Parameters(index = "0", paramLabel = "KEY", description = "The row's key.") String key,
-            @Parameters(index = "1..*", arity = "1..*", paramLabel = "ELEMENT", description = "The elements.") List<String> elements) {
+            @Parameters(
+                            index = "1..*",
+                            arity = "1..*",
+                            paramLabel = "ELEMENT",
+                            description = "The elements.")
+                    List<String> elements) {
         return update(target, key, Bytes.EMPTY, () -> forAll(elements, CrdtUpdate::add));
     }
 
     @Command(
             name = "remove",
-            description = {"Removes elements from a set.", "Without --context it reads the key first. An addition that the read has not seen stays."},
+            description = {
+                "Removes elements from a set.",
+                "Without --context it reads the key first. An addition that the read has not seen stays."
+            },
             mixinStandardHelpOptions = true)
     int remove(
             @Mixin Target target,
             @Mixin ContextOption context,
             @Parameters(index = "0", paramLabel = "KEY", description = "The row's key.") String key,
-            @Parameters(index = "1..*", arity = "1..*", paramLabel = "ELEMENT", description = "The elements.") List<String> elements) {
+            @Parameters(
+                            index = "1..*",
+                            arity = "1..*",
+                            paramLabel = "ELEMENT",
+                            description = "The elements.")
+                    List<String> elements) {
         return update(target, key, context.bytes(), () -> forAll(elements, CrdtUpdate::remove));
     }
 
@@ -138,7 +181,10 @@ public final class CrdtCommand implements Runnable {
 
     @Command(
             name = "delete",
-            description = {"Deletes a key, or with --field a field.", "Without --context it reads the key first. Updates that the read has not seen stay."},
+            description = {
+                "Deletes a key, or with --field a field.",
+                "Without --context it reads the key first. Updates that the read has not seen stay."
+            },
             mixinStandardHelpOptions = true)
     int delete(
             @Mixin Target target,
@@ -153,18 +199,28 @@ public final class CrdtCommand implements Runnable {
 
     private int update(Target target, String key, Bytes context, Supplier<CrdtUpdate> changes) {
         CrdtUpdate update = build(target, context, changes);
-        return target.answers.withSession(target.server, terminal, client -> {
-            Receipt receipt = target.common.openTable(client).crdts().update(Bytes.utf8(key), update);
-            if (target.common.json())
-                terminal.out().println(target.answers.json(terminal, new JsonObject().put("acknowledged", 1), receipt));
-            else target.answers.printReceipt(terminal, receipt);
-            return ExitCode.OK;
-        });
+        return target.answers.withSession(
+                target.server,
+                terminal,
+                client -> {
+                    Receipt receipt =
+                            target.common.openTable(client).crdts().update(Bytes.utf8(key), update);
+                    if (target.common.json())
+                        terminal.out()
+                                .println(
+                                        target.answers.json(
+                                                terminal,
+                                                new JsonObject().put("acknowledged", 1),
+                                                receipt));
+                    else target.answers.printReceipt(terminal, receipt);
+                    return ExitCode.OK;
+                });
     }
 
     private static CrdtUpdate build(Target target, Bytes context, Supplier<CrdtUpdate> changes) {
         try {
-            CrdtUpdate update = changes.get().in(target.fields.toArray(String[]::new)).withId(target.id);
+            CrdtUpdate update =
+                    changes.get().in(target.fields.toArray(String[]::new)).withId(target.id);
             return context.isEmpty() ? update : update.withContext(context);
         } catch (IllegalArgumentException e) {
             throw new ParameterException(target.mixee.commandLine(), e.getMessage());

@@ -24,7 +24,8 @@ public record CaughtLiar(String node, long shard, String lie, List<String> witne
             for (NodeReport.AccusationReport each :
                     witness.report().map(NodeReport::accusations).orElse(List.of()))
                 liesByWitness
-                        .computeIfAbsent(new Accused(each.node(), each.shard()), _ -> new TreeMap<>())
+                        .computeIfAbsent(
+                                new Accused(each.node(), each.shard()), _ -> new TreeMap<>())
                         .put(witness.name(), each.lie());
 
         List<CaughtLiar> caught = new ArrayList<>();
@@ -50,26 +51,40 @@ public record CaughtLiar(String node, long shard, String lie, List<String> witne
                         .filter(voters -> voters > 0)
                         .sorted()
                         .toList();
-        return stated.isEmpty() ? 0 : Math.clamp(stated.get(stated.size() / 2), 0, Integer.MAX_VALUE);
+        return stated.isEmpty()
+                ? 0
+                : Math.clamp(stated.get(stated.size() / 2), 0, Integer.MAX_VALUE);
     }
 
     /// By the word of its peers: the node itself could claim the id of another.
     private static String nameOf(ClusterReport report, String id) {
         List<String> names =
                 report.reports().stream()
-                        .flatMap(each -> each.peers().stream().filter(peer -> peer.id().equals(id)).limit(1))
+                        .flatMap(each ->
+                                each.peers().stream().filter(peer -> peer.id().equals(id)).limit(1))
                         .map(NodeReport.PeerReport::name)
                         .toList();
         return names.isEmpty() ? id : mostFrequent(names);
     }
 
     private static String mostFrequent(Collection<String> texts) {
-        return Collections.max(texts, Comparator.comparing(text -> Collections.frequency(texts, text)));
+        return Collections.max(
+                texts, Comparator.comparing(text -> Collections.frequency(texts, text)));
     }
 
     String line() {
-        return "s" + shard + " on " + node + " was caught lying: it " + lie + ", as "
-                + String.join(", ", witnesses) + " have seen; stop " + node
-                + ", then: capstan node replace " + node + " --with NEW";
+        return "s"
+                + shard
+                + " on "
+                + node
+                + " was caught lying: it "
+                + lie
+                + ", as "
+                + String.join(", ", witnesses)
+                + " have seen; stop "
+                + node
+                + ", then: capstan node replace "
+                + node
+                + " --with NEW";
     }
 }

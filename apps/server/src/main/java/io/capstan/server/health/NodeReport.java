@@ -26,8 +26,16 @@ public record NodeReport(
         List<PeerReport> peers,
         VersionsReport version,
         List<AccusationReport> accusations) {
-    public NodeReport(String id, String name, String cluster, String stopped, String disk,
-            List<ReplicaReport> replicas, List<LostReport> lost, List<PeerReport> peers, VersionsReport version) {
+    public NodeReport(
+            String id,
+            String name,
+            String cluster,
+            String stopped,
+            String disk,
+            List<ReplicaReport> replicas,
+            List<LostReport> lost,
+            List<PeerReport> peers,
+            VersionsReport version) {
         this(id, name, cluster, stopped, disk, replicas, lost, peers, version, List.of());
     }
 
@@ -148,7 +156,8 @@ public record NodeReport(
     }
 
     private static AccusationReport accusation(Map<String, Object> fields) {
-        return new AccusationReport(number(fields, "shard"), text(fields, "node"), text(fields, "lie"));
+        return new AccusationReport(
+                number(fields, "shard"), text(fields, "node"), text(fields, "lie"));
     }
 
     /// The fields of a JSON object: numbers as `Long`, other plain values as text. Throws

@@ -54,7 +54,8 @@ public final class StatusJson {
         objects("replicas", status.replicas(), this::replica);
         objects("lost", status.lost(), this::lost);
         objects("peers", status.peers(), this::peer);
-        if (!status.accusations().isEmpty()) objects("accusations", status.accusations(), this::accusation);
+        if (!status.accusations().isEmpty())
+            objects("accusations", status.accusations(), this::accusation);
     }
 
     private void accusation(Accusation accusation) {

@@ -108,7 +108,9 @@ final class NativeGuard implements PortSecurity.FrameGuard {
     private static void requireOwnRequests(OfClient client, Frame frame) {
         if (!frame.header().from().equals(client.endpoint())) throw notANode(client.user());
         for (Envelope envelope : frame.envelopes())
-            if (envelope.kind() != Envelope.REQUEST && envelope.kind() != Envelope.SESSION_KEY && envelope.kind() != Envelope.ROSTER) throw notANode(client.user());
+            if (envelope.kind() != Envelope.REQUEST
+                    && envelope.kind() != Envelope.SESSION_KEY
+                    && envelope.kind() != Envelope.ROSTER) throw notANode(client.user());
     }
 
     private static ConnectionRefused notANode(String who) {

@@ -8,15 +8,21 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class CaughtLiarTest {
-    private static final String ACCUSES_N1 = "{\"shard\":2,\"node\":\"id1\",\"lie\":\"gave a false answer\"}";
+    private static final String ACCUSES_N1 =
+            "{\"shard\":2,\"node\":\"id1\",\"lie\":\"gave a false answer\"}";
 
     private static ClusterReport.Node node(int number, int voters, String accusations) {
         NodeReport report =
                 NodeReport.parse(
-                        "{\"replicas\":[{\"shard\":2,\"role\":\"L\",\"voters\":" + voters + "}],"
+                        "{\"replicas\":[{\"shard\":2,\"role\":\"L\",\"voters\":"
+                                + voters
+                                + "}],"
                                 + "\"peers\":[{\"id\":\"id1\",\"name\":\"n1\"}],"
-                                + "\"accusations\":[" + accusations + "]}");
-        return new ClusterReport.Node("n" + number, "", new Address("127.0.0.1", 1), Optional.of(report), "", "alive");
+                                + "\"accusations\":["
+                                + accusations
+                                + "]}");
+        return new ClusterReport.Node(
+                "n" + number, "", new Address("127.0.0.1", 1), Optional.of(report), "", "alive");
     }
 
     private static List<String> problems(ClusterReport.Node... nodes) {
@@ -38,7 +44,13 @@ class CaughtLiarTest {
 
     @Test
     void twoLiarsOfSevenCannotPretendThatThereAreFour() {
-        assertThat(problems(node(1, 7, ""), node(2, 4, ACCUSES_N1), node(3, 4, ACCUSES_N1), node(4, 7, ""), node(5, 7, "")))
+        assertThat(
+                        problems(
+                                node(1, 7, ""),
+                                node(2, 4, ACCUSES_N1),
+                                node(3, 4, ACCUSES_N1),
+                                node(4, 7, ""),
+                                node(5, 7, "")))
                 .isEmpty();
     }
 }

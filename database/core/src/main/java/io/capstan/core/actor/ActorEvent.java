@@ -33,6 +33,7 @@ public sealed interface ActorEvent {
     /// An authenticated message has shown the publisher what no honest replica on that node can do,
     /// however slow it is or however often it restarts.
     record LieDetected(NodeId liar, Lie lie) implements ActorEvent {}
+
     /// Asks the system group to set the shard's epoch row to `next` if it is `expected` (empty: if
     /// there is none). The request may be lost; [ActorInput.EpochChanged] shows what has happened.
     record EpochProposed(Bytes expected, Bytes next) implements ActorEvent {}

@@ -9,7 +9,8 @@ import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
 
 /// The public key for which replicas authenticate their answers to a client. It precedes the
-/// requests of `session`, from the client at `endpoint` to the router, and from there to the voters.
+/// requests of `session`, from the client at `endpoint` to the router, and from there to the
+/// voters.
 public record SessionKey(ClientId session, NodeId endpoint, Bytes agreementKey) {
     public Envelope toEnvelope() {
         WireWriter out = new WireWriter(48).i64(session.value()).i64(endpoint.value());

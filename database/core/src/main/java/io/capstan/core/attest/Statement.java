@@ -18,7 +18,8 @@ import io.capstan.core.wire.RequestCodec;
 import java.util.List;
 
 /// What a replica vouches for: "this request has this outcome". Both parts are digests of what all
-/// honest replicas have in common, so the route, the trace and the wording of a refusal are left out.
+/// honest replicas have in common, so the route, the trace and the wording of a refusal are left
+/// out.
 public record Statement(Bytes question, Bytes answer) {
     /// Keeps these MACs apart from those of messages between replicas.
     private static final Bytes PURPOSE = Bytes.utf8("capstan answer");

@@ -26,7 +26,8 @@ public enum PolicyChangeCodec implements Codec<PolicyChange> {
     public void write(PolicyChange value, WireWriter out) {
         StoredPolicy from = StoredPolicy.of(value.from());
         StoredPolicy to = StoredPolicy.of(value.to());
-        long marks = ((from.marks() & QUORUM_MARKS) << FROM_SHIFT) | ((long) to.marks() << TO_SHIFT);
+        long marks =
+                ((from.marks() & QUORUM_MARKS) << FROM_SHIFT) | ((long) to.marks() << TO_SHIFT);
         out.i64(value.table().value()).varint(value.number() | marks).u8(value.stage().number());
         TablePolicyCodec.INSTANCE.write(from.base(), out);
         TablePolicyCodec.INSTANCE.write(to.base(), out);
@@ -38,7 +39,8 @@ public enum PolicyChangeCodec implements Codec<PolicyChange> {
         TableId table = new TableId(in.i64());
         long numberAndMarks = in.varint();
         long toMarks = numberAndMarks >> TO_SHIFT;
-        long fromMarks = ((numberAndMarks >> FROM_SHIFT) & QUORUM_MARKS) | (toMarks & StoredPolicy.CRDT);
+        long fromMarks =
+                ((numberAndMarks >> FROM_SHIFT) & QUORUM_MARKS) | (toMarks & StoredPolicy.CRDT);
         return new PolicyChange(
                 table,
                 numberAndMarks % (1L << FROM_SHIFT),

@@ -20,7 +20,6 @@ record StoredPolicy(TablePolicy base, int marks) {
 
     static final int CRDT = 4;
 
-
     private static final int LOCAL_READS = 1;
     private static final int LOCAL_WRITES = 2;
 
@@ -31,18 +30,21 @@ record StoredPolicy(TablePolicy base, int marks) {
         boolean writes = quorum.writeQuorum().isLocal();
         int marks = (reads ? LOCAL_READS : 0) | (writes ? LOCAL_WRITES : 0);
         if (quorum.conflict() == ConflictRule.CRDT) marks |= CRDT;
-        return new StoredPolicy(withMarked(policy, marks, ReplicaCount.ONE, ConflictRule.SIBLINGS), marks);
+        return new StoredPolicy(
+                withMarked(policy, marks, ReplicaCount.ONE, ConflictRule.SIBLINGS), marks);
     }
 
     /// Throws [MalformedDataException] unless [#of] could have made this.
     TablePolicy policy() {
-        TablePolicy policy = withMarked(base, marks, ReplicaCount.LOCAL_MAJORITY, ConflictRule.CRDT);
+        TablePolicy policy =
+                withMarked(base, marks, ReplicaCount.LOCAL_MAJORITY, ConflictRule.CRDT);
         if (!of(policy).equals(this))
             throw new MalformedDataException("the marks " + marks + " do not fit " + base);
         return policy;
     }
 
-    private static TablePolicy withMarked(TablePolicy policy, int marks, ReplicaCount count, ConflictRule rule) {
+    private static TablePolicy withMarked(
+            TablePolicy policy, int marks, ReplicaCount count, ConflictRule rule) {
         QuorumPolicy quorum = policy.quorum().orElse(null);
         if (quorum == null || marks == 0) return policy;
         return new TablePolicy(

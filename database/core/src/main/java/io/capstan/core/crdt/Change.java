@@ -24,7 +24,10 @@ record Change(Kind kind, List<String> path, String text, long amount) {
         path = List.copyOf(path);
         if (path.size() > CrdtLimits.MAX_DEPTH)
             throw new IllegalArgumentException(
-                    "a field is at most " + CrdtLimits.MAX_DEPTH + " maps deep, not " + path.size());
+                    "a field is at most "
+                            + CrdtLimits.MAX_DEPTH
+                            + " maps deep, not "
+                            + path.size());
         if (path.contains(CrdtJson.MIXED))
             throw new IllegalArgumentException("no field may be named " + CrdtJson.MIXED);
         path.forEach(Change::requirePrintable);
@@ -34,7 +37,8 @@ record Change(Kind kind, List<String> path, String text, long amount) {
     /// JSON needs six bytes for such a character, and a page of rows must fit into a frame.
     private static void requirePrintable(String text) {
         if (text.chars().anyMatch(each -> each < ' ' && "\t\n\r".indexOf(each) < 0))
-            throw new IllegalArgumentException("a text may contain no control characters but tabs and line breaks");
+            throw new IllegalArgumentException(
+                    "a text may contain no control characters but tabs and line breaks");
     }
 
     boolean removes() {
@@ -59,15 +63,22 @@ record Change(Kind kind, List<String> path, String text, long amount) {
     /// The steps that build this value from nothing.
     static List<Change> building(CrdtValue value) {
         return switch (value) {
-            case CrdtValue.Counter counter -> List.of(new Change(Kind.INCREMENT, List.of(), "", counter.value()));
-            case CrdtValue.Register register -> List.of(new Change(Kind.ASSIGN, List.of(), register.text(), 0));
+            case CrdtValue.Counter counter ->
+                    List.of(new Change(Kind.INCREMENT, List.of(), "", counter.value()));
+            case CrdtValue.Register register ->
+                    List.of(new Change(Kind.ASSIGN, List.of(), register.text(), 0));
             case CrdtValue.Set set ->
-                    set.elements().stream().map(each -> new Change(Kind.ADD, List.of(), each, 0)).toList();
+                    set.elements().stream()
+                            .map(each -> new Change(Kind.ADD, List.of(), each, 0))
+                            .toList();
             case CrdtValue.Map map ->
                     map.fields().entrySet().stream()
-                            .flatMap(field -> building(field.getValue()).stream().map(step -> step.in(List.of(field.getKey()))))
+                            .flatMap(field ->
+                                    building(field.getValue()).stream()
+                                            .map(step -> step.in(List.of(field.getKey()))))
                             .toList();
-            case CrdtValue.Mixed mixed -> mixed.values().stream().flatMap(each -> building(each).stream()).toList();
+            case CrdtValue.Mixed mixed ->
+                    mixed.values().stream().flatMap(each -> building(each).stream()).toList();
         };
     }
 }

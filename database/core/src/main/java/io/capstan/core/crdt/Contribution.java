@@ -21,12 +21,13 @@ sealed interface Contribution {
     /// An element was added.
     ///
     /// @param replacedBy a later addition that has seen this one. This one stays while that may
-    ///     turn out to be the copy of an addition that was removed elsewhere.
+    ///   turn out to be the copy of an addition that was removed elsewhere.
     record Addition(Optional<Dot> replacedBy) implements Contribution {
         @Override
         public Contribution join(Contribution other) {
             Optional<Dot> theirs = ((Addition) other).replacedBy;
-            if (replacedBy.isEmpty() || theirs.isEmpty()) return replacedBy.isEmpty() ? other : this;
+            if (replacedBy.isEmpty() || theirs.isEmpty())
+                return replacedBy.isEmpty() ? other : this;
             return replacedBy.get().compareTo(theirs.get()) >= 0 ? this : other;
         }
 
@@ -68,7 +69,8 @@ sealed interface Contribution {
         }
 
         Increments plus(Dot dot, Tally more) {
-            return new Increments(dot.number(), added.plus(more), removedUntil, removed, removedMillis);
+            return new Increments(
+                    dot.number(), added.plus(more), removedUntil, removed, removedMillis);
         }
 
         /// Deletes what a reader has seen of these increments.
@@ -83,7 +85,10 @@ sealed interface Contribution {
             Increments adding = last >= theirs.last ? this : theirs;
             Increments removing = removedUntil >= theirs.removedUntil ? this : theirs;
             return new Increments(
-                    adding.last, adding.added, removing.removedUntil, removing.removed,
+                    adding.last,
+                    adding.added,
+                    removing.removedUntil,
+                    removing.removed,
                     Math.max(removedMillis, theirs.removedMillis));
         }
 

@@ -34,12 +34,13 @@ final class CrdtContext {
     static Bytes encode(TableId table, Bytes key, CrdtState state) {
         WireWriter out = new WireWriter().u8(VERSION);
         VectorClockCodec.INSTANCE.write(state.clock, out);
-        state.places.forEach((place, contributions) -> contributions.forEach((first, each) -> {
-            if (!(each instanceof Increments increments) || increments.isRemoved()) return;
-            Place.writePath(place.path(), out);
-            DotCodec.INSTANCE.write(first, out);
-            increments.added().write(out.varint(increments.last()));
-        }));
+        state.places.forEach((place, contributions) ->
+                contributions.forEach((first, each) -> {
+                    if (!(each instanceof Increments increments) || increments.isRemoved()) return;
+                    Place.writePath(place.path(), out);
+                    DotCodec.INSTANCE.write(first, out);
+                    increments.added().write(out.varint(increments.last()));
+                }));
         return out.i32(checksum(table, key, out.view(0))).bytes();
     }
 
@@ -49,13 +50,18 @@ final class CrdtContext {
         CrdtState seen = new CrdtState();
         if (context.isEmpty()) return new CrdtContext(seen);
         int end = context.length() - Integer.BYTES;
-        if (end < 1 || context.at(0) != VERSION || context.intAt(end) != checksum(table, key, context.slice(0, end)))
+        if (end < 1
+                || context.at(0) != VERSION
+                || context.intAt(end) != checksum(table, key, context.slice(0, end)))
             throw new MalformedDataException("it is damaged, or belongs to another row");
         WireReader in = new WireReader(context.slice(1, end));
         seen.clock = VectorClockCodec.INSTANCE.read(in);
         while (in.remaining() > 0) {
             Place place = new Place(Place.readPath(in), CrdtType.COUNTER, "");
-            seen.put(place, DotCodec.INSTANCE.read(in), new Increments(in.varint(), Tally.read(in), 0, Tally.ZERO, 0));
+            seen.put(
+                    place,
+                    DotCodec.INSTANCE.read(in),
+                    new Increments(in.varint(), Tally.read(in), 0, Tally.ZERO, 0));
         }
         return new CrdtContext(seen);
     }
@@ -70,17 +76,27 @@ final class CrdtContext {
     /// Removes from the state what the reader has seen of an element, or of all below a path.
     void remove(Change removal, CrdtState state, long nowMillis) {
         Place first = removal.place();
-        for (Map.Entry<Place, NavigableMap<Dot, Contribution>> each : state.places.tailMap(first, true).entrySet()) {
+        for (Map.Entry<Place, NavigableMap<Dot, Contribution>> each :
+                state.places.tailMap(first, true).entrySet()) {
             Place place = each.getKey();
-            if (removal.kind() == Change.Kind.REMOVE ? !place.equals(first) : !place.isBelow(removal.path())) return;
-            if (place.type() == CrdtType.COUNTER) removeIncrements(place, each.getValue(), nowMillis);
-            else each.getValue().keySet().removeIf(dot -> seen.clock.count(dot.writer()) >= dot.number());
+            if (removal.kind() == Change.Kind.REMOVE
+                    ? !place.equals(first)
+                    : !place.isBelow(removal.path())) return;
+            if (place.type() == CrdtType.COUNTER)
+                removeIncrements(place, each.getValue(), nowMillis);
+            else
+                each.getValue()
+                        .keySet()
+                        .removeIf(dot -> seen.clock.count(dot.writer()) >= dot.number());
         }
     }
 
-    private void removeIncrements(Place place, Map<Dot, Contribution> contributions, long nowMillis) {
+    private void removeIncrements(
+            Place place, Map<Dot, Contribution> contributions, long nowMillis) {
         for (Map.Entry<Dot, Contribution> each : new TreeMap<>(contributions).entrySet())
-            if (each.getValue() instanceof Increments ours && seen.at(place).get(each.getKey()) instanceof Increments read)
-                contributions.put(each.getKey(), ours.without(read.last(), read.added(), nowMillis));
+            if (each.getValue() instanceof Increments ours
+                    && seen.at(place).get(each.getKey()) instanceof Increments read)
+                contributions.put(
+                        each.getKey(), ours.without(read.last(), read.added(), nowMillis));
     }
 }

@@ -29,7 +29,9 @@ final class CrdtJson {
             case CrdtValue.Counter counter -> Long.toString(counter.value());
             case CrdtValue.Register register -> quote(register.text());
             case CrdtValue.Set set ->
-                    set.elements().stream().map(CrdtJson::quote).collect(Collectors.joining(",", "[", "]"));
+                    set.elements().stream()
+                            .map(CrdtJson::quote)
+                            .collect(Collectors.joining(",", "[", "]"));
             case CrdtValue.Map map ->
                     map.fields().entrySet().stream()
                             .map(field -> quote(field.getKey()) + ":" + print(field.getValue()))
@@ -116,7 +118,8 @@ final class CrdtJson {
     private String string() {
         if (!take('"')) throw expected("a string");
         StringBuilder out = new StringBuilder();
-        for (char each = next(); each != '"'; each = next()) out.append(each == '\\' ? escaped() : each);
+        for (char each = next(); each != '"'; each = next())
+            out.append(each == '\\' ? escaped() : each);
         String string = out.toString();
         if (!Bytes.utf8(string).utf8().equals(string)) throw expected("valid Unicode");
         return string;

@@ -25,16 +25,23 @@ public final class CrdtRows {
     CrdtRows(CrdtState state) {
         this.state = state;
         counters = state.counters();
-        for (Place place : state.places.keySet()) if (place.type() != CrdtType.COUNTER) visible.add(place);
+        for (Place place : state.places.keySet())
+            if (place.type() != CrdtType.COUNTER) visible.add(place);
         visible.addAll(counters.keySet());
     }
 
     /// One row with the value as JSON and the context for removals; none if there is no value.
     public static List<Row> visible(TableId table, VersionedRow row) {
         CrdtState state = CrdtState.of(row);
-        return new CrdtRows(state).value().stream()
-                .map(value -> new Row(row.key(), Bytes.utf8(value.toJson()), SeenRows.of(row).newest(), CrdtContext.encode(table, row.key(), state)))
-                .toList();
+        return new CrdtRows(state)
+                .value().stream()
+                        .map(value ->
+                                new Row(
+                                        row.key(),
+                                        Bytes.utf8(value.toJson()),
+                                        SeenRows.of(row).newest(),
+                                        CrdtContext.encode(table, row.key(), state)))
+                        .toList();
     }
 
     Optional<CrdtValue> value() {
@@ -47,9 +54,12 @@ public final class CrdtRows {
         TreeSet<String> elements = new TreeSet<>();
         TreeMap<String, List<Place>> byField = new TreeMap<>();
         for (Place place : places) {
-            if (place.path().size() > depth) byField.computeIfAbsent(place.path().get(depth), unused -> new ArrayList<>()).add(place);
+            if (place.path().size() > depth)
+                byField.computeIfAbsent(place.path().get(depth), unused -> new ArrayList<>())
+                        .add(place);
             else if (place.type() == CrdtType.SET) elements.add(place.element());
-            else if (place.type() == CrdtType.REGISTER) values.add(new CrdtValue.Register(newestText(place)));
+            else if (place.type() == CrdtType.REGISTER)
+                values.add(new CrdtValue.Register(newestText(place)));
             else values.add(new CrdtValue.Counter(sum(place)));
         }
         if (!elements.isEmpty()) values.add(new CrdtValue.Set(elements));
@@ -77,7 +87,8 @@ public final class CrdtRows {
         for (CrdtType type : CrdtType.values()) {
             Place next = visible.ceiling(new Place(path, type, ""));
             if (next == null || !next.isBelow(path)) break;
-            if (type == (next.path().size() > path.size() ? CrdtType.MAP : next.type())) types.add(type);
+            if (type == (next.path().size() > path.size() ? CrdtType.MAP : next.type()))
+                types.add(type);
         }
         return types;
     }

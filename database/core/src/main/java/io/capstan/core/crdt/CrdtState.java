@@ -48,7 +48,8 @@ final class CrdtState {
     }
 
     void join(CrdtState other) {
-        places.forEach((place, ours) -> ours.entrySet().removeIf(each -> other.hasRemoved(place, each)));
+        places.forEach(
+                (place, ours) -> ours.entrySet().removeIf(each -> other.hasRemoved(place, each)));
         other.places.forEach((place, theirs) -> {
             for (Map.Entry<Dot, Contribution> each : theirs.entrySet()) {
                 Contribution ours = at(place).get(each.getKey());
@@ -63,20 +64,23 @@ final class CrdtState {
 
     private boolean hasRemoved(Place place, Map.Entry<Dot, Contribution> contribution) {
         Dot last = contribution.getValue().lastDot(contribution.getKey());
-        return clock.count(last.writer()) >= last.number() && !at(place).containsKey(contribution.getKey());
+        return clock.count(last.writer()) >= last.number()
+                && !at(place).containsKey(contribution.getKey());
     }
 
     /// Who has removed one copy of an addition or assignment has removed the update itself.
     private void dropCopiesOfRemoved() {
         TreeMap<Dot, UpdateRecord> duplicated = new TreeMap<>();
         for (UpdateRecord record : updates.records.values())
-            if (record.isDuplicated()) record.copies().forEach(copy -> duplicated.put(copy, record));
+            if (record.isDuplicated())
+                record.copies().forEach(copy -> duplicated.put(copy, record));
         if (duplicated.isEmpty()) return;
         places.forEach((place, contributions) -> {
             if (place.type() == CrdtType.COUNTER) return;
             for (Dot dot : new TreeSet<>(contributions.keySet())) {
                 UpdateRecord record = duplicated.get(dot);
-                if (record != null && !contributions.keySet().containsAll(record.copies())) contributions.remove(dot);
+                if (record != null && !contributions.keySet().containsAll(record.copies()))
+                    contributions.remove(dot);
             }
         });
     }
@@ -87,12 +91,19 @@ final class CrdtState {
         places.forEach((place, contributions) -> {
             for (Contribution each : contributions.values())
                 if (each instanceof Increments increments && !increments.isRemoved())
-                    counters.merge(place, increments.added().minus(increments.removed()), Tally::plus);
+                    counters.merge(
+                            place, increments.added().minus(increments.removed()), Tally::plus);
         });
         for (UpdateRecord record : updates.records.values())
             if (record.isDuplicated())
-                record.increments().forEach((place, increment) ->
-                        counters.merge(place, Tally.of(correction(record, place, increment), increment.amount()), Tally::plus));
+                record.increments()
+                        .forEach((place, increment) ->
+                                counters.merge(
+                                        place,
+                                        Tally.of(
+                                                correction(record, place, increment),
+                                                increment.amount()),
+                                        Tally::plus));
         counters.values().removeIf(Tally.ZERO::equals);
         return counters;
     }
@@ -131,7 +142,8 @@ final class CrdtState {
         long weight = 0;
         for (Map.Entry<Place, NavigableMap<Dot, Contribution>> each : places.entrySet()) {
             weight += each.getKey().weight();
-            for (Contribution contribution : each.getValue().values()) weight += contribution.weight();
+            for (Contribution contribution : each.getValue().values())
+                weight += contribution.weight();
         }
         return weight;
     }

@@ -51,7 +51,8 @@ final class CrdtStateCodec {
         state.clock = version.past().with(version.dot());
         for (int places = in.count(); places > 0; places--) {
             Place place = Place.read(in);
-            for (int i = in.count(); i > 0; i--) state.put(place, DotCodec.INSTANCE.read(in), readContribution(place.type(), in));
+            for (int i = in.count(); i > 0; i--)
+                state.put(place, DotCodec.INSTANCE.read(in), readContribution(place.type(), in));
         }
         state.updates.forgottenUntilMillis = in.varint();
         for (int i = in.count(); i > 0; i--) {
@@ -69,7 +70,8 @@ final class CrdtStateCodec {
                 addition.replacedBy().ifPresent(dot -> DotCodec.INSTANCE.write(dot, out));
             }
             case Assignment assignment -> {
-                RequestIdCodec.INSTANCE.write(assignment.request(), out.i64(assignment.stamp().value()));
+                RequestIdCodec.INSTANCE.write(
+                        assignment.request(), out.i64(assignment.stamp().value()));
                 out.text(assignment.text());
             }
             case Increments increments -> {
@@ -82,9 +84,15 @@ final class CrdtStateCodec {
 
     private static Contribution readContribution(CrdtType type, WireReader in) {
         return switch (type) {
-            case SET -> new Addition(in.bool() ? Optional.of(DotCodec.INSTANCE.read(in)) : Optional.empty());
-            case REGISTER -> new Assignment(new HybridTime(in.i64()), RequestIdCodec.INSTANCE.read(in), in.text());
-            case COUNTER -> new Increments(in.varint(), Tally.read(in), in.varint(), Tally.read(in), in.varint());
+            case SET ->
+                    new Addition(
+                            in.bool() ? Optional.of(DotCodec.INSTANCE.read(in)) : Optional.empty());
+            case REGISTER ->
+                    new Assignment(
+                            new HybridTime(in.i64()), RequestIdCodec.INSTANCE.read(in), in.text());
+            case COUNTER ->
+                    new Increments(
+                            in.varint(), Tally.read(in), in.varint(), Tally.read(in), in.varint());
             case MAP -> throw new MalformedDataException("a map has contributions");
         };
     }
@@ -93,14 +101,17 @@ final class CrdtStateCodec {
         out.varint(record.copies().size());
         record.copies().forEach(dot -> DotCodec.INSTANCE.write(dot, out));
         out.varint(record.increments().size());
-        record.increments().forEach((place, increment) -> {
-            Place.writePath(place.path(), out);
-            out.i64(increment.amount()).varint(increment.corrections().size());
-            increment.corrections().forEach((dot, times) -> {
-                DotCodec.INSTANCE.write(dot, out);
-                out.i64(times);
-            });
-        });
+        record.increments()
+                .forEach((place, increment) -> {
+                    Place.writePath(place.path(), out);
+                    out.i64(increment.amount()).varint(increment.corrections().size());
+                    increment
+                            .corrections()
+                            .forEach((dot, times) -> {
+                                DotCodec.INSTANCE.write(dot, out);
+                                out.i64(times);
+                            });
+                });
         out.varint(record.steps()).varint(record.millis()).varint(record.keepUntilMillis());
         out.varint(record.pauseBefore()).varint(record.pauseAfter());
     }
@@ -113,9 +124,17 @@ final class CrdtStateCodec {
             Place place = new Place(Place.readPath(in), CrdtType.COUNTER, "");
             long amount = in.i64();
             TreeMap<Dot, Long> corrections = new TreeMap<>();
-            for (int i = in.count(); i > 0; i--) corrections.put(DotCodec.INSTANCE.read(in), in.i64());
+            for (int i = in.count(); i > 0; i--)
+                corrections.put(DotCodec.INSTANCE.read(in), in.i64());
             increments.put(place, new UpdateRecord.Increment(amount, corrections));
         }
-        return new UpdateRecord(copies, increments, in.varintAsInt(), in.varint(), in.varint(), in.varintAsInt(), in.varintAsInt());
+        return new UpdateRecord(
+                copies,
+                increments,
+                in.varintAsInt(),
+                in.varint(),
+                in.varint(),
+                in.varintAsInt(),
+                in.varintAsInt());
     }
 }

@@ -2,8 +2,8 @@ package io.capstan.core.crdt;
 
 import java.util.Locale;
 
-/// The type of a key or of a field. The order is part of the stored format, and [Place] needs
-/// `MAP` to be the last.
+/// The type of a key or of a field. The order is part of the stored format, and [Place] needs `MAP`
+/// to be the last.
 enum CrdtType {
     COUNTER,
     REGISTER,

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Optional;
 
 /// Changes to one key of a table with `conflict=crdt`, which take effect together. Removals take
-/// effect first. An update is immutable; the first update of a key or field decides its type.
-/// Texts with control characters other than tabs and line breaks throw [IllegalArgumentException].
+/// effect first. An update is immutable; the first update of a key or field decides its type. Texts
+/// with control characters other than tabs and line breaks throw [IllegalArgumentException].
 ///
 /// ```
 /// increment(1).in("visits").and(add("java").in("tags"))
@@ -26,7 +26,8 @@ public final class CrdtUpdate {
     }
 
     private static CrdtUpdate of(Change.Kind kind, String text, long amount) {
-        return new CrdtUpdate(List.of(new Change(kind, List.of(), text, amount)), Optional.empty(), "");
+        return new CrdtUpdate(
+                List.of(new Change(kind, List.of(), text, amount)), Optional.empty(), "");
     }
 
     /// Adds to a counter; the amount may be negative.
@@ -63,7 +64,8 @@ public final class CrdtUpdate {
     /// The same changes within a field of a map; several names lead into nested maps. Throws
     /// [IllegalArgumentException] beyond 8 levels, and for the name `$mixed`.
     public CrdtUpdate in(String... fields) {
-        return new CrdtUpdate(changes.stream().map(each -> each.in(List.of(fields))).toList(), context, id);
+        return new CrdtUpdate(
+                changes.stream().map(each -> each.in(List.of(fields))).toList(), context, id);
     }
 
     /// The changes of both. The context and the id are this update's, if it has them.

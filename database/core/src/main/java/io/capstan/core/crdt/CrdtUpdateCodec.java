@@ -36,13 +36,15 @@ final class CrdtUpdateCodec {
         return out;
     }
 
-    /// What a put or a delete means. Throws [MalformedDataException] or
-    /// [IllegalArgumentException] if it means nothing.
+    /// What a put or a delete means. Throws [MalformedDataException] or [IllegalArgumentException]
+    /// if it means nothing.
     static CrdtUpdate decode(Mutation write) {
-        if (!(write instanceof Mutation.Put put)) return CrdtUpdate.delete().withContext(write.context());
+        if (!(write instanceof Mutation.Put put))
+            return CrdtUpdate.delete().withContext(write.context());
         if (put.value().isEmpty() || (put.value().at(0) & 0xff) != MARKER) {
             String json = put.value().utf8();
-            if (!Bytes.utf8(json).equals(put.value())) throw new MalformedDataException("it is not UTF-8");
+            if (!Bytes.utf8(json).equals(put.value()))
+                throw new MalformedDataException("it is not UTF-8");
             return CrdtUpdate.replace(json).withContext(put.context());
         }
         WireReader in = new WireReader(put.value().slice(1, put.value().length()));
@@ -57,10 +59,13 @@ final class CrdtUpdateCodec {
 
     private static Change readChange(WireReader in) {
         int number = in.u8();
-        if (number >= Change.Kind.values().length) throw new MalformedDataException("unknown kind of change: " + number);
+        if (number >= Change.Kind.values().length)
+            throw new MalformedDataException("unknown kind of change: " + number);
         Change.Kind kind = Change.Kind.values()[number];
         List<String> path = Place.readPath(in);
-        return kind == Change.Kind.INCREMENT ? new Change(kind, path, "", in.i64()) : new Change(kind, path, in.text(), 0);
+        return kind == Change.Kind.INCREMENT
+                ? new Change(kind, path, "", in.i64())
+                : new Change(kind, path, in.text(), 0);
     }
 
     /// The name under which a row remembers an update that has an id. No request has the number 0.

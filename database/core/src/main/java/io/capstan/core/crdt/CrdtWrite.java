@@ -21,8 +21,9 @@ import org.jspecify.annotations.Nullable;
 /// new row. The coordinator's copy of the row must include all its own earlier writes.
 public final class CrdtWrite {
     /// @param completeUntil the copy of the row includes every write that another replica has
-    ///     coordinated until then
-    public record Coordinator(TableId table, HybridTime now, HybridTime completeUntil, long versionAgeMillis) {}
+    ///   coordinated until then
+    public record Coordinator(
+            TableId table, HybridTime now, HybridTime completeUntil, long versionAgeMillis) {}
 
     private final Coordinator coordinator;
     private final RequestTag tag;
@@ -37,13 +38,19 @@ public final class CrdtWrite {
     private @Nullable List<Change> steps;
 
     /// `before`: the coordinator's copy of the row; null if it has none.
-    public CrdtWrite(Coordinator coordinator, RequestTag tag, Mutation write, @Nullable VersionedRow before) {
+    public CrdtWrite(
+            Coordinator coordinator,
+            RequestTag tag,
+            Mutation write,
+            @Nullable VersionedRow before) {
         this.coordinator = coordinator;
         this.tag = tag;
         key = write.key();
         name = tag.id();
         state = before == null ? new CrdtState() : CrdtState.of(before);
-        if (before != null) for (RowVersion each : before.versions()) newestStamp = HybridTime.max(newestStamp, each.stamp());
+        if (before != null)
+            for (RowVersion each : before.versions())
+                newestStamp = HybridTime.max(newestStamp, each.stamp());
         refusal = checkTime().or(() -> parseAndDecide(write));
     }
 
@@ -52,11 +59,21 @@ public final class CrdtWrite {
         TreeSet<Bytes> keys = new TreeSet<>();
         for (Mutation write : writes) {
             if (!keys.add(write.key()))
-                return refused(ErrorCode.MALFORMED, "the request changes key " + write.key() + " twice; combine the changes in one update");
+                return refused(
+                        ErrorCode.MALFORMED,
+                        "the request changes key "
+                                + write.key()
+                                + " twice; combine the changes in one update");
             if (write.expires())
-                return refused(ErrorCode.MALFORMED, "values in a table with conflict=crdt cannot expire; omit the ttl");
+                return refused(
+                        ErrorCode.MALFORMED,
+                        "values in a table with conflict=crdt cannot expire; omit the ttl");
             if (write instanceof Mutation.Delete && write.context().isEmpty())
-                return refused(ErrorCode.CONTEXT_REFUSED, "a deletion needs a context that names what it deletes; use capstan crdt delete, or read " + write.key() + " and delete with the context of that read");
+                return refused(
+                        ErrorCode.CONTEXT_REFUSED,
+                        "a deletion needs a context that names what it deletes; use capstan crdt delete, or read "
+                                + write.key()
+                                + " and delete with the context of that read");
         }
         return Optional.empty();
     }
@@ -67,14 +84,29 @@ public final class CrdtWrite {
         for (CrdtWrite write : writes) if (write.refusal.isPresent()) return write.refusal;
         long bytes = writes.stream().mapToLong(write -> write.weightAfter).sum();
         if (writes.size() == 1 || bytes <= CrdtLimits.MAX_WHOLE_BYTES) return Optional.empty();
-        return refused(ErrorCode.TOO_MANY_SIBLINGS, "the " + writes.size() + " rows would take " + bytes + " bytes, the limit is " + CrdtLimits.MAX_WHOLE_BYTES + "; write fewer rows in one request");
+        return refused(
+                ErrorCode.TOO_MANY_SIBLINGS,
+                "the "
+                        + writes.size()
+                        + " rows would take "
+                        + bytes
+                        + " bytes, the limit is "
+                        + CrdtLimits.MAX_WHOLE_BYTES
+                        + "; write fewer rows in one request");
     }
 
     /// The row was read after the request was admitted, and the node may have paused in between.
     /// Others forget updates and deletions in the belief that no such late write follows.
     private Optional<Outcome.Refused> checkTime() {
-        boolean isLate = coordinator.now.isAfter(tag.expiry()) || coordinator.now.millis() - startTime().millis() > coordinator.versionAgeMillis;
-        return isLate ? refused(ErrorCode.EXPIRED, "the deadline passed while key " + key + " was read; retry") : Optional.empty();
+        boolean isLate =
+                coordinator.now.isAfter(tag.expiry())
+                        || coordinator.now.millis() - startTime().millis()
+                                > coordinator.versionAgeMillis;
+        return isLate
+                ? refused(
+                        ErrorCode.EXPIRED,
+                        "the deadline passed while key " + key + " was read; retry")
+                : Optional.empty();
     }
 
     private HybridTime startTime() {
@@ -92,25 +124,41 @@ public final class CrdtWrite {
         } catch (MalformedDataException | IllegalArgumentException e) {
             return refused(
                     ErrorCode.MALFORMED,
-                    "the table has conflict=crdt, and the value for key " + key + " is no counter, register, set or map in JSON: " + e.getMessage() + "; use capstan crdt, or Table.crdts in Java");
+                    "the table has conflict=crdt, and the value for key "
+                            + key
+                            + " is no counter, register, set or map in JSON: "
+                            + e.getMessage()
+                            + "; use capstan crdt, or Table.crdts in Java");
         }
         CrdtContext context;
         try {
-            context = CrdtContext.decode(coordinator.table, key, update.context.orElse(Bytes.EMPTY));
+            context =
+                    CrdtContext.decode(coordinator.table, key, update.context.orElse(Bytes.EMPTY));
         } catch (MalformedDataException e) {
-            return refused(ErrorCode.CONTEXT_REFUSED, "the context is not valid: " + e.getMessage() + readAgain());
+            return refused(
+                    ErrorCode.CONTEXT_REFUSED,
+                    "the context is not valid: " + e.getMessage() + readAgain());
         }
         if (!update.id.isEmpty()) name = CrdtUpdateCodec.nameOf(update);
         if (state.updates.records.containsKey(name)) return Optional.empty();
         if (state.updates.mayHaveForgotten(name, startTime().millis()))
-            return refused(ErrorCode.FORGOTTEN, "key " + key + " had so many updates since this one began that it may have forgotten it; read the key before you repeat the update");
+            return refused(
+                    ErrorCode.FORGOTTEN,
+                    "key "
+                            + key
+                            + " had so many updates since this one began that it may have forgotten it; read the key before you repeat the update");
         if (!state.clock.covers(context.clock()))
-            return refused(ErrorCode.CONTEXT_AHEAD, "the context names writes that this replica does not have" + readAgain());
-        return whole.isPresent() ? decideReplacement(update, whole.get(), building, context) : decide(update, context);
+            return refused(
+                    ErrorCode.CONTEXT_AHEAD,
+                    "the context names writes that this replica does not have" + readAgain());
+        return whole.isPresent()
+                ? decideReplacement(update, whole.get(), building, context)
+                : decide(update, context);
     }
 
     private static Optional<CrdtValue> wholeValue(CrdtUpdate update) {
-        if (update.changes.stream().noneMatch(step -> step.kind() == Change.Kind.REPLACE)) return Optional.empty();
+        if (update.changes.stream().noneMatch(step -> step.kind() == Change.Kind.REPLACE))
+            return Optional.empty();
         if (update.changes.size() > 1 || !update.changes.getFirst().path().isEmpty())
             throw new IllegalArgumentException("a whole value comes with other changes");
         return Optional.of(CrdtValue.fromJson(update.changes.getFirst().text()));
@@ -134,13 +182,18 @@ public final class CrdtWrite {
 
     /// Released clients can put whole values, so this uses only codes that they know. Without a
     /// context the put would add to the present value, which nobody who puts expects.
-    private Optional<Outcome.Refused> decideReplacement(CrdtUpdate update, CrdtValue whole, List<Change> building, CrdtContext context) {
+    private Optional<Outcome.Refused> decideReplacement(
+            CrdtUpdate update, CrdtValue whole, List<Change> building, CrdtContext context) {
         Optional<CrdtValue> present = new CrdtRows(state).value();
         if (present.isPresent() && context.clock().counts().isEmpty()) {
             steps = List.of();
             return present.get().equals(whole)
                     ? Optional.empty()
-                    : refused(ErrorCode.TOO_MANY_SIBLINGS, "key " + key + " has a value, and the table has conflict=crdt; change it with capstan crdt, or read it and put with the context of that read");
+                    : refused(
+                            ErrorCode.TOO_MANY_SIBLINGS,
+                            "key "
+                                    + key
+                                    + " has a value, and the table has conflict=crdt; change it with capstan crdt, or read it and put with the context of that read");
         }
         removeSeen(update, context);
         steps = building;
@@ -151,12 +204,21 @@ public final class CrdtWrite {
     }
 
     private void removeSeen(CrdtUpdate update, CrdtContext context) {
-        for (Change step : update.changes) if (step.removes()) context.remove(step, state, coordinator.now.millis());
+        for (Change step : update.changes)
+            if (step.removes()) context.remove(step, state, coordinator.now.millis());
         state.completeRemovals();
     }
 
     private Optional<Outcome.Refused> tooLarge(ErrorCode code, int limit) {
-        return refused(code, "key " + key + " would take " + weightAfter + " bytes, the limit is " + limit + "; remove something, or spread the value over several keys");
+        return refused(
+                code,
+                "key "
+                        + key
+                        + " would take "
+                        + weightAfter
+                        + " bytes, the limit is "
+                        + limit
+                        + "; remove something, or spread the value over several keys");
     }
 
     private String readAgain() {
@@ -167,13 +229,16 @@ public final class CrdtWrite {
         return Optional.of(new Outcome.Refused(code, message));
     }
 
-    /// The row after the write, whose one version replaces all that the coordinator knew. A repeated
-    /// update changes nothing, but writes the state again so that enough replicas hold it.
+    /// The row after the write, whose one version replaces all that the coordinator knew. A
+    /// repeated update changes nothing, but writes the state again so that enough replicas hold it.
     public VersionedRow toRow(Dot dot, HybridTime coordinatorTime) {
         StateChange change = new StateChange(state, dot, coordinator);
         if (steps != null) {
             long keepUntil = tag.expiry().millis();
-            if (!name.equals(tag.id())) keepUntil = Math.max(keepUntil, coordinator.now.millis() + coordinator.versionAgeMillis);
+            if (!name.equals(tag.id()))
+                keepUntil =
+                        Math.max(
+                                keepUntil, coordinator.now.millis() + coordinator.versionAgeMillis);
             change.apply(steps, name, startTime(), keepUntil);
         }
         change.compact(name);
@@ -183,6 +248,14 @@ public final class CrdtWrite {
         HybridTime stamp = HybridTime.max(startTime(), newestStamp);
         return new VersionedRow(
                 key,
-                new RowVersion(dot, stamp, tag.id(), coordinatorTime, state.clock, hasValue ? Optional.of(encoded) : Optional.empty(), HybridTime.ZERO, hasValue ? Bytes.EMPTY : encoded));
+                new RowVersion(
+                        dot,
+                        stamp,
+                        tag.id(),
+                        coordinatorTime,
+                        state.clock,
+                        hasValue ? Optional.of(encoded) : Optional.empty(),
+                        HybridTime.ZERO,
+                        hasValue ? Bytes.EMPTY : encoded));
     }
 }

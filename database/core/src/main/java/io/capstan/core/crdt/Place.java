@@ -33,7 +33,8 @@ record Place(List<String> path, CrdtType type, String element) implements Compar
             int byField = path.get(i).compareTo(other.path.get(i));
             if (byField != 0) return byField;
         }
-        if (path.size() != other.path.size()) return Integer.compare(path.size(), other.path.size());
+        if (path.size() != other.path.size())
+            return Integer.compare(path.size(), other.path.size());
         return type != other.type ? type.compareTo(other.type) : element.compareTo(other.element);
     }
 
@@ -45,7 +46,8 @@ record Place(List<String> path, CrdtType type, String element) implements Compar
     static Place read(WireReader in) {
         List<String> path = readPath(in);
         int type = in.u8();
-        if (type >= CrdtType.MAP.ordinal()) throw new MalformedDataException("unknown type: " + type);
+        if (type >= CrdtType.MAP.ordinal())
+            throw new MalformedDataException("unknown type: " + type);
         return new Place(path, CrdtType.values()[type], in.text());
     }
 

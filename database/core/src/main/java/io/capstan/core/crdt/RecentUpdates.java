@@ -37,11 +37,18 @@ final class RecentUpdates {
     /// updates of a row one after the other, so it no longer waits for one that has a successor.
     boolean mayHaveForgotten(RequestId id, long startMillis) {
         RequestId later = records.higherKey(id);
-        return startMillis <= forgottenUntilMillis || (later != null && later.client().equals(id.client()));
+        return startMillis <= forgottenUntilMillis
+                || (later != null && later.client().equals(id.client()));
     }
 
     /// A client's newest record stands for its earlier ones, so it stays as long as any of them.
-    void add(RequestId id, Dot dot, SortedMap<Place, UpdateRecord.Increment> increments, int steps, long millis, long keepUntilMillis) {
+    void add(
+            RequestId id,
+            Dot dot,
+            SortedMap<Place, UpdateRecord.Increment> increments,
+            int steps,
+            long millis,
+            long keepUntilMillis) {
         int pause = UpdateRecord.NO_NEIGHBOUR;
         long keepUntil = keepUntilMillis;
         Map.Entry<RequestId, UpdateRecord> previous = records.lowerEntry(id);
@@ -53,7 +60,16 @@ final class RecentUpdates {
                 records.put(previous.getKey(), before.followedAfter(pause));
             }
         }
-        records.put(id, new UpdateRecord(new TreeSet<>(List.of(dot)), increments, steps, millis, keepUntil, pause, UpdateRecord.NO_NEIGHBOUR));
+        records.put(
+                id,
+                new UpdateRecord(
+                        new TreeSet<>(List.of(dot)),
+                        increments,
+                        steps,
+                        millis,
+                        keepUntil,
+                        pause,
+                        UpdateRecord.NO_NEIGHBOUR));
     }
 
     /// Forgets records until the limits hold, but not that of `newest`.
@@ -64,13 +80,16 @@ final class RecentUpdates {
         for (Map.Entry<RequestId, UpdateRecord> each : records.entrySet()) {
             bytes += each.getValue().weight();
             if (!each.getKey().equals(newest))
-                (each.getValue().suspicion() < SERIES_PAUSE_MILLIS ? series : others).add(Map.entry(each.getKey(), each.getValue()));
+                (each.getValue().suspicion() < SERIES_PAUSE_MILLIS ? series : others)
+                        .add(Map.entry(each.getKey(), each.getValue()));
         }
         int surplus = series.size() - CrdtLimits.MAX_REMEMBERED_OF_SERIES;
         if (surplus <= 0 && fits(bytes)) return;
         Comparator<UpdateRecord> byAge = Comparator.comparingLong(UpdateRecord::millis);
         series.sort(Map.Entry.comparingByValue(byAge));
-        others.sort(Map.Entry.comparingByValue(Comparator.comparingInt(UpdateRecord::suspicion).thenComparing(byAge)));
+        others.sort(
+                Map.Entry.comparingByValue(
+                        Comparator.comparingInt(UpdateRecord::suspicion).thenComparing(byAge)));
         series.addAll(others);
         for (Map.Entry<RequestId, UpdateRecord> each : series) {
             if (surplus-- <= 0 && fits(bytes)) return;
@@ -82,6 +101,7 @@ final class RecentUpdates {
     }
 
     private boolean fits(long bytes) {
-        return records.size() <= CrdtLimits.MAX_REMEMBERED && bytes <= CrdtLimits.MAX_REMEMBERED_BYTES;
+        return records.size() <= CrdtLimits.MAX_REMEMBERED
+                && bytes <= CrdtLimits.MAX_REMEMBERED_BYTES;
     }
 }

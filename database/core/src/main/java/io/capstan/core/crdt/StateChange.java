@@ -26,7 +26,8 @@ record StateChange(CrdtState state, Dot dot, CrdtWrite.Coordinator coordinator) 
     void apply(List<Change> steps, RequestId name, HybridTime startTime, long keepUntilMillis) {
         TreeMap<Place, Long> amounts = new TreeMap<>();
         for (Change step : steps) {
-            if (step.kind() == Change.Kind.INCREMENT) amounts.merge(step.place(), step.amount(), Long::sum);
+            if (step.kind() == Change.Kind.INCREMENT)
+                amounts.merge(step.place(), step.amount(), Long::sum);
             else if (step.kind() == Change.Kind.ADD) add(step.place());
             else assign(step.place(), new Assignment(startTime, name, step.text()));
         }
@@ -55,17 +56,22 @@ record StateChange(CrdtState state, Dot dot, CrdtWrite.Coordinator coordinator) 
 
     /// `newest` is the update of this event.
     void compact(RequestId newest) {
-        long completeMillis = HybridTime.min(coordinator.completeUntil(), coordinator.now()).millis();
-        long settledMillis = completeMillis - Math.min(GRACE_MILLIS, coordinator.versionAgeMillis());
-        for (Map.Entry<RequestId, UpdateRecord> each : new TreeMap<>(state.updates.records).entrySet())
-            if (each.getValue().keepUntilMillis() < settledMillis) settle(each.getKey(), each.getValue());
+        long completeMillis =
+                HybridTime.min(coordinator.completeUntil(), coordinator.now()).millis();
+        long settledMillis =
+                completeMillis - Math.min(GRACE_MILLIS, coordinator.versionAgeMillis());
+        for (Map.Entry<RequestId, UpdateRecord> each :
+                new TreeMap<>(state.updates.records).entrySet())
+            if (each.getValue().keepUntilMillis() < settledMillis)
+                settle(each.getKey(), each.getValue());
         state.updates.trim(newest);
         TreeSet<Dot> remembered = new TreeSet<>();
         state.updates.records.values().forEach(record -> remembered.addAll(record.copies()));
         for (Map<Dot, Contribution> contributions : state.places.values()) {
             List<Dot> obsolete =
                     contributions.entrySet().stream()
-                            .filter(each -> isObsolete(each, contributions, remembered, completeMillis))
+                            .filter(each ->
+                                    isObsolete(each, contributions, remembered, completeMillis))
                             .map(Map.Entry::getKey)
                             .toList();
             obsolete.forEach(contributions::remove);
@@ -82,7 +88,9 @@ record StateChange(CrdtState state, Dot dot, CrdtWrite.Coordinator coordinator) 
             long times = state.correction(record, each.getKey(), each.getValue());
             if (times == 0) continue;
             state.count(each.getKey(), dot, Tally.of(times, each.getValue().amount()));
-            corrected = corrected.withCorrection(each.getKey(), dot, times, coordinator.now().millis() + ONE_WAY_MILLIS);
+            corrected =
+                    corrected.withCorrection(
+                            each.getKey(), dot, times, coordinator.now().millis() + ONE_WAY_MILLIS);
         }
         if (corrected.equals(record)) state.updates.records.remove(id);
         else state.updates.records.put(id, corrected);
@@ -90,12 +98,21 @@ record StateChange(CrdtState state, Dot dot, CrdtWrite.Coordinator coordinator) 
 
     /// Deleted increments stay while their writer may continue them without knowing of the
     /// deletion. The writer itself knows.
-    private boolean isObsolete(Map.Entry<Dot, Contribution> each, Map<Dot, Contribution> all, TreeSet<Dot> remembered, long completeMillis) {
+    private boolean isObsolete(
+            Map.Entry<Dot, Contribution> each,
+            Map<Dot, Contribution> all,
+            TreeSet<Dot> remembered,
+            long completeMillis) {
         return switch (each.getValue()) {
-            case Addition addition -> addition.replacedBy().filter(by -> all.containsKey(by) && !remembered.contains(by)).isPresent();
+            case Addition addition ->
+                    addition.replacedBy()
+                            .filter(by -> all.containsKey(by) && !remembered.contains(by))
+                            .isPresent();
             case Increments increments ->
                     increments.isRemoved()
-                            && (each.getKey().writer().equals(dot.writer()) || increments.removedMillis() + ONE_WAY_MILLIS < completeMillis);
+                            && (each.getKey().writer().equals(dot.writer())
+                                    || increments.removedMillis() + ONE_WAY_MILLIS
+                                            < completeMillis);
             case Assignment unused -> false;
         };
     }

@@ -35,17 +35,27 @@ final class UpdateChecks {
             List<String> path = place.path().subList(0, depth);
             CrdtType wanted = depth < place.path().size() ? CrdtType.MAP : place.type();
             List<CrdtType> present = view.typesAt(path);
-            if (!present.isEmpty() && !present.contains(wanted)) return wrongType(path, present, wanted);
+            if (!present.isEmpty() && !present.contains(wanted))
+                return wrongType(path, present, wanted);
         }
         if (!step.removes()) view.visible.add(place);
-        return step.kind() == Change.Kind.INCREMENT ? ofIncrement(place, step.amount()) : Optional.empty();
+        return step.kind() == Change.Kind.INCREMENT
+                ? ofIncrement(place, step.amount())
+                : Optional.empty();
     }
 
-    private Optional<Outcome.Refused> wrongType(List<String> path, List<CrdtType> present, CrdtType wanted) {
-        String types = present.stream().map(CrdtType::toString).collect(Collectors.joining(" and a "));
+    private Optional<Outcome.Refused> wrongType(
+            List<String> path, List<CrdtType> present, CrdtType wanted) {
+        String types =
+                present.stream().map(CrdtType::toString).collect(Collectors.joining(" and a "));
         return CrdtWrite.refused(
                 ErrorCode.WRONG_TYPE,
-                describe(path) + " is a " + types + ", not a " + wanted + "; use another name, or delete it first");
+                describe(path)
+                        + " is a "
+                        + types
+                        + ", not a "
+                        + wanted
+                        + "; use another name, or delete it first");
     }
 
     private Optional<Outcome.Refused> ofIncrement(Place counter, long amount) {
@@ -53,7 +63,12 @@ final class UpdateChecks {
         if (amount > 0 ? before > Long.MAX_VALUE - amount : before < Long.MIN_VALUE - amount)
             return CrdtWrite.refused(
                     ErrorCode.VALUE_FULL,
-                    describe(counter.path()) + " is " + before + ", and adding " + amount + " would exceed 64 bits; use another counter");
+                    describe(counter.path())
+                            + " is "
+                            + before
+                            + ", and adding "
+                            + amount
+                            + " would exceed 64 bits; use another counter");
         view.counters.merge(counter, Tally.of(1, amount), Tally::plus);
         return Optional.empty();
     }
@@ -66,7 +81,8 @@ final class UpdateChecks {
             Place place = step.place();
             if (step.kind() == Change.Kind.ASSIGN) {
                 weight += ASSIGNMENT_BYTES + Place.weight(step.text());
-                for (Contribution each : state.at(place).values()) if (each instanceof Assignment) weight -= each.weight();
+                for (Contribution each : state.at(place).values())
+                    if (each instanceof Assignment) weight -= each.weight();
             }
             if (!state.at(place).isEmpty()) continue;
             weight += place.weight();

@@ -14,7 +14,7 @@ import java.util.TreeSet;
 /// @param millis when it was applied; never before it began
 /// @param keepUntilMillis the time after which no coordinator accepts it
 /// @param pauseBefore milliseconds since the same coordinator applied the client's previous update
-///     of the row; [#NO_NEIGHBOUR] if it did not
+///   of the row; [#NO_NEIGHBOUR] if it did not
 /// @param pauseAfter the same, until the client's next update
 record UpdateRecord(
         SortedSet<Dot> copies,
@@ -26,8 +26,8 @@ record UpdateRecord(
         int pauseAfter) {
     static final int NO_NEIGHBOUR = 1 << 20;
 
-    /// @param corrections events that counted the amount so many more times (mostly -1), to make
-    ///     up for copies
+    /// @param corrections events that counted the amount so many more times (mostly -1), to make up
+    ///   for copies
     record Increment(long amount, SortedMap<Dot, Long> corrections) {
         Increment join(Increment other) {
             TreeMap<Dot, Long> all = new TreeMap<>(corrections);
@@ -41,7 +41,8 @@ record UpdateRecord(
         TreeSet<Dot> allCopies = new TreeSet<>(copies);
         allCopies.addAll(other.copies);
         TreeMap<Place, Increment> allIncrements = new TreeMap<>(increments);
-        other.increments.forEach((place, each) -> allIncrements.merge(place, each, Increment::join));
+        other.increments.forEach(
+                (place, each) -> allIncrements.merge(place, each, Increment::join));
         return new UpdateRecord(
                 allCopies,
                 allIncrements,
@@ -63,7 +64,8 @@ record UpdateRecord(
     }
 
     UpdateRecord followedAfter(int pause) {
-        return new UpdateRecord(copies, increments, steps, millis, keepUntilMillis, pauseBefore, pause);
+        return new UpdateRecord(
+                copies, increments, steps, millis, keepUntilMillis, pauseBefore, pause);
     }
 
     UpdateRecord withCorrection(Place place, Dot dot, long times, long keepUntil) {
@@ -71,13 +73,15 @@ record UpdateRecord(
         correction.put(dot, times);
         TreeMap<Place, Increment> corrected = new TreeMap<>(increments);
         corrected.merge(place, new Increment(0, correction), Increment::join);
-        return new UpdateRecord(copies, corrected, steps, millis, keepUntil, pauseBefore, pauseAfter);
+        return new UpdateRecord(
+                copies, corrected, steps, millis, keepUntil, pauseBefore, pauseAfter);
     }
 
     /// Its bytes, with those of the additions that it has replaced.
     int weight() {
         int weight = 48 + 32 * steps;
-        for (Place place : increments.keySet()) if (!place.path().isEmpty()) weight += place.weight();
+        for (Place place : increments.keySet())
+            if (!place.path().isEmpty()) weight += place.weight();
         return weight;
     }
 }

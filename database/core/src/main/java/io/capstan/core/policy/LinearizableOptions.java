@@ -35,7 +35,9 @@ final class LinearizableOptions {
         if (quorum.conflict() != ConflictRule.LWW)
             throw new InvalidOptionException(
                     requestedOption
-                            + " keeps one version of a row, but conflict=" + quorum.conflict().optionValue() + " keeps several",
+                            + " keeps one version of a row, but conflict="
+                            + quorum.conflict().optionValue()
+                            + " keeps several",
                     "conflict=lww");
         if (!quorum.ttl().isZero())
             throw new InvalidOptionException(

@@ -74,8 +74,7 @@ record LocalGuaranteeText(Guarantees guarantees, QuorumPolicy quorum) {
                                 + describe(quorum.readQuorum())
                                 + " and writes with "
                                 + describe(quorum.writeQuorum());
-        return sides
-                + ConflictText.inPartition(quorum.conflict());
+        return sides + ConflictText.inPartition(quorum.conflict());
     }
 
     private String size(ReplicaCount count) {

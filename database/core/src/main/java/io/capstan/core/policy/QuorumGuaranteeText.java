@@ -85,8 +85,7 @@ final class QuorumGuaranteeText {
 
     private String partitionLine() {
         if (replicas == 1) return "answers only on the side that has the one copy";
-        return sides()
-                + ConflictText.inPartition(quorum.conflict());
+        return sides() + ConflictText.inPartition(quorum.conflict());
     }
 
     private String sides() {

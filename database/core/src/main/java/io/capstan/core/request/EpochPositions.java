@@ -38,7 +38,8 @@ public final class EpochPositions {
     public static SortedMap<Long, Long> indexByEpoch(Position position) {
         SortedMap<Long, Long> indexes = new TreeMap<>();
         if (position instanceof Position.SeenEvents(VectorClock seen))
-            seen.counts().forEach((writer, index) -> indexes.merge(writer.epoch(), index, Math::max));
+            seen.counts()
+                    .forEach((writer, index) -> indexes.merge(writer.epoch(), index, Math::max));
         return indexes;
     }
 }

@@ -55,7 +55,10 @@ public enum ConflictRule implements Conflict {
             for (RowVersion each : theirs) byDot.put(each.dot(), each);
             for (RowVersion each : ours) byDot.put(each.dot(), each);
             return byDot.values().stream()
-                    .filter(older -> byDot.values().stream().noneMatch(newer -> newer.past().covers(older.past().with(older.dot()))))
+                    .filter(older ->
+                            byDot.values().stream()
+                                    .noneMatch(newer ->
+                                            newer.past().covers(older.past().with(older.dot()))))
                     .toList();
         }
     };

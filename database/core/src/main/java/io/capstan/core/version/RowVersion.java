@@ -21,8 +21,9 @@ import java.util.Optional;
 /// - `value`: empty for a deletion.
 /// - `expiry`: the time from which the version counts as deleted; [HybridTime#ZERO] means never.
 /// - `resultCache`: in a register (`conditional=on`), the requests that it has answered and their
-///   results; with `conflict=crdt`, the state of a deleted row; else empty. In a register `stamp` is the ballot at which the value was last
-///   accepted, and `coordinatorTime` the one at which it was written.
+///   results; with `conflict=crdt`, the state of a deleted row; else empty. In a register `stamp`
+///   is the ballot at which the value was last accepted, and `coordinatorTime` the one at which it
+///   was written.
 public record RowVersion(
         Dot dot,
         HybridTime stamp,

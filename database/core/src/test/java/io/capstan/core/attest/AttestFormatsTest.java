@@ -32,7 +32,8 @@ class AttestFormatsTest {
     private static final Bytes MAC = Bytes.utf8("mac");
     private static final Outcome REFUSED = new Outcome.Refused(ErrorCode.OVERLOADED, "");
 
-    private static <T> void check(T value, Envelope envelope, Function<Bytes, T> decoder, String hex) {
+    private static <T> void check(
+            T value, Envelope envelope, Function<Bytes, T> decoder, String hex) {
         assertThat(envelope.body().hex().replace(KEY_HEX, "KEY")).isEqualTo(hex);
         assertThat(decoder.apply(envelope.body())).isEqualTo(value);
     }
@@ -46,26 +47,48 @@ class AttestFormatsTest {
     @Test
     void anAnswerKeepsItsBytes() {
         VoterAnswer answer = new VoterAnswer(ID, KEY, REFUSED, MAC, NODE, MAC);
-        check(answer, answer.toEnvelope(), VoterAnswer::decode, "000000000000000102KEY036d61630000000000000003036d616302cf0800");
+        check(
+                answer,
+                answer.toEnvelope(),
+                VoterAnswer::decode,
+                "000000000000000102KEY036d61630000000000000003036d616302cf0800");
     }
 
     @Test
     void anAttestationKeepsItsBytes() {
         Attestation attestation = new Attestation(ID, NODE, MAC);
-        check(attestation, attestation.toEnvelope(), Attestation::decode, "0000000000000001020000000000000003036d6163");
+        check(
+                attestation,
+                attestation.toEnvelope(),
+                Attestation::decode,
+                "0000000000000001020000000000000003036d6163");
     }
 
     @Test
     void aRosterKeepsItsBytes() {
         Roster roster = Roster.question(new TableId(4));
         roster.agreementKeys().put(NODE, KEY);
-        check(roster, roster.toEnvelope(), Roster::decode, "000000000000000400010000000000000003KEY");
+        check(
+                roster,
+                roster.toEnvelope(),
+                Roster::decode,
+                "000000000000000400010000000000000003KEY");
     }
 
     @Test
     void aStatementKeepsItsBytes() {
-        Request request = new Request(new RequestTag(ID, 1, HybridTime.ZERO), NODE, new TableId(4), ShardId.NONE, 0,
-                Consistency.EVENTUAL, SessionToken.NONE, TraceContext.NONE, new Query.Get(List.of(KEY)));
-        assertThat(Digests.sha256(Statement.of(request, REFUSED).bytes()).hex()).isEqualTo("b8536acfd3886c1a5a08f55f1063832af6b97cd930583567784ff514f12cb7b9");
+        Request request =
+                new Request(
+                        new RequestTag(ID, 1, HybridTime.ZERO),
+                        NODE,
+                        new TableId(4),
+                        ShardId.NONE,
+                        0,
+                        Consistency.EVENTUAL,
+                        SessionToken.NONE,
+                        TraceContext.NONE,
+                        new Query.Get(List.of(KEY)));
+        assertThat(Digests.sha256(Statement.of(request, REFUSED).bytes()).hex())
+                .isEqualTo("b8536acfd3886c1a5a08f55f1063832af6b97cd930583567784ff514f12cb7b9");
     }
 }

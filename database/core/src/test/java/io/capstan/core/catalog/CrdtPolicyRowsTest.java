@@ -14,7 +14,15 @@ import org.junit.jupiter.api.Test;
 
 class CrdtPolicyRowsTest {
     private static TablePolicy policy(String conflict, String readQuorum) {
-        return PolicyOptions.parse(Map.of("replication", "quorum", "conflict", conflict, "read_quorum", readQuorum)).orElseThrow();
+        return PolicyOptions.parse(
+                        Map.of(
+                                "replication",
+                                "quorum",
+                                "conflict",
+                                conflict,
+                                "read_quorum",
+                                readQuorum))
+                .orElseThrow();
     }
 
     @Test
@@ -24,18 +32,27 @@ class CrdtPolicyRowsTest {
         in.i64();
         in.text();
         assertThat(TablePolicyCodec.INSTANCE.read(in)).isEqualTo(policy("siblings", "one"));
-        assertThat(TableEntryCodec.INSTANCE.decode(TableEntryCodec.INSTANCE.encode(table))).isEqualTo(table);
+        assertThat(TableEntryCodec.INSTANCE.decode(TableEntryCodec.INSTANCE.encode(table)))
+                .isEqualTo(table);
     }
 
     @Test
     void andInTheRowOfAChange() {
-        PolicyChange change = new PolicyChange(new TableId(2), 3, PolicyChange.Stage.values()[0], policy("crdt", "local_majority"), policy("crdt", "all"), HybridTime.ZERO);
+        PolicyChange change =
+                new PolicyChange(
+                        new TableId(2),
+                        3,
+                        PolicyChange.Stage.values()[0],
+                        policy("crdt", "local_majority"),
+                        policy("crdt", "all"),
+                        HybridTime.ZERO);
         WireReader in = new WireReader(PolicyChangeCodec.INSTANCE.encode(change));
         in.i64();
         in.varint();
         in.u8();
         assertThat(TablePolicyCodec.INSTANCE.read(in)).isEqualTo(policy("siblings", "one"));
         assertThat(TablePolicyCodec.INSTANCE.read(in)).isEqualTo(policy("siblings", "all"));
-        assertThat(PolicyChangeCodec.INSTANCE.decode(PolicyChangeCodec.INSTANCE.encode(change))).isEqualTo(change);
+        assertThat(PolicyChangeCodec.INSTANCE.decode(PolicyChangeCodec.INSTANCE.encode(change)))
+                .isEqualTo(change);
     }
 }

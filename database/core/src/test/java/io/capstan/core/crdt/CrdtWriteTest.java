@@ -60,15 +60,19 @@ class CrdtWriteTest {
 
     @Test
     void aLateCopyOfAForgottenUpdateIsRefused() {
-        for (int i = 1; i <= CrdtLimits.MAX_REMEMBERED_OF_SERIES + 9; i++) a.write(tag(1, i, 1_000), increment(1).toPut(KEY));
-        assertThat(a.write(tag(1, 2, 1_000), increment(1).toPut(KEY))).contains(ErrorCode.FORGOTTEN);
+        for (int i = 1; i <= CrdtLimits.MAX_REMEMBERED_OF_SERIES + 9; i++)
+            a.write(tag(1, i, 1_000), increment(1).toPut(KEY));
+        assertThat(a.write(tag(1, 2, 1_000), increment(1).toPut(KEY)))
+                .contains(ErrorCode.FORGOTTEN);
     }
 
     @Test
     void soIsOneWhoseClientWasForgottenAltogether() {
         String longField = "f".repeat(CrdtLimits.MAX_REMEMBERED_BYTES / 2);
-        for (int client = 1; client <= 2; client++) a.write(tag(client, 1, 1_000), increment(1).in(longField).toPut(KEY));
-        assertThat(a.write(tag(1, 1, 1_000), increment(1).in(longField).toPut(KEY))).contains(ErrorCode.FORGOTTEN);
+        for (int client = 1; client <= 2; client++)
+            a.write(tag(client, 1, 1_000), increment(1).in(longField).toPut(KEY));
+        assertThat(a.write(tag(1, 1, 1_000), increment(1).in(longField).toPut(KEY)))
+                .contains(ErrorCode.FORGOTTEN);
     }
 
     @Test
@@ -141,7 +145,13 @@ class CrdtWriteTest {
     @Test
     void anotherTypeIsRefusedUnlessTheUpdateDeletesFirst() {
         a.update(increment(1).in("n"));
-        for (CrdtUpdate wrong : List.of(increment(1), add("x").in("n"), remove("x").in("n"), increment(1).in("n", "m"), add("x").and(assign("y")).in("new")))
+        for (CrdtUpdate wrong :
+                List.of(
+                        increment(1),
+                        add("x").in("n"),
+                        remove("x").in("n"),
+                        increment(1).in("n", "m"),
+                        add("x").and(assign("y")).in("new")))
             assertThat(a.update(wrong)).contains(ErrorCode.WRONG_TYPE);
         assertThat(a.update(delete().and(add("x")))).isEmpty();
         assertThat(a.json()).isEqualTo("[\"x\"]");
@@ -189,19 +199,37 @@ class CrdtWriteTest {
 
     @Test
     void aPutOfAnythingElseIsRefused() {
-        for (String bad : List.of("", "hello", "1.5", "[]", "{}", "[1]", "\"a", "\"\\u0001\"", "\"\\ud800\"", "{\"a\":1,\"a\":2}", "{\"a\":".repeat(9_999), "{\"$mixed\":[".repeat(9_999)))
+        for (String bad :
+                List.of(
+                        "",
+                        "hello",
+                        "1.5",
+                        "[]",
+                        "{}",
+                        "[1]",
+                        "\"a",
+                        "\"\\u0001\"",
+                        "\"\\ud800\"",
+                        "{\"a\":1,\"a\":2}",
+                        "{\"a\":".repeat(9_999),
+                        "{\"$mixed\":[".repeat(9_999)))
             assertThat(a.put(bad, Bytes.EMPTY)).as(bad).contains(ErrorCode.MALFORMED);
         Bytes update = add("x").in("s").toPut(KEY).value();
         for (int end = 1; end < update.length(); end++)
-            assertThat(a.write(new Mutation.Put(KEY, update.slice(0, end)))).contains(ErrorCode.MALFORMED);
-        assertThat(CrdtWrite.refusal(List.of(increment(1).toPut(KEY), increment(1).toPut(KEY))).map(Outcome.Refused::code)).contains(ErrorCode.MALFORMED);
+            assertThat(a.write(new Mutation.Put(KEY, update.slice(0, end))))
+                    .contains(ErrorCode.MALFORMED);
+        assertThat(
+                        CrdtWrite.refusal(List.of(increment(1).toPut(KEY), increment(1).toPut(KEY)))
+                                .map(Outcome.Refused::code))
+                .contains(ErrorCode.MALFORMED);
     }
 
     @Test
     void aContextMustBeIntactAndKnown() {
         b.update(add("x"));
         assertThat(a.update(delete().withContext(b.context()))).contains(ErrorCode.CONTEXT_AHEAD);
-        assertThat(b.write(new Mutation.Delete(Bytes.utf8("other"), b.context()))).contains(ErrorCode.CONTEXT_REFUSED);
+        assertThat(b.write(new Mutation.Delete(Bytes.utf8("other"), b.context())))
+                .contains(ErrorCode.CONTEXT_REFUSED);
         assertThat(b.write(new Mutation.Delete(KEY))).contains(ErrorCode.CONTEXT_REFUSED);
     }
 
@@ -213,15 +241,24 @@ class CrdtWriteTest {
         a.settleAfter(60_000);
         a.update(add("x").in("s"));
         Bytes state = Objects.requireNonNull(a.row).versions().getFirst().value().orElseThrow();
-        CrdtUpdate all = update.and(remove("y")).and(delete()).withId("i").withContext(Bytes.utf8("c"));
-        assertThat(all.toPut(KEY).value().hex()).isEqualTo("""
+        CrdtUpdate all =
+                update.and(remove("y")).and(delete()).withId("i").withContext(Bytes.utf8("c"));
+        assertThat(all.toPut(KEY).value().hex())
+                .isEqualTo(
+"""
 c1010169050001016e0000000000000005020101730178010101720174030001\
-790400000163""");
-        assertThat(a.context().hex()).isEqualTo("""
+790400000163\
+""");
+        assertThat(a.context().hex())
+                .isEqualTo(
+"""
 0202000000000000000101020000000000000002010101016e00000000000000\
 010101020000000000000000000000000000000001016e000000000000000201\
-010100000000000000010000000000000005d4de561b""");
-        assertThat(state.hex()).isEqualTo("""
+010100000000000000010000000000000005d4de561b\
+""");
+        assertThat(state.hex())
+                .isEqualTo(
+"""
 010301016e000002000000000000000101010200000000000000000000000000\
 0000000000000000000000000000000000000000000000000000000002010101\
 0000000000000001000000000000000500000000000000000000000000000000\
@@ -232,6 +269,7 @@ c1010169050001016e0000000000000005020101730178010101720174030001\
 0000000000000001010200000000000000010101000000000000000201010101\
 016e00000000000000050100000000000000010102ffffffffffffffff03e807\
 c9b9df0180804080804000000000000000650101000000000000000101020001\
-c9dc03d9aa04808040808040""");
+c9dc03d9aa04808040808040\
+""");
     }
 }

@@ -22,7 +22,12 @@ class MergeLawsTest {
     private static final int STEPS = 60;
 
     /// An increment of field `n` or an addition to field `s`; or the removal of those at `removes`.
-    private record Step(RequestTag tag, CrdtUpdate update, long amount, String element, List<Integer> removes) {}
+    private record Step(
+            RequestTag tag,
+            CrdtUpdate update,
+            long amount,
+            String element,
+            List<Integer> removes) {}
 
     /// A row, and the steps that it includes.
     private record Snapshot(VersionedRow row, TreeSet<Integer> steps) {}
@@ -30,7 +35,8 @@ class MergeLawsTest {
     private static final class History {
         final Randomness random;
         final List<Replica> replicas = List.of(new Replica(1), new Replica(2), new Replica(3));
-        final List<TreeSet<Integer>> known = List.of(new TreeSet<>(), new TreeSet<>(), new TreeSet<>());
+        final List<TreeSet<Integer>> known =
+                List.of(new TreeSet<>(), new TreeSet<>(), new TreeSet<>());
         final List<Step> steps = new ArrayList<>();
         final List<Snapshot> snapshots = new ArrayList<>();
         long millis = 1_000;
@@ -42,9 +48,12 @@ class MergeLawsTest {
                 replicas.get(at).millis = ++millis;
                 if (i == STEPS / 2) settle();
                 else if (steps.isEmpty() || random.chance(0.4)) apply(at, newStep(at));
-                else if (random.chance(0.4)) apply(at, Math.max(0, steps.size() - 1 - random.below(4)));
+                else if (random.chance(0.4))
+                    apply(at, Math.max(0, steps.size() - 1 - random.below(4)));
                 else receive(at, random.pick(snapshots));
-                assertThat(replicas.get(at).json()).as("seed %d, step %d", seed, i).isEqualTo(expected(at));
+                assertThat(replicas.get(at).json())
+                        .as("seed %d, step %d", seed, i)
+                        .isEqualTo(expected(at));
             }
         }
 
@@ -60,24 +69,57 @@ class MergeLawsTest {
             String element = "e" + random.below(3);
             long amount = random.between(1, 1_000_000);
             Bytes context = replicas.get(at).context();
-            steps.add(switch (random.below(6)) {
-                case 0, 1 -> new Step(tag, CrdtUpdate.increment(amount).in("n"), amount, "", List.of());
-                case 2, 3 -> new Step(tag, CrdtUpdate.add(element).in("s"), 0, element, List.of());
-                case 4 -> removal(tag, CrdtUpdate.remove(element).in("s").withContext(context), at, element);
-                default -> removal(tag, CrdtUpdate.delete().in("n").withContext(context), at, "");
-            });
+            steps.add(
+                    switch (random.below(6)) {
+                        case 0, 1 ->
+                                new Step(
+                                        tag,
+                                        CrdtUpdate.increment(amount).in("n"),
+                                        amount,
+                                        "",
+                                        List.of());
+                        case 2, 3 ->
+                                new Step(
+                                        tag,
+                                        CrdtUpdate.add(element).in("s"),
+                                        0,
+                                        element,
+                                        List.of());
+                        case 4 ->
+                                removal(
+                                        tag,
+                                        CrdtUpdate.remove(element).in("s").withContext(context),
+                                        at,
+                                        element);
+                        default ->
+                                removal(
+                                        tag,
+                                        CrdtUpdate.delete().in("n").withContext(context),
+                                        at,
+                                        "");
+                    });
             return steps.size() - 1;
         }
 
         private Step removal(RequestTag tag, CrdtUpdate update, int at, String element) {
-            return new Step(tag, update, 0, "", live(at).stream().filter(each -> steps.get(each).element.equals(element)).toList());
+            return new Step(
+                    tag,
+                    update,
+                    0,
+                    "",
+                    live(at).stream()
+                            .filter(each -> steps.get(each).element.equals(element))
+                            .toList());
         }
 
         private void apply(int at, int index) {
             Replica replica = replicas.get(at);
-            if (replica.write(steps.get(index).tag, steps.get(index).update.toPut(KEY)).isPresent()) return;
+            if (replica.write(steps.get(index).tag, steps.get(index).update.toPut(KEY)).isPresent())
+                return;
             known.get(at).add(index);
-            snapshots.add(new Snapshot(Objects.requireNonNull(replica.row), new TreeSet<>(known.get(at))));
+            snapshots.add(
+                    new Snapshot(
+                            Objects.requireNonNull(replica.row), new TreeSet<>(known.get(at))));
         }
 
         private void receive(int at, Snapshot snapshot) {
@@ -95,7 +137,8 @@ class MergeLawsTest {
         private String expected(int at) {
             long sum = live(at).stream().mapToLong(each -> steps.get(each).amount).sum();
             TreeSet<String> elements = new TreeSet<>();
-            for (int each : live(at)) if (steps.get(each).amount == 0) elements.add(steps.get(each).element);
+            for (int each : live(at))
+                if (steps.get(each).amount == 0) elements.add(steps.get(each).element);
             TreeMap<String, CrdtValue> fields = new TreeMap<>();
             if (sum != 0) fields.put("n", new CrdtValue.Counter(sum));
             if (!elements.isEmpty()) fields.put("s", new CrdtValue.Set(elements));
@@ -108,7 +151,10 @@ class MergeLawsTest {
         for (int seed = 1; seed <= SEEDS; seed++) {
             History history = new History(seed);
             for (int i = 0; i < 10; i++)
-                checkLaws(history.random.pick(history.snapshots).row, history.random.pick(history.snapshots).row, history.random.pick(history.snapshots).row);
+                checkLaws(
+                        history.random.pick(history.snapshots).row,
+                        history.random.pick(history.snapshots).row,
+                        history.random.pick(history.snapshots).row);
         }
     }
 

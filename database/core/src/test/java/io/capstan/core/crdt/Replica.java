@@ -37,13 +37,21 @@ final class Replica {
     }
 
     static RequestTag tag(long client, long number, long startMillis) {
-        return new RequestTag(new RequestId(new ClientId(client), number), 0, HybridTime.ofMillis(startMillis), HybridTime.ofMillis(startMillis + DEADLINE_MILLIS));
+        return new RequestTag(
+                new RequestId(new ClientId(client), number),
+                0,
+                HybridTime.ofMillis(startMillis),
+                HybridTime.ofMillis(startMillis + DEADLINE_MILLIS));
     }
 
     Optional<ErrorCode> write(RequestTag tag, Mutation mutation) {
-        var coordinator = new CrdtWrite.Coordinator(TABLE, HybridTime.ofMillis(millis), completeUntil, 600_000);
+        var coordinator =
+                new CrdtWrite.Coordinator(
+                        TABLE, HybridTime.ofMillis(millis), completeUntil, 600_000);
         CrdtWrite write = new CrdtWrite(coordinator, tag, mutation, row);
-        Optional<Outcome.Refused> refusal = CrdtWrite.refusal(List.of(mutation)).or(() -> CrdtWrite.refusalOfAll(List.of(write)));
+        Optional<Outcome.Refused> refusal =
+                CrdtWrite.refusal(List.of(mutation))
+                        .or(() -> CrdtWrite.refusalOfAll(List.of(write)));
         if (refusal.isEmpty()) merge(write.toRow(new Dot(writer, ++events), coordinator.now()));
         return refusal.map(Outcome.Refused::code);
     }
@@ -78,7 +86,8 @@ final class Replica {
     }
 
     private Optional<Row> read() {
-        return Optional.ofNullable(row).flatMap(its -> CrdtRows.visible(TABLE, its).stream().findFirst());
+        return Optional.ofNullable(row)
+                .flatMap(its -> CrdtRows.visible(TABLE, its).stream().findFirst());
     }
 
     /// Empty if there is no value.

@@ -20,7 +20,8 @@ class LatestWritesTest {
 
         assertThat(both).isEqualTo(other.merge(one)).isEqualTo(other.merge(write(5, 1, 30)));
         assertThat(both.minus(one)).isEqualTo(other);
-        assertThat(LatestWritesCodec.INSTANCE.decode(LatestWritesCodec.INSTANCE.encode(both))).isEqualTo(both);
+        assertThat(LatestWritesCodec.INSTANCE.decode(LatestWritesCodec.INSTANCE.encode(both)))
+                .isEqualTo(both);
     }
 
     @Test

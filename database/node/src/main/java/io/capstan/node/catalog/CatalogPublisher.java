@@ -34,8 +34,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /// Publishes in the system table what this node is responsible for: the bootstrap rows (as the
-/// first leader of the system group), the node's row, locality and keys, the steps of policy changes that
-/// it has completed, and the rows of the shards it leads.
+/// first leader of the system group), the node's row, locality and keys, the steps of policy
+/// changes that it has completed, and the rows of the shards it leads.
 ///
 /// It compares the actual state with the catalog and writes the differences, one conditional change
 /// per key, until there are none. If a shard's log decides its members, the row follows the log.

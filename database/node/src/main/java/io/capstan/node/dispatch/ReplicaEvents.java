@@ -87,7 +87,7 @@ public final class ReplicaEvents implements ReplicaSlot.ApplyListener, SnapshotT
                 writeEpochs();
             }
             case ActorEvent.LieDetected(var liar, var lie) ->
- requests.lies().add(new Accusation(slot.shard(), liar, lie));
+                    requests.lies().add(new Accusation(slot.shard(), liar, lie));
             case ActorEvent.RowsRepaired mended -> {}
             case ActorEvent.TraceRecorded traced -> {}
             case ActorEvent.MarkReached marked -> {}
@@ -170,7 +170,9 @@ public final class ReplicaEvents implements ReplicaSlot.ApplyListener, SnapshotT
     public void opened(ReplicaSlot<?> slot) {
         requests.participants().attachTo(slot);
         stateReplaced(slot);
-        actors.epochKeeper.row(slot.shard()).ifPresent(row -> slot.actor.offer(new ActorInput.EpochChanged<>(row)));
+        actors.epochKeeper
+                .row(slot.shard())
+                .ifPresent(row -> slot.actor.offer(new ActorInput.EpochChanged<>(row)));
         actors.liveness
                 .allLiveness()
                 .forEach((node, liveness) -> {

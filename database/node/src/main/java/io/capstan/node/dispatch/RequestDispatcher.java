@@ -109,7 +109,12 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
         this.statistics = statistics;
         this.now = now;
         attestations =
-                new Attestations(self, catalog, keys, new WitnessedLies(catalog, this::falseAnswerSeen), messages::send);
+                new Attestations(
+                        self,
+                        catalog,
+                        keys,
+                        new WitnessedLies(catalog, this::falseAnswerSeen),
+                        messages::send);
         router = new Router(this, catalog, random, attestations);
         hints = new LeaderHints(self, catalog);
         participants =
@@ -333,7 +338,8 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
     }
 
     @Override
-    public void replicaAnswered(ReplicaSlot<?> slot, NodeId relay, Request request, Outcome answer) {
+    public void replicaAnswered(
+            ReplicaSlot<?> slot, NodeId relay, Request request, Outcome answer) {
         if (slot.policy().has(Trait.BYZANTINE) && Attestations.goesToAllVoters(request)) {
             if (!tracer.isIdle()) tracer.replicaAnswered(request.id(), answer);
             attestations.answer(relay, request, answer).ifPresent(this::voteReceived);

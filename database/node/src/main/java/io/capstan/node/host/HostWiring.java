@@ -188,7 +188,7 @@ final class HostWiring {
                                 runQueue,
                                 versions,
                                 new CachedLocalities(catalog),
- keys.keyring()),
+                                keys.keyring()),
                         snapshots,
                         outdated,
                         observer);

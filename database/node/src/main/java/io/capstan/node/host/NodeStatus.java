@@ -61,7 +61,7 @@ public record NodeStatus(
                 lost,
                 peers,
                 VersionStatus.FIRST,
- List.of());
+                List.of());
     }
 
     public NodeStatus {

@@ -43,7 +43,7 @@ record StatusBuilder(
                 lost(),
                 peers(),
                 new VersionStatus(versions.active(), catalog.wantedVersion(), versions.program()),
- lies.all());
+                lies.all());
     }
 
     private List<NodeStatus.ReplicaStatus> openReplicas() {

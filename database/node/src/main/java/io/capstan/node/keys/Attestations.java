@@ -88,7 +88,8 @@ public final class Attestations {
         SortedMap<NodeId, Bytes> keys = new TreeMap<>();
         for (ShardDescriptor shard : shards)
             for (NodeId voter : Statement.voters(shard))
-                NodeKeys.published(catalog, voter).ifPresent(its -> keys.put(voter, its.agreement()));
+                NodeKeys.published(catalog, voter)
+                        .ifPresent(its -> keys.put(voter, its.agreement()));
         return new Roster(table, shards, keys);
     }
 
@@ -130,17 +131,22 @@ public final class Attestations {
 
     /// Sends a replica's outcome to a router; returns the vote instead if that is this node's.
     ///
-    /// `request` must be the one that the replica has worked on. A router can send two under one id,
-    /// and must not get the outcome of one attested for the other.
+    /// `request` must be the one that the replica has worked on. A router can send two under one
+    /// id, and must not get the outcome of one attested for the other.
     public Optional<Vote> answer(NodeId router, Request request, Outcome outcome) {
         Statement statement = Statement.of(request, outcome);
         Bytes data = statement.bytes();
         RequestId id = request.id();
-        Bytes clientMac = outcome instanceof Outcome.Done ? sessions.mac(router, id, data) : Bytes.EMPTY;
+        Bytes clientMac =
+                outcome instanceof Outcome.Done ? sessions.mac(router, id, data) : Bytes.EMPTY;
         NodeId client =
-                clientMac.isEmpty() ? NodeId.NONE : sessions.of(router, id).orElseThrow().endpoint();
-        Bytes mac = router.equals(self) ? Bytes.EMPTY : keyring.mac(router, data).orElse(Bytes.EMPTY);
-        VoterAnswer answer = new VoterAnswer(id, statement.question(), outcome, mac, client, clientMac);
+                clientMac.isEmpty()
+                        ? NodeId.NONE
+                        : sessions.of(router, id).orElseThrow().endpoint();
+        Bytes mac =
+                router.equals(self) ? Bytes.EMPTY : keyring.mac(router, data).orElse(Bytes.EMPTY);
+        VoterAnswer answer =
+                new VoterAnswer(id, statement.question(), outcome, mac, client, clientMac);
         if (router.equals(self)) return Optional.of(accept(self, statement, answer));
         if (!mac.isEmpty()) network.accept(router, answer.toEnvelope());
         return Optional.empty();

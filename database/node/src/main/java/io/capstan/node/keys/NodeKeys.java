@@ -17,7 +17,8 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.function.Consumer;
 
-/// The node's secret, in a file of its data folder, and the public keys of all nodes, in the catalog.
+/// The node's secret, in a file of its data folder, and the public keys of all nodes, in the
+/// catalog.
 ///
 /// The secret is drawn when the catalog first has a table whose replicas may lie. So a cluster
 /// without one writes nothing, and old clusters and new nodes need no step of their own. A folder
@@ -71,7 +72,9 @@ public final class NodeKeys implements HostPart {
         if (own.isPresent()) {
             isPublished = true;
             publisher.accept(own.get().publicKeys());
-        } else if (writeAtNanos == Long.MAX_VALUE ? isNewlyNeeded() : writeAtNanos <= now.monotonicNanos()) {
+        } else if (writeAtNanos == Long.MAX_VALUE
+                ? isNewlyNeeded()
+                : writeAtNanos <= now.monotonicNanos()) {
             write(now.monotonicNanos());
         }
     }

@@ -49,7 +49,8 @@ final class SessionKeys {
     }
 
     Optional<SessionKey> of(NodeId sender, RequestId id) {
-        return Optional.ofNullable(sessions.get(new Source(sender, id.client()))).map(its -> its.key);
+        return Optional.ofNullable(sessions.get(new Source(sender, id.client())))
+                .map(its -> its.key);
     }
 
     /// Empty if there is no usable key.

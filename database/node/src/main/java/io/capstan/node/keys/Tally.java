@@ -50,7 +50,8 @@ public final class Tally {
     /// Returns whether it is an answer to this request, and of a voter.
     public boolean add(Vote vote) {
         boolean isVerdict =
-                (vote.outcome() instanceof Outcome.Done done && done.shard().equals(shard)) || vote.outcome() instanceof Outcome.Refused;
+                (vote.outcome() instanceof Outcome.Done done && done.shard().equals(shard))
+                        || vote.outcome() instanceof Outcome.Refused;
         if (!isVerdict
                 || !vote.statement().question().equals(question)
                 || !voters.contains(vote.voter())) return false;
@@ -84,7 +85,9 @@ public final class Tally {
     private static Outcome earliest(List<Vote> equal) {
         return equal.stream()
                 .map(vote -> (Outcome.Done) vote.outcome())
-                .min(Comparator.comparing(done -> HybridTime.max(done.stamp(), done.position().time())))
+                .min(
+                        Comparator.comparing(
+                                done -> HybridTime.max(done.stamp(), done.position().time())))
                 .orElseThrow();
     }
 

@@ -18,7 +18,8 @@ import java.util.function.Consumer;
 /// that contradict what f+1 voters have agreed on.
 ///
 /// Honest answers can differ, too. So an answer is a lie only if it is about the same request and
-/// the same state as the agreed one, and nothing that depends on a single replica has shaped either.
+/// the same state as the agreed one, and nothing that depends on a single replica has shaped
+/// either.
 public final class WitnessedLies {
     /// The most accusations; beyond it the oldest is forgotten.
     static final int MAX_ACCUSATIONS = 1_024;
@@ -76,13 +77,15 @@ public final class WitnessedLies {
         if (add(accusation)) falseAnswers.accept(accusation);
     }
 
-    /// Empty for an answer that cannot be compared: a weak read leaves out rows that have expired by
-    /// the replica's own clock.
+    /// Empty for an answer that cannot be compared: a weak read leaves out rows that have expired
+    /// by the replica's own clock.
     private static Optional<Circumstances> circumstances(Vote vote) {
         if (!(vote.outcome() instanceof Outcome.Done done) || RowExpiries.occurIn(done.result()))
             return Optional.empty();
         Bytes continuation =
-                done.result() instanceof Result.Rows rows ? rows.continuation().compact() : Bytes.EMPTY;
+                done.result() instanceof Result.Rows rows
+                        ? rows.continuation().compact()
+                        : Bytes.EMPTY;
         return Optional.of(
                 new Circumstances(
                         vote.statement().question(), done.shard(), done.position(), continuation));

@@ -134,12 +134,14 @@ final class CatalogRewrite {
 
     /// An option that needs more replicas, such as a minimum of copies, takes its nearest value.
     private static PolicyCheck withOneReplica(TablePolicy policy) {
-        SortedMap<String, String> changes = new TreeMap<>(Collections.singletonMap("replicas", "1"));
+        SortedMap<String, String> changes =
+                new TreeMap<>(Collections.singletonMap("replicas", "1"));
         while (true) {
             PolicyCheck check = Protocols.REGISTRY.alter(policy, changes);
             if (!(check instanceof PolicyCheck.Refused refused)) return check;
             String[] nearest = refused.nearest().split("=", 2);
-            if (nearest.length < 2 || changes.putIfAbsent(nearest[0], nearest[1]) != null) return check;
+            if (nearest.length < 2 || changes.putIfAbsent(nearest[0], nearest[1]) != null)
+                return check;
         }
     }
 

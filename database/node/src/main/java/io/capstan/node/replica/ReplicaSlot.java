@@ -57,7 +57,8 @@ public final class ReplicaSlot<M extends Message> {
         void replicaAnswered(NodeId origin, RequestId id, Outcome outcome);
 
         /// `request` is the one that has waited at `slot`.
-        default void replicaAnswered(ReplicaSlot<?> slot, NodeId origin, Request request, Outcome outcome) {
+        default void replicaAnswered(
+                ReplicaSlot<?> slot, NodeId origin, Request request, Outcome outcome) {
             replicaAnswered(origin, request.id(), outcome);
         }
     }
@@ -392,7 +393,8 @@ public final class ReplicaSlot<M extends Message> {
     void send(RequestId id, Outcome outcome, OutcomeReceiver outcomes) {
         WaitingRequests.WaitingRequest entry = waiting.remove(id);
         if (entry == null) return;
-        for (NodeId origin : entry.origins) outcomes.replicaAnswered(this, origin, entry.request, outcome);
+        for (NodeId origin : entry.origins)
+            outcomes.replicaAnswered(this, origin, entry.request, outcome);
     }
 
     public void queueQueries() {

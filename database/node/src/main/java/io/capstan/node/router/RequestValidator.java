@@ -151,10 +151,7 @@ public final class RequestValidator {
     private static Optional<Outcome.Refused> contextRefusal(
             TableEntry table, Command.ConditionalWrite operation) {
         boolean keepsSeveral =
-                table.policy()
-                        .quorum()
-                        .filter(q -> q.conflict() != ConflictRule.LWW)
-                        .isPresent();
+                table.policy().quorum().filter(q -> q.conflict() != ConflictRule.LWW).isPresent();
         if (keepsSeveral || operation.mutations().stream().allMatch(m -> m.context().isEmpty()))
             return Optional.empty();
         return Optional.of(

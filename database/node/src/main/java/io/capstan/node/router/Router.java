@@ -80,7 +80,8 @@ public final class Router implements HostPart {
         this(context, catalog, random, Attestations.none(context.self(), catalog));
     }
 
-    public Router(RouterContext context, Catalog catalog, Randomness random, Attestations attestations) {
+    public Router(
+            RouterContext context, Catalog catalog, Randomness random, Attestations attestations) {
         this.voting = new Voting(context, catalog, attestations);
         this.context = context;
         this.catalog = catalog;
@@ -261,7 +262,9 @@ public final class Router implements HostPart {
             return;
         }
         each.moveTo(shard);
-        if (each.scan == null && spansShards(each.request, shard) && !voting.leavesScanToClient(each.request, shard))
+        if (each.scan == null
+                && spansShards(each.request, shard)
+                && !voting.leavesScanToClient(each.request, shard))
             each.scan = new MultiShardScan((Query.Scan) each.request.operation());
         if (voting.isNeeded(each.request, shard)) {
             checkAfter(now, each, ATTEMPT_TIMEOUT_NANOS);

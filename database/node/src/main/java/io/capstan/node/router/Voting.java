@@ -19,8 +19,8 @@ import java.util.Optional;
 /// The router's way with a shard whose replicas may lie: it asks all voters at once, and takes the
 /// outcome that f+1 of them give.
 ///
-/// A command that has left may take effect although f+1 voters refuse it: a lying primary needs only
-/// one honest voter that has it. So it is certainly refused only before it is sent.
+/// A command that has left may take effect although f+1 voters refuse it: a lying primary needs
+/// only one honest voter that has it. So it is certainly refused only before it is sent.
 final class Voting {
     /// What the router does after a vote.
     sealed interface Step {
@@ -65,12 +65,16 @@ final class Voting {
         return Optional.of(
                 new Outcome.Refused(
                         ErrorCode.NO_QUORUM,
-                        "shard " + shard.shard() + " needs more than two thirds of its replicas, and "
-                                + dead + " do not answer; restart them, then retry"));
+                        "shard "
+                                + shard.shard()
+                                + " needs more than two thirds of its replicas, and "
+                                + dead
+                                + " do not answer; restart them, then retry"));
     }
 
     void ask(RoutedRequest each, ShardDescriptor shard) {
-        Request routed = each.request.withShard(shard.shard(), shard.epoch()).withOrigin(context.self());
+        Request routed =
+                each.request.withShard(shard.shard(), shard.epoch()).withOrigin(context.self());
         if (each.scan != null) routed = routed.withOperation(each.scan.next());
         if (each.isOrdered) routed = Statement.ordered(routed);
 

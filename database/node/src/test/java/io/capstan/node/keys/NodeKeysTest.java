@@ -33,11 +33,13 @@ class NodeKeysTest {
     }
 
     private static CurrentTime at(long millis) {
-        return new CurrentTime(millis * 1_000_000, TimeInterval.around(millis, 0), HybridTime.ofMillis(millis));
+        return new CurrentTime(
+                millis * 1_000_000, TimeInterval.around(millis, 0), HybridTime.ofMillis(millis));
     }
 
     private void createTable(Trait trait) {
-        TablePolicy policy = TablePolicy.DEFAULT.withProtocol("made_up", EnumSet.of(trait), new TreeMap<>());
+        TablePolicy policy =
+                TablePolicy.DEFAULT.withProtocol("made_up", EnumSet.of(trait), new TreeMap<>());
         Bytes row = TableEntryCodec.INSTANCE.encode(new TableEntry(new TableId(7), "t", policy));
         catalog.update(CatalogKeys.table("t"), Optional.of(row), 1);
     }

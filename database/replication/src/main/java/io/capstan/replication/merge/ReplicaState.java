@@ -223,9 +223,12 @@ public abstract class ReplicaState<M extends Message> {
     public List<Row> visibleRows(VersionedRow row) {
         List<RowVersion> values = row.values(now.hybrid());
         if (values.isEmpty()) return List.of();
-        if (policy.conflict() == ConflictRule.CRDT) return CrdtRows.visible(descriptor.table(), row);
+        if (policy.conflict() == ConflictRule.CRDT)
+            return CrdtRows.visible(descriptor.table(), row);
         Bytes context =
-                policy.conflict() == ConflictRule.LWW ? Bytes.EMPTY : CausalContextCodec.write(descriptor.table(), row.key(), row.seen());
+                policy.conflict() == ConflictRule.LWW
+                        ? Bytes.EMPTY
+                        : CausalContextCodec.write(descriptor.table(), row.key(), row.seen());
         List<Row> shown = new ArrayList<>();
         for (RowVersion each : values)
             shown.add(

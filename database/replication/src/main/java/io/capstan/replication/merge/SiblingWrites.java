@@ -22,8 +22,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Writes to rows that keep concurrent values, or merge them ([CrdtWrite]). The coordinator first reads its own copy of the
-/// rows, and then sends the complete rows that result from the write.
+/// Writes to rows that keep concurrent values, or merge them ([CrdtWrite]). The coordinator first
+/// reads its own copy of the rows, and then sends the complete rows that result from the write.
 ///
 /// Invariant: a replica that has a version also has every earlier version that the same coordinator
 /// wrote to the row in the same epoch, or what replaced it. A context names only the last event of
@@ -107,7 +107,8 @@ public final class SiblingWrites {
     }
 
     /// `completeUntil`: this replica holds all that others have coordinated until then.
-    public void readRows(Request request, Command.ConditionalWrite operation, HybridTime completeUntil) {
+    public void readRows(
+            Request request, Command.ConditionalWrite operation, HybridTime completeUntil) {
         RowLookup each = new RowLookup(request, operation, completeUntil);
         fetch(each, List.copyOf(each.changes.keySet()));
     }
@@ -144,13 +145,30 @@ public final class SiblingWrites {
     }
 
     private void decideUpdates(RowLookup each, PreparedWriteHandler ready) {
-        var coordinator = new CrdtWrite.Coordinator(state.descriptor.table(), state.now.hybrid(), each.completeUntil, state.versionAgeMillis);
+        var coordinator =
+                new CrdtWrite.Coordinator(
+                        state.descriptor.table(),
+                        state.now.hybrid(),
+                        each.completeUntil,
+                        state.versionAgeMillis);
         List<CrdtWrite> updates = new ArrayList<>();
         for (Mutation change : each.changes.values())
-            updates.add(new CrdtWrite(coordinator, each.operation.tag(), change, newest(each, change.key())));
+            updates.add(
+                    new CrdtWrite(
+                            coordinator, each.operation.tag(), change, newest(each, change.key())));
         Optional<Outcome.Refused> refused = CrdtWrite.refusalOfAll(updates);
         if (refused.isPresent()) state.out.reply(each.request.id(), refused.get());
-        else ready.write(each.request, each.operation, name -> updates.stream().map(update -> unapplied(update.toRow(name.dot(), name.coordinatorTime()))).toList());
+        else
+            ready.write(
+                    each.request,
+                    each.operation,
+                    name ->
+                            updates.stream()
+                                    .map(update ->
+                                            unapplied(
+                                                    update.toRow(
+                                                            name.dot(), name.coordinatorTime())))
+                                    .toList());
     }
 
     private VersionedRow unapplied(VersionedRow row) {

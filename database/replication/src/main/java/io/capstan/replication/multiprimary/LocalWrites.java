@@ -46,7 +46,12 @@ final class LocalWrites {
     private final ArrayDeque<OwnWrite> pending = new ArrayDeque<>();
     final SiblingWrites siblingWrites;
 
-    LocalWrites(PrimaryState state, DeliveryLog log, MemberProgress members, Reports reports, CountedAnswers answers) {
+    LocalWrites(
+            PrimaryState state,
+            DeliveryLog log,
+            MemberProgress members,
+            Reports reports,
+            CountedAnswers answers) {
         this.members = members;
         this.state = state;
         this.log = log;

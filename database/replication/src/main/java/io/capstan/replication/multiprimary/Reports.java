@@ -57,7 +57,13 @@ final class Reports {
         // A copy takes long. After this code, the router asks another replica without a pause.
         ErrorCode code = state.isCatchingUp() ? ErrorCode.LEVEL_UNPROVEN : ErrorCode.SHARD_MOVED;
         String why = state.isCatchingUp() ? " is still copying " : " is giving up its replica of ";
-        return Optional.of(new Outcome.Refused(code, state.node + why + state.shard() + "; retry, the request will be routed to another node"));
+        return Optional.of(
+                new Outcome.Refused(
+                        code,
+                        state.node
+                                + why
+                                + state.shard()
+                                + "; retry, the request will be routed to another node"));
     }
 
     /// Only while [DeliveryLog#mayReport].

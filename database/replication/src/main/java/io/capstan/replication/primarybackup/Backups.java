@@ -38,7 +38,8 @@ final class Backups {
         for (Progress peer : leader.peers) {
             Target target = targets.get(peer.member.replica());
             if (target == null || peer.match() >= target.index())
-                targets.put(peer.member.replica(), new Target(state.log.lastIndex(), state.nanos()));
+                targets.put(
+                        peer.member.replica(), new Target(state.log.lastIndex(), state.nanos()));
         }
     }
 
@@ -49,7 +50,10 @@ final class Backups {
     boolean keepsUp(ReplicaId member) {
         if (member.equals(state.self)) return true;
         Progress peer = leader.peer(member);
-        return peer != null && !isSilent(peer) && !lags(member) && !leavingNanos.containsKey(member);
+        return peer != null
+                && !isSilent(peer)
+                && !lags(member)
+                && !leavingNanos.containsKey(member);
     }
 
     /// Whether it is so close that writes would hardly notice waiting for it.
@@ -80,6 +84,8 @@ final class Backups {
 
     private boolean lags(ReplicaId member) {
         Target target = targets.get(member);
-        return target != null && state.nanos() - target.sinceNanos() > MAX_LAG_TIMEOUTS * state.electionTimeoutNanos;
+        return target != null
+                && state.nanos() - target.sinceNanos()
+                        > MAX_LAG_TIMEOUTS * state.electionTimeoutNanos;
     }
 }

@@ -41,20 +41,25 @@ final class CommitRule {
         if (held >= leader.firstIndex) stable = Math.max(stable, held);
         if (!mayCommitAhead()) return stable;
         long ahead = Math.min(heldByEnough(), stable + MAX_AHEAD);
-        if (state.configurations.index() > stable) ahead = Math.min(ahead, state.configurations.index() - 1);
+        if (state.configurations.index() > stable)
+            ahead = Math.min(ahead, state.configurations.index() - 1);
         if (ahead > stable) state.mark(PrimaryBackupMark.ACKNOWLEDGED_AHEAD);
         return Math.max(stable, ahead);
     }
 
     private boolean mayCommitAhead() {
-        return state.table.canLoseWrites() && stable > 0 && leader.lease.holds(state.now) && !replica.isHandingOver();
+        return state.table.canLoseWrites()
+                && stable > 0
+                && leader.lease.holds(state.now)
+                && !replica.isHandingOver();
     }
 
     private long heldByEnough() {
         if (state.table.ack() == PrimaryBackupOptions.Ack.ASYNC) return state.log.durable();
         long best = 0;
         for (Progress peer : leader.peers)
-            if (state.row.inSync().contains(peer.member.replica())) best = Math.max(best, peer.match());
+            if (state.row.inSync().contains(peer.member.replica()))
+                best = Math.max(best, peer.match());
         return Math.min(best, state.log.durable());
     }
 }

@@ -33,12 +33,14 @@ final class Divergence {
         return switch (message) {
             case LogMessage.SnapshotRequest m -> check(from, m) && !isBehindState(m.chunk());
             case LogMessage.AppendRequest _, LogMessage.Heartbeat _ -> check(from, message);
-            case LogMessage.ReadIndexResponse _, LogMessage.TimeoutNow _ -> checkedEpoch == state.term() && !state.uninitialized;
+            case LogMessage.ReadIndexResponse _, LogMessage.TimeoutNow _ ->
+                    checkedEpoch == state.term() && !state.uninitialized;
             case LogMessage.AppendResponse _,
                     LogMessage.AppendRejected _,
                     LogMessage.HeartbeatResponse _,
                     LogMessage.ReadIndexRequest _,
-                    LogMessage.SnapshotResponse _ -> true;
+                    LogMessage.SnapshotResponse _ ->
+                    true;
         };
     }
 
@@ -76,6 +78,7 @@ final class Divergence {
     /// At the primary: makes the log longer than what the backup has applied.
     void pad(Leader leader, long commit) {
         long missing = Math.min(commit + 1 - state.log.lastIndex(), MAX_PADDING);
-        for (long i = 0; i < missing; i++) replica.replication.appendNoopAfter(leader, HybridTime.ZERO);
+        for (long i = 0; i < missing; i++)
+            replica.replication.appendNoopAfter(leader, HybridTime.ZERO);
     }
 }

@@ -46,7 +46,11 @@ final class InSyncSet {
     private long configurationNanos;
     private int available;
 
-    InSyncSet(PrimaryBackupReplica replica, PrimaryBackupState state, Leader leader, ReplicaId deposed) {
+    InSyncSet(
+            PrimaryBackupReplica replica,
+            PrimaryBackupState state,
+            Leader leader,
+            ReplicaId deposed) {
         this.replica = replica;
         this.state = state;
         this.leader = leader;
@@ -59,7 +63,9 @@ final class InSyncSet {
     }
 
     boolean isSettled() {
-        return proposed == null && joining.isEmpty() && state.row.inSync().containsAll(state.configurations.configuration().voters());
+        return proposed == null
+                && joining.isEmpty()
+                && state.row.inSync().containsAll(state.configurations.configuration().voters());
     }
 
     boolean isStuck() {
@@ -74,7 +80,12 @@ final class InSyncSet {
         state.mark(PrimaryBackupMark.WRITE_REFUSED_TOO_FEW);
         return new Outcome.Refused(
                 ErrorCode.NO_QUORUM,
-                "shard " + state.shard() + " has " + available + " of the " + state.minInSync()
+                "shard "
+                        + state.shard()
+                        + " has "
+                        + available
+                        + " of the "
+                        + state.minInSync()
                         + " replicas in sync that min_in_sync asks for; retry, or start or replace the nodes that are down");
     }
 
@@ -113,7 +124,8 @@ final class InSyncSet {
     }
 
     void review() {
-        if (reviewedConfiguration != state.configurations.index()) configurationNanos = state.nanos();
+        if (reviewedConfiguration != state.configurations.index())
+            configurationNanos = state.nanos();
         reviewedConfiguration = state.configurations.index();
         backups.observe();
         updateJoining();
@@ -126,7 +138,9 @@ final class InSyncSet {
         joining.keySet().removeIf(member -> !state.isVoter(member) || !backups.keepsUp(member));
         for (Progress peer : leader.peers) {
             ReplicaId member = peer.member.replica();
-            if (state.isVoter(member) && !state.row.inSync().contains(member) && backups.hasCaughtUp(peer))
+            if (state.isVoter(member)
+                    && !state.row.inSync().contains(member)
+                    && backups.hasCaughtUp(peer))
                 joining.putIfAbsent(member, Math.max(state.commit, leader.firstIndex));
         }
     }
@@ -140,7 +154,10 @@ final class InSyncSet {
         });
         for (ReplicaId member : dropCandidates()) {
             boolean drops = mayDrop(member, next);
-            state.mark(drops ? PrimaryBackupMark.BACKUP_DROPPED : PrimaryBackupMark.BACKUP_KEPT_FOR_MINIMUM);
+            state.mark(
+                    drops
+                            ? PrimaryBackupMark.BACKUP_DROPPED
+                            : PrimaryBackupMark.BACKUP_KEPT_FOR_MINIMUM);
             if (drops) next.remove(member);
         }
         if (next.equals(state.row.inSync())) return;
@@ -151,7 +168,9 @@ final class InSyncSet {
 
     private boolean isReady(ReplicaId member, long index) {
         Progress peer = leader.peer(member);
-        return peer != null && peer.match() >= index && peer.answeredRound >= leader.lease.confirmedRound();
+        return peer != null
+                && peer.match() >= index
+                && peer.answeredRound >= leader.lease.confirmedRound();
     }
 
     /// First those that are given up, so that no other one is dropped in their place.
@@ -164,13 +183,15 @@ final class InSyncSet {
     }
 
     private boolean mayDrop(ReplicaId member, SortedSet<ReplicaId> set) {
-        long left = set.stream().filter(other -> !other.equals(member) && state.isVoter(other)).count();
+        long left =
+                set.stream().filter(other -> !other.equals(member) && state.isVoter(other)).count();
         return left >= (isGivenUp(member) ? 1 : state.minInSync());
     }
 
     /// The successor of a removed member gets an election timeout to join.
     private boolean isGivenUp(ReplicaId member) {
-        if (leader.peer(member) == null) return state.nanos() - configurationNanos > state.electionTimeoutNanos;
+        if (leader.peer(member) == null)
+            return state.nanos() - configurationNanos > state.electionTimeoutNanos;
         return givenUp.contains(member) && !backups.keepsUp(member);
     }
 

@@ -23,7 +23,11 @@ final class PrimaryBackupCard {
         CardText log = CardText.ofLog(guarantees);
         CardText text =
                 log.withHead(
-                        "primary_backup N=" + replicas + ", ack=" + options.ack() + ", min_in_sync="
+                        "primary_backup N="
+                                + replicas
+                                + ", ack="
+                                + options.ack()
+                                + ", min_in_sync="
                                 + options.minInSync());
         if (options.canLoseWrites())
             text = text.withTransaction("refused: a failover could lose a commit; use ack=sync");
@@ -51,7 +55,8 @@ final class PrimaryBackupCard {
     }
 
     private String loss() {
-        String latest = "up to " + CommitRule.MAX_AHEAD + " acknowledged writes of a shard are LOST if ";
+        String latest =
+                "up to " + CommitRule.MAX_AHEAD + " acknowledged writes of a shard are LOST if ";
         String alone =
                 options.minInSync() == 1
                         ? "; while only the primary is in sync, its disk has the only copy"

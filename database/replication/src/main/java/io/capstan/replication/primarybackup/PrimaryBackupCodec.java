@@ -23,7 +23,10 @@ enum PrimaryBackupCodec implements Codec<PrimaryBackupMessage> {
         switch (value) {
             case PrimaryBackupMessage.LogEndRequest m -> begin(out, LOG_END_REQUEST, m);
             case PrimaryBackupMessage.LogEndResponse m ->
-                    begin(out, LOG_END_RESPONSE, m).varint(m.lastIndex()).varint(m.lastTerm()).bool(m.hasPrimary());
+                    begin(out, LOG_END_RESPONSE, m)
+                            .varint(m.lastIndex())
+                            .varint(m.lastTerm())
+                            .bool(m.hasPrimary());
             case PrimaryBackupMessage.RowRequest m -> begin(out, ROW_REQUEST, m);
             case PrimaryBackupMessage.RowResponse m -> begin(out, ROW_RESPONSE, m).bytes(m.row());
             case PrimaryBackupMessage.Diverged m -> begin(out, DIVERGED, m).varint(m.commit());
@@ -42,12 +45,18 @@ enum PrimaryBackupCodec implements Codec<PrimaryBackupMessage> {
         long term = in.varint();
         return switch (kind) {
             case LOG_END_REQUEST -> new PrimaryBackupMessage.LogEndRequest(term);
-            case LOG_END_RESPONSE -> new PrimaryBackupMessage.LogEndResponse(term, in.varint(), in.varint(), in.bool());
+            case LOG_END_RESPONSE ->
+                    new PrimaryBackupMessage.LogEndResponse(
+                            term, in.varint(), in.varint(), in.bool());
             case ROW_REQUEST -> new PrimaryBackupMessage.RowRequest(term);
-            case ROW_RESPONSE -> new PrimaryBackupMessage.RowResponse(term, EpochRow.decode(in.bytes()).encode());
+            case ROW_RESPONSE ->
+                    new PrimaryBackupMessage.RowResponse(
+                            term, EpochRow.decode(in.bytes()).encode());
             case DIVERGED -> new PrimaryBackupMessage.Diverged(term, in.varint());
             case LEAVING -> new PrimaryBackupMessage.Leaving(term);
-            default -> (PrimaryBackupMessage) LogMessageCodec.read(kind, term, in, PrimaryBackupMessages.INSTANCE);
+            default ->
+                    (PrimaryBackupMessage)
+                            LogMessageCodec.read(kind, term, in, PrimaryBackupMessages.INSTANCE);
         };
     }
 }

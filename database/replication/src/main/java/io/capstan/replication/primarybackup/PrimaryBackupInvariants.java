@@ -36,7 +36,8 @@ final class PrimaryBackupInvariants implements GroupInvariants<PrimaryBackupMess
     private void checkPrimary(ReplicaId id, PrimaryBackupReplica replica) {
         long epoch = replica.state.term();
         ReplicaId known = primaries.computeIfAbsent(epoch, _ -> id);
-        Invariant.check(known.equals(id), "epoch %s has two primaries: %s and %s", epoch, known, id);
+        Invariant.check(
+                known.equals(id), "epoch %s has two primaries: %s and %s", epoch, known, id);
         if (primaries.size() > MAX_EPOCHS) primaries.pollFirstEntry();
         if (replica.stable() <= stableIndex) return;
         stableIndex = replica.stable();

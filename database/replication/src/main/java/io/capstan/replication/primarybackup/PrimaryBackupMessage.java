@@ -17,7 +17,8 @@ public sealed interface PrimaryBackupMessage extends Message {
 
     /// `lastIndex`, `lastTerm`: 0 if the sender cannot lead. `hasPrimary`: the sender is the
     /// primary, is about to be, or hears it.
-    record LogEndResponse(long term, long lastIndex, long lastTerm, boolean hasPrimary) implements PrimaryBackupMessage {}
+    record LogEndResponse(long term, long lastIndex, long lastTerm, boolean hasPrimary)
+            implements PrimaryBackupMessage {}
 
     /// Asks the primary for the epoch row, because the sender's catalog is behind.
     record RowRequest(long term) implements PrimaryBackupMessage {}

@@ -39,6 +39,11 @@ public final class PrimaryBackupProtocol implements ReplicationProtocol<PrimaryB
 
     @Override
     public List<String> simulatedPolicies() {
-        return List.of("ack=sync", "ack=sync,min_in_sync=1", "ack=sync,replicas=2,min_in_sync=1", "ack=semi_sync", "ack=async");
+        return List.of(
+                "ack=sync",
+                "ack=sync,min_in_sync=1",
+                "ack=sync,replicas=2,min_in_sync=1",
+                "ack=semi_sync",
+                "ack=async");
     }
 }

@@ -64,13 +64,19 @@ final class PrimaryBackupReplica extends LogReplica<PrimaryBackupMessage> {
     // ------------------------------------------------------------------ inputs
 
     @Override
-    public void on(CurrentTime now, ActorInput<PrimaryBackupMessage> input, Outbox<PrimaryBackupMessage> out) {
-        if (input instanceof ActorInput.PeerLivenessChanged<?> peer) own.livenessChanged(peer.node(), peer.liveness());
-        if (input instanceof ActorInput.PolicyChanged<?>(PolicyChange change)) own.table = PrimaryBackupOptions.of(change.replicaPolicy());
+    public void on(
+            CurrentTime now,
+            ActorInput<PrimaryBackupMessage> input,
+            Outbox<PrimaryBackupMessage> out) {
+        if (input instanceof ActorInput.PeerLivenessChanged<?> peer)
+            own.livenessChanged(peer.node(), peer.liveness());
+        if (input instanceof ActorInput.PolicyChanged<?>(PolicyChange change))
+            own.table = PrimaryBackupOptions.of(change.replicaPolicy());
         if (isStop(input)) heldStop = input;
         else super.on(now, input, out);
         if (heldStop != null && !hasUnstableCommits()) stop(now, heldStop, out);
-        if (!isStop(input) && state.role instanceof Leader leader) primary(leader).inSync().stepped();
+        if (!isStop(input) && state.role instanceof Leader leader)
+            primary(leader).inSync().stepped();
     }
 
     private static boolean isStop(ActorInput<?> input) {
@@ -80,10 +86,15 @@ final class PrimaryBackupReplica extends LogReplica<PrimaryBackupMessage> {
     }
 
     private boolean hasUnstableCommits() {
-        return state.role instanceof Leader leader && state.commit >= leader.firstIndex && stable() < state.commit;
+        return state.role instanceof Leader leader
+                && state.commit >= leader.firstIndex
+                && stable() < state.commit;
     }
 
-    private void stop(CurrentTime now, ActorInput<PrimaryBackupMessage> news, Outbox<PrimaryBackupMessage> out) {
+    private void stop(
+            CurrentTime now,
+            ActorInput<PrimaryBackupMessage> news,
+            Outbox<PrimaryBackupMessage> out) {
         heldStop = null;
         super.on(now, news, out);
         announceLeaving();
@@ -91,7 +102,10 @@ final class PrimaryBackupReplica extends LogReplica<PrimaryBackupMessage> {
 
     private void announceLeaving() {
         if (state.stopping && state.role instanceof Role.Follower && !state.leaderNode().isNone())
-            state.respond(0, state.addressOf(state.leader()), new PrimaryBackupMessage.Leaving(state.term()));
+            state.respond(
+                    0,
+                    state.addressOf(state.leader()),
+                    new PrimaryBackupMessage.Leaving(state.term()));
     }
 
     /// Epochs come only from the system group, so any message may tell of a newer one.
@@ -108,17 +122,23 @@ final class PrimaryBackupReplica extends LogReplica<PrimaryBackupMessage> {
             }
             case PrimaryBackupMessage.RowRequest _ -> {
                 if (own.row.exists())
-                    state.respond(0, from, new PrimaryBackupMessage.RowResponse(state.term(), own.row.encode()));
+                    state.respond(
+                            0,
+                            from,
+                            new PrimaryBackupMessage.RowResponse(state.term(), own.row.encode()));
             }
             case PrimaryBackupMessage.RowResponse m -> epochChanged(m.row());
             case PrimaryBackupMessage.Diverged m -> {
-                if (current && state.role instanceof Leader leader) diverged(leader, from.replica(), m.commit());
+                if (current && state.role instanceof Leader leader)
+                    diverged(leader, from.replica(), m.commit());
             }
             case PrimaryBackupMessage.Leaving _ -> {
-                if (current && state.role instanceof Leader leader) primary(leader).inSync().leaving(from.replica());
+                if (current && state.role instanceof Leader leader)
+                    primary(leader).inSync().leaving(from.replica());
             }
             case LogMessage shared -> {
-                if (current && own.table.canLoseWrites() && !divergence.admits(from, shared)) return;
+                if (current && own.table.canLoseWrites() && !divergence.admits(from, shared))
+                    return;
                 receivedShared(from, shared);
                 if (shared instanceof LogMessage.Heartbeat) announceLeaving();
             }
@@ -148,7 +168,9 @@ final class PrimaryBackupReplica extends LogReplica<PrimaryBackupMessage> {
             follow(row.epoch());
         }
         own.row = row;
-        state.trace("epoch", "epoch=" + row.epoch() + " primary=" + row.primary() + " in_sync=" + row.inSync());
+        state.trace(
+                "epoch",
+                "epoch=" + row.epoch() + " primary=" + row.primary() + " in_sync=" + row.inSync());
         if (state.role instanceof Leader leader) {
             primary(leader).inSync().rowChanged();
             replication.advanceCommit(leader);
@@ -161,9 +183,14 @@ final class PrimaryBackupReplica extends LogReplica<PrimaryBackupMessage> {
     @Override
     protected void requested(Request request) {
         quiescence.requested();
-        Outcome.Refused refusal = state.role instanceof Leader leader ? refusal(primary(leader).inSync(), request.operation()) : null;
+        Outcome.Refused refusal =
+                state.role instanceof Leader leader
+                        ? refusal(primary(leader).inSync(), request.operation())
+                        : null;
         if (refusal != null) state.out.reply(request.id(), refusal);
-        else if (own.table.canLoseWrites() && !state.uninitialized && SessionReads.concerns(request)) sessionReads.read(request);
+        else if (own.table.canLoseWrites()
+                && !state.uninitialized
+                && SessionReads.concerns(request)) sessionReads.read(request);
         else super.requested(request);
     }
 
@@ -172,12 +199,18 @@ final class PrimaryBackupReplica extends LogReplica<PrimaryBackupMessage> {
         // The change cannot even begin while commits wait for the members that it removes.
         if (operation instanceof AdminOperation.ChangeMembers change)
             for (AdminOperation.MemberChange each : change.changes())
-                if (each instanceof AdminOperation.MemberChange.Remove || each instanceof AdminOperation.MemberChange.RemoveLost)
+                if (each instanceof AdminOperation.MemberChange.Remove
+                        || each instanceof AdminOperation.MemberChange.RemoveLost)
                     inSync.giveUp(each.replica());
-        if (operation instanceof AdminOperation.TransferLeadership(ReplicaId to) && own.isVoter(to) && !own.row.inSync().contains(to))
+        if (operation instanceof AdminOperation.TransferLeadership(ReplicaId to)
+                && own.isVoter(to)
+                && !own.row.inSync().contains(to))
             return new Outcome.Refused(
                     ErrorCode.TRANSFER_REFUSED,
-                    to + " of shard " + own.shard() + " is not in sync; retry once it has caught up");
+                    to
+                            + " of shard "
+                            + own.shard()
+                            + " is not in sync; retry once it has caught up");
         return null;
     }
 
@@ -187,7 +220,8 @@ final class PrimaryBackupReplica extends LogReplica<PrimaryBackupMessage> {
         else if (timer.equals(Promotion.TIMER)) promotion.timerFired();
         else super.fired(timer);
         // A backup that was joining may have been given up, or the lease renewed.
-        if (timer.equals(LogState.HEARTBEAT) && state.role instanceof Leader leader) replication.advanceCommit(leader);
+        if (timer.equals(LogState.HEARTBEAT) && state.role instanceof Leader leader)
+            replication.advanceCommit(leader);
     }
 
     @Override
@@ -216,7 +250,11 @@ final class PrimaryBackupReplica extends LogReplica<PrimaryBackupMessage> {
     @SuppressWarnings("ReferenceEquality") // each epoch has its own object
     private Primary primary(Leader leader) {
         if (primary == null || primary.leader() != leader)
-            primary = new Primary(leader, new InSyncSet(this, own, leader, deposed), new CommitRule(this, own, leader));
+            primary =
+                    new Primary(
+                            leader,
+                            new InSyncSet(this, own, leader, deposed),
+                            new CommitRule(this, own, leader));
         return primary;
     }
 
@@ -232,7 +270,9 @@ final class PrimaryBackupReplica extends LogReplica<PrimaryBackupMessage> {
 
     @Override
     protected Quorum quorum() {
-        return state.role instanceof Leader leader ? primary(leader).inSync().quorum() : new AllOf(own.inSync());
+        return state.role instanceof Leader leader
+                ? primary(leader).inSync().quorum()
+                : new AllOf(own.inSync());
     }
 
     @Override
@@ -269,12 +309,23 @@ final class PrimaryBackupReplica extends LogReplica<PrimaryBackupMessage> {
         ActorStatus shared = super.status();
         if (shared.isLeader() || own.isInSync()) return shared;
         return new ActorStatus(
-                ReplicaRole.LEARNER, shared.term(), shared.commit(), shared.applied(), shared.last(), shared.leader(), shared.detail());
+                ReplicaRole.LEARNER,
+                shared.term(),
+                shared.commit(),
+                shared.applied(),
+                shared.last(),
+                shared.leader(),
+                shared.detail());
     }
 
     @Override
     protected String detail() {
-        return (super.detail() + " in_sync=" + own.inSync().stream().map(ReplicaId::toString).collect(Collectors.joining(","))).strip();
+        return (super.detail()
+                        + " in_sync="
+                        + own.inSync().stream()
+                                .map(ReplicaId::toString)
+                                .collect(Collectors.joining(",")))
+                .strip();
     }
 
     @Override
@@ -282,6 +333,10 @@ final class PrimaryBackupReplica extends LogReplica<PrimaryBackupMessage> {
         super.checkInvariants();
         if (!(state.role instanceof Leader)) return;
         EpochRow row = own.row;
-        Invariant.check(row.epoch() == state.term() && row.primary().equals(state.self), "a primary of epoch %s with %s", state.term(), row);
+        Invariant.check(
+                row.epoch() == state.term() && row.primary().equals(state.self),
+                "a primary of epoch %s with %s",
+                state.term(),
+                row);
     }
 }

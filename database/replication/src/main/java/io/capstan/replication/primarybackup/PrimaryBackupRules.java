@@ -65,11 +65,15 @@ final class PrimaryBackupRules implements ProtocolRules {
                 given.number(
                         MIN_IN_SYNC, PrimaryBackupOptions.defaultMinInSync(replicas), 1, replicas);
         if (ack.equals("semi_sync") && replicas == 1)
-            throw given.refusal("ack=semi_sync waits for a backup, and replicas=1 has none", "ack=async");
+            throw given.refusal(
+                    "ack=semi_sync waits for a backup, and replicas=1 has none", "ack=async");
         if (least == replicas && replicas > 1)
             given.note(
-                    "min_in_sync=" + least + " refuses writes while any replica is down; min_in_sync="
-                            + (least - 1) + " tolerates one");
+                    "min_in_sync="
+                            + least
+                            + " refuses writes while any replica is down; min_in_sync="
+                            + (least - 1)
+                            + " tolerates one");
         Map<String, String> options = new TreeMap<>();
         options.put(ACK, ack);
         if (given.value(MIN_IN_SYNC).isPresent()) options.put(MIN_IN_SYNC, Integer.toString(least));
@@ -95,7 +99,8 @@ final class PrimaryBackupRules implements ProtocolRules {
         int down = policy.replicas() - least;
         return switch (options.ack()) {
             case SYNC -> Guarantees.ofLog(this, policy, least, down);
-            case SEMI_SYNC -> Guarantees.ofLog(this, policy, Math.min(2, least), down, LEVELS_WITH_LOSS);
+            case SEMI_SYNC ->
+                    Guarantees.ofLog(this, policy, Math.min(2, least), down, LEVELS_WITH_LOSS);
             case ASYNC -> Guarantees.ofLog(this, policy, 1, down, LEVELS_WITH_LOSS);
         };
     }
@@ -107,7 +112,8 @@ final class PrimaryBackupRules implements ProtocolRules {
 
     /// A primary continues without the silent replicas that a change removes.
     @Override
-    public boolean canChangeMembers(TablePolicy policy, ShardDescriptor shard, Predicate<NodeId> up) {
+    public boolean canChangeMembers(
+            TablePolicy policy, ShardDescriptor shard, Predicate<NodeId> up) {
         return workingVoters(shard, up) > 0;
     }
 
@@ -121,10 +127,10 @@ final class PrimaryBackupRules implements ProtocolRules {
 
     private static long workingVoters(ShardDescriptor shard, Predicate<NodeId> up) {
         return shard.members().stream()
-                        .filter(member -> shard.configuration().isVoter(member.replica()))
-                        .map(Member::node)
-                        .distinct()
-                        .filter(up)
-                        .count();
+                .filter(member -> shard.configuration().isVoter(member.replica()))
+                .map(Member::node)
+                .distinct()
+                .filter(up)
+                .count();
     }
 }

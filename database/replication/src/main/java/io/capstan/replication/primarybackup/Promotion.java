@@ -71,8 +71,9 @@ final class Promotion {
 
     void rowChanged(EpochRow before) {
         EpochRow row = state.row;
-        if (row.primary().equals(state.self) && row.epoch() == state.term() && row.epoch() > usedEpoch)
-            begin(row, before.primary());
+        if (row.primary().equals(state.self)
+                && row.epoch() == state.term()
+                && row.epoch() > usedEpoch) begin(row, before.primary());
         advance();
     }
 
@@ -91,7 +92,10 @@ final class Promotion {
     private void askForLogEnds(Appointment pending) {
         for (ReplicaId other : pending.unanswered)
             if (!state.nodeOf(other).isNone())
-                state.respond(0, state.addressOf(other), new PrimaryBackupMessage.LogEndRequest(state.term()));
+                state.respond(
+                        0,
+                        state.addressOf(other),
+                        new PrimaryBackupMessage.LogEndRequest(state.term()));
     }
 
     void tellLogEnd(ActorAddress from) {
@@ -120,7 +124,8 @@ final class Promotion {
         advance();
     }
 
-    private static boolean isLonger(PrimaryBackupMessage.LogEndResponse log, long term, long index) {
+    private static boolean isLonger(
+            PrimaryBackupMessage.LogEndResponse log, long term, long index) {
         return log.lastTerm() > term || (log.lastTerm() == term && log.lastIndex() > index);
     }
 
@@ -139,25 +144,32 @@ final class Promotion {
             return;
         }
         state.schedule(TIMER, state.heartbeatNanos() / CHECKS_PER_HEARTBEAT);
-        if (!state.isDurable(pending.ticket) || !state.isInSync() || !replica.electionTimer.isFitToLead()) return;
-        if (state.table.canLoseWrites() && state.row.endsEpoch() != pending.epoch) settleLog(pending, waited);
+        if (!state.isDurable(pending.ticket)
+                || !state.isInSync()
+                || !replica.electionTimer.isFitToLead()) return;
+        if (state.table.canLoseWrites() && state.row.endsEpoch() != pending.epoch)
+            settleLog(pending, waited);
         else if (isBoundByLease(pending)) state.mark(PrimaryBackupMark.PROMOTION_AWAITS_LEASE);
         else lead();
     }
 
     private boolean isBoundByLease(Appointment pending) {
-        return replica.electionTimer.isBoundToLeader() && !replica.takeover.followsRelease(pending.epoch);
+        return replica.electionTimer.isBoundToLeader()
+                && !replica.takeover.followsRelease(pending.epoch);
     }
 
     private void settleLog(Appointment pending, long waited) {
-        boolean awaitsAnswers = pending.unanswered.stream().anyMatch(other -> state.livenessOf(other) == Liveness.ALIVE);
+        boolean awaitsAnswers =
+                pending.unanswered.stream()
+                        .anyMatch(other -> state.livenessOf(other) == Liveness.ALIVE);
         if (awaitsAnswers && waited < state.electionTimeoutNanos / 2) return;
         pending.unanswered.clear();
         if (pending.ahead.isNone()) {
             state.propose(state.row.withEnds(endsOfLog()));
         } else {
             state.mark(PrimaryBackupMark.PASSED_TO_LONGER_LOG);
-            state.propose(state.row.withPrimary(pending.ahead, pending.epoch + 1, state.row.inSync()));
+            state.propose(
+                    state.row.withPrimary(pending.ahead, pending.epoch + 1, state.row.inSync()));
         }
     }
 

@@ -33,19 +33,30 @@ final class SessionReads {
     }
 
     static boolean concerns(Request request) {
-        return (request.operation() instanceof Query.Get || request.operation() instanceof Query.Scan)
+        return (request.operation() instanceof Query.Get
+                        || request.operation() instanceof Query.Scan)
                 && switch (request.level()) {
-                    case Consistency.Causal _, Consistency.ReadYourWrites _, Consistency.MonotonicReads _ -> true;
-                    case Consistency.Linearizable _, Consistency.Bounded _, Consistency.Eventual _ -> false;
+                    case Consistency.Causal _,
+                            Consistency.ReadYourWrites _,
+                            Consistency.MonotonicReads _ ->
+                            true;
+                    case Consistency.Linearizable _,
+                            Consistency.Bounded _,
+                            Consistency.Eventual _ ->
+                            false;
                 };
     }
 
     void read(Request request) {
-        boolean newest = state.role instanceof Leader leader && state.commit >= leader.firstIndex && leader.lease.holds(state.now);
+        boolean newest =
+                state.role instanceof Leader leader
+                        && state.commit >= leader.firstIndex
+                        && leader.lease.holds(state.now);
         long index = newest ? state.commit : state.submitted;
         ReadPosition seen = request.token().positions().get(state.shard());
         Verdict verdict = seen == null ? Verdict.INCLUDED : verdict(seen, index);
-        if (verdict == Verdict.LOST || (verdict == Verdict.UNKNOWN && newest)) refuseAsLost(request);
+        if (verdict == Verdict.LOST || (verdict == Verdict.UNKNOWN && newest))
+            refuseAsLost(request);
         else if (verdict == Verdict.INCLUDED && (newest || isProven(request, seen)))
             replica.reads.serve(request.id(), index, evidence(newest));
         else if (state.role instanceof Leader || state.leader().isNone()) refuseAsUnproven(request);
@@ -56,7 +67,8 @@ final class SessionReads {
     private Verdict verdict(ReadPosition seen, long index) {
         long here = state.log.termAt(index);
         Verdict verdict = Verdict.INCLUDED;
-        for (Map.Entry<Long, Long> entry : EpochPositions.indexByEpoch(seen.position()).entrySet()) {
+        for (Map.Entry<Long, Long> entry :
+                EpochPositions.indexByEpoch(seen.position()).entrySet()) {
             long epoch = entry.getKey();
             if (epoch < here && state.row.endsEpoch() >= here) {
                 if (state.row.hasLost(epoch, entry.getValue())) return Verdict.LOST;
@@ -72,12 +84,15 @@ final class SessionReads {
     private boolean isProven(Request request, @Nullable ReadPosition seen) {
         SessionToken token = request.token();
         if (token.isNone() || !token.seen().isAfter(replica.reads.closed())) return true;
-        boolean needsOthers = request.level() instanceof Consistency.Causal && token.positions().size() > 1;
+        boolean needsOthers =
+                request.level() instanceof Consistency.Causal && token.positions().size() > 1;
         return seen != null && !needsOthers && seen.time().isAfter(token.dropped());
     }
 
     private ReplicaEvidence evidence(boolean newest) {
-        return newest ? replica.readEvidence.byLease() : replica.readEvidence.byLocalState(replica.reads.closed());
+        return newest
+                ? replica.readEvidence.byLease()
+                : replica.readEvidence.byLocalState(replica.reads.closed());
     }
 
     private void refuseAsLost(Request request) {
@@ -85,7 +100,10 @@ final class SessionReads {
         state.refuse(
                 request.id(),
                 ErrorCode.HISTORY_LOST,
-                "this session has seen writes to shard " + state.shard() + " that a failover has lost, as ack=" + state.table.ack()
+                "this session has seen writes to shard "
+                        + state.shard()
+                        + " that a failover has lost, as ack="
+                        + state.table.ack()
                         + " allows; start a new session, and check its latest writes");
     }
 
@@ -93,7 +111,12 @@ final class SessionReads {
         state.refuse(
                 request.id(),
                 ErrorCode.LEVEL_UNPROVEN,
-                "the replica of shard " + state.shard() + " at " + state.node + " cannot prove " + request.level()
+                "the replica of shard "
+                        + state.shard()
+                        + " at "
+                        + state.node
+                        + " cannot prove "
+                        + request.level()
                         + " until a primary is confirmed. Retry, or read with consistency=eventual");
     }
 }

@@ -45,8 +45,8 @@ final class Takeover {
         this.state = state;
     }
 
-    /// A replica that is not in sync asks too: that wakes a quiescent primary, which lets it
-    /// catch up.
+    /// A replica that is not in sync asks too: that wakes a quiescent primary, which lets it catch
+    /// up.
     void primaryTimedOut() {
         if (replica.promotion.isPending() || state.uninitialized) return;
         boolean isOpposable = state.row.exists() && !state.row.primary().equals(state.self);
@@ -60,7 +60,10 @@ final class Takeover {
         for (Member member : state.configurations.descriptor().members()) {
             ReplicaId other = member.replica();
             if (other.equals(state.self)) continue;
-            state.respond(0, state.addressOf(other), new PrimaryBackupMessage.LogEndRequest(state.term()));
+            state.respond(
+                    0,
+                    state.addressOf(other),
+                    new PrimaryBackupMessage.LogEndRequest(state.term()));
             if (state.livenessOf(other) == Liveness.ALIVE) unanswered.add(other);
         }
     }
@@ -100,7 +103,8 @@ final class Takeover {
         if (stage == Stage.IDLE) return;
         state.schedule(TIMER, state.heartbeatNanos());
         long waited = state.nanos() - sinceNanos;
-        boolean awaitsAnswers = !unanswered.isEmpty() && waited < POLL_HEARTBEATS * state.heartbeatNanos();
+        boolean awaitsAnswers =
+                !unanswered.isEmpty() && waited < POLL_HEARTBEATS * state.heartbeatNanos();
         if (stage == Stage.POLLING && awaitsAnswers) return;
         stage = Stage.PROPOSING;
         state.mark(PrimaryBackupMark.TAKEOVER_PROPOSED);
@@ -108,9 +112,11 @@ final class Takeover {
     }
 
     private boolean isStillWanted() {
-        if (state.term() != term || state.role instanceof Leader || replica.promotion.isPending()) return false;
+        if (state.term() != term || state.role instanceof Leader || replica.promotion.isPending())
+            return false;
         if (!state.isInSync() || !replica.electionTimer.isFitToLead()) return false;
-        boolean isHandedOver = releasedTerm == term && state.nanos() - sinceNanos < state.electionTimeoutNanos;
+        boolean isHandedOver =
+                releasedTerm == term && state.nanos() - sinceNanos < state.electionTimeoutNanos;
         return isHandedOver || !replica.electionTimer.isBoundToLeader();
     }
 }

@@ -62,12 +62,15 @@ class MultiPrimaryTest {
     @Test
     void onlyTheReadersOfARowInheritItsCausesInOtherShards() {
         LatestWrites cause = LatestWrites.of(new ShardId(5), new ReplicaId(1), group.tick());
-        ReadPosition elsewhere = new ReadPosition(new Position.CausalPast(cause, LatestWrites.NONE), cause.newest());
+        ReadPosition elsewhere =
+                new ReadPosition(new Position.CausalPast(cause, LatestWrites.NONE), cause.newest());
         group.isolate(3);
-        group.put(1, "effect", SessionToken.NONE.advance(new ShardId(5), elsewhere, cause.newest()));
+        group.put(
+                1, "effect", SessionToken.NONE.advance(new ShardId(5), elsewhere, cause.newest()));
 
         group.get(2, "effect", SessionToken.NONE);
-        assertThat(cause.minus(SessionPast.of(group.token(2)).causal())).isEqualTo(LatestWrites.NONE);
+        assertThat(cause.minus(SessionPast.of(group.token(2)).causal()))
+                .isEqualTo(LatestWrites.NONE);
         group.get(2, "other", SessionToken.NONE);
         assertThat(SessionPast.of(group.token(2)).causal()).isEqualTo(LatestWrites.NONE);
     }
@@ -143,7 +146,8 @@ class MultiPrimaryTest {
 
         group.cut.clear();
         group.pass(1_000);
-        assertThat(group.at(1).released.count(VersionVector.writerOf(new ReplicaId(1)))).isEqualTo(1);
+        assertThat(group.at(1).released.count(VersionVector.writerOf(new ReplicaId(1))))
+                .isEqualTo(1);
     }
 
     @Test

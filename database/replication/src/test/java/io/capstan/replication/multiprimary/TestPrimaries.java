@@ -44,7 +44,15 @@ final class TestPrimaries {
 
     final TablePolicy policy =
             new ProtocolRegistry(List.of(new MultiPrimaryRules()))
-                    .parse(new TreeMap<>(Map.of("replication", "multi_primary", "conflict", "lww", "version_age", "5s")))
+                    .parse(
+                            new TreeMap<>(
+                                    Map.of(
+                                            "replication",
+                                            "multi_primary",
+                                            "conflict",
+                                            "lww",
+                                            "version_age",
+                                            "5s")))
                     .orElseThrow();
     final MultiPrimaryGroupInvariants invariants = new MultiPrimaryGroupInvariants();
     long millis = 1_000_000;
@@ -56,12 +64,20 @@ final class TestPrimaries {
     private final TreeMap<Long, TestPrimary> replicas = new TreeMap<>();
     private final HybridClock clock = new HybridClock(0);
     private ShardDescriptor descriptor =
-            new ShardDescriptor(SHARD, new TableId(9), Partitioning.RANGE, KeyRange.ALL, 1, List.of(member(1), member(2), member(3)),
-                    Configuration.ofVoters(List.of(new ReplicaId(1), new ReplicaId(2), new ReplicaId(3))));
+            new ShardDescriptor(
+                    SHARD,
+                    new TableId(9),
+                    Partitioning.RANGE,
+                    KeyRange.ALL,
+                    1,
+                    List.of(member(1), member(2), member(3)),
+                    Configuration.ofVoters(
+                            List.of(new ReplicaId(1), new ReplicaId(2), new ReplicaId(3))));
     private long requests;
 
     TestPrimaries() {
-        for (long number = 1; number <= 3; number++) replicas.put(number, new TestPrimary(this, number, descriptor));
+        for (long number = 1; number <= 3; number++)
+            replicas.put(number, new TestPrimary(this, number, descriptor));
         pass(0);
     }
 
@@ -78,14 +94,19 @@ final class TestPrimaries {
     }
 
     void isolate(long number) {
-        for (long other = 1; other <= 4; other++) cut.addAll(List.of(10 * number + other, 10 * other + number));
+        for (long other = 1; other <= 4; other++)
+            cut.addAll(List.of(10 * number + other, 10 * other + number));
     }
 
     void send(long from, long to, MultiPrimaryMessage message) {
         messages++;
         if (cut.contains(10 * from + to)) return;
-        MultiPrimaryMessage received = MultiPrimaryCodec.INSTANCE.decode(MultiPrimaryCodec.INSTANCE.encode(message));
-        at(to).offer(new ActorInput.MessageReceived<>(new ActorAddress(new NodeId(from), SHARD, new ReplicaId(from)), received));
+        MultiPrimaryMessage received =
+                MultiPrimaryCodec.INSTANCE.decode(MultiPrimaryCodec.INSTANCE.encode(message));
+        at(to).offer(
+                        new ActorInput.MessageReceived<>(
+                                new ActorAddress(new NodeId(from), SHARD, new ReplicaId(from)),
+                                received));
     }
 
     /// Runs all replicas, and lets this time pass in steps of 10 ms.
@@ -98,28 +119,60 @@ final class TestPrimaries {
 
     /// Begins to replace a replica by the new replica 4.
     void replace(MemberChange removal) {
-        MembershipTransition plan = MembershipTransition.plan(descriptor, List.of(new MemberChange.AddVoter(member(4)), removal), false);
+        MembershipTransition plan =
+                MembershipTransition.plan(
+                        descriptor, List.of(new MemberChange.AddVoter(member(4)), removal), false);
         descriptor = ((MembershipTransition.Next) plan).descriptor();
         replicas.put(4L, new TestPrimary(this, 4, descriptor));
-        replicas.values().forEach(each -> each.offer(new ActorInput.DescriptorChanged<>(descriptor)));
+        replicas.values()
+                .forEach(each -> each.offer(new ActorInput.DescriptorChanged<>(descriptor)));
     }
 
     /// Ends a change with all members but this one.
     void finishWithout(long lost) {
-        List<Member> rest = descriptor.members().stream().filter(each -> !each.equals(member(lost))).toList();
-        descriptor = descriptor.withMembers(rest, Configuration.ofVoters(rest.stream().map(Member::replica).toList()));
-        replicas.values().forEach(each -> each.offer(new ActorInput.DescriptorChanged<>(descriptor)));
+        List<Member> rest =
+                descriptor.members().stream().filter(each -> !each.equals(member(lost))).toList();
+        descriptor =
+                descriptor.withMembers(
+                        rest, Configuration.ofVoters(rest.stream().map(Member::replica).toList()));
+        replicas.values()
+                .forEach(each -> each.offer(new ActorInput.DescriptorChanged<>(descriptor)));
     }
 
-    void request(long number, Consistency level, SessionToken token, Function<RequestTag, Operation> operation) {
-        RequestTag tag = new RequestTag(new RequestId(new ClientId(1), ++requests), 0, tick(), HybridTime.MAX);
-        at(number).offer(new ActorInput.RequestReceived<>(new Request(tag, new NodeId(number), descriptor.table(), SHARD, 0, level, token, TraceContext.NONE, operation.apply(tag))));
+    void request(
+            long number,
+            Consistency level,
+            SessionToken token,
+            Function<RequestTag, Operation> operation) {
+        RequestTag tag =
+                new RequestTag(
+                        new RequestId(new ClientId(1), ++requests), 0, tick(), HybridTime.MAX);
+        at(number)
+                .offer(
+                        new ActorInput.RequestReceived<>(
+                                new Request(
+                                        tag,
+                                        new NodeId(number),
+                                        descriptor.table(),
+                                        SHARD,
+                                        0,
+                                        level,
+                                        token,
+                                        TraceContext.NONE,
+                                        operation.apply(tag))));
         pass(0);
     }
 
     void put(long number, String key, SessionToken token) {
-        Mutation put = new Mutation.Put(Bytes.utf8(key), Bytes.wrap(new byte[key.startsWith("large") ? 1 << 20 : 1]));
-        request(number, Consistency.CAUSAL, token, tag -> new Command.ConditionalWrite(tag, List.of(), List.of(put)));
+        Mutation put =
+                new Mutation.Put(
+                        Bytes.utf8(key),
+                        Bytes.wrap(new byte[key.startsWith("large") ? 1 << 20 : 1]));
+        request(
+                number,
+                Consistency.CAUSAL,
+                token,
+                tag -> new Command.ConditionalWrite(tag, List.of(), List.of(put)));
     }
 
     void put(long number, String key) {

@@ -72,8 +72,27 @@ final class TestPrimary implements Outbox<MultiPrimaryMessage> {
         ReplicaId id = new ReplicaId(number);
         inputs.add(new ActorInput.TimerFired<>(Timer.START));
         return new MultiPrimaryReplica(
-                new ReplicaContext(descriptor, id, new NodeId(number), group.policy, new Randomness(number), ReplicationOptions.DEFAULT),
-                new RecoveredState(id, hardState, 0, 0, List.of(), applied, applied, 1, descriptor, List.of(), Optional.empty(), new DotSet(), false));
+                new ReplicaContext(
+                        descriptor,
+                        id,
+                        new NodeId(number),
+                        group.policy,
+                        new Randomness(number),
+                        ReplicationOptions.DEFAULT),
+                new RecoveredState(
+                        id,
+                        hardState,
+                        0,
+                        0,
+                        List.of(),
+                        applied,
+                        applied,
+                        1,
+                        descriptor,
+                        List.of(),
+                        Optional.empty(),
+                        new DotSet(),
+                        false));
     }
 
     /// Loses what is not durable.
@@ -92,9 +111,15 @@ final class TestPrimary implements Outbox<MultiPrimaryMessage> {
     /// Returns whether there was something to do.
     boolean step(long millis) {
         if (!isDiskStalled && !unsynced.isEmpty()) sync();
-        timers.entrySet().removeIf(due -> due.getValue() <= millis && inputs.add(new ActorInput.TimerFired<>(due.getKey())));
+        timers.entrySet()
+                .removeIf(due ->
+                        due.getValue() <= millis
+                                && inputs.add(new ActorInput.TimerFired<>(due.getKey())));
         if (inputs.isEmpty()) return false;
-        replica.on(new CurrentTime(millis * 1_000_000, TimeInterval.around(millis, 0), group.tick()), inputs.remove(), this);
+        replica.on(
+                new CurrentTime(millis * 1_000_000, TimeInterval.around(millis, 0), group.tick()),
+                inputs.remove(),
+                this);
         replica.checkInvariants();
         group.invariants.checkAfterStep(new ReplicaId(number), replica);
         return true;
@@ -102,9 +127,12 @@ final class TestPrimary implements Outbox<MultiPrimaryMessage> {
 
     private void sync() {
         for (LogRecord record : unsynced) {
-            if (record instanceof LogRecord.Append append) append.entries().forEach(entry -> log.put(entry.index(), entry));
-            if (record instanceof LogRecord.HardState stored) hardState = Optional.of(stored.state());
-            if (record instanceof LogRecord.Compact compact) log.headMap(compact.upTo(), true).clear();
+            if (record instanceof LogRecord.Append append)
+                append.entries().forEach(entry -> log.put(entry.index(), entry));
+            if (record instanceof LogRecord.HardState stored)
+                hardState = Optional.of(stored.state());
+            if (record instanceof LogRecord.Compact compact)
+                log.headMap(compact.upTo(), true).clear();
         }
         unsynced.clear();
         inputs.add(new ActorInput.RecordsDurable<>(tickets));
@@ -126,8 +154,10 @@ final class TestPrimary implements Outbox<MultiPrimaryMessage> {
     }
 
     @Override
-    public void apply(Position at, long term, HybridTime stamp, Command command, ReplicaEvidence holders) {
-        for (VersionedRow row : ((Command.Merge) command).rows()) rows.merge(row.key(), row, ConflictRule.LWW::merge);
+    public void apply(
+            Position at, long term, HybridTime stamp, Command command, ReplicaEvidence holders) {
+        for (VersionedRow row : ((Command.Merge) command).rows())
+            rows.merge(row.key(), row, ConflictRule.LWW::merge);
         skip(at, term, stamp);
     }
 
@@ -147,9 +177,16 @@ final class TestPrimary implements Outbox<MultiPrimaryMessage> {
     public long fetch(FetchRequest what) {
         FetchResult found =
                 switch (what) {
-                    case FetchRequest.Entries range -> new FetchResult.Entries(List.copyOf(log.subMap(range.from(), range.until()).values()));
+                    case FetchRequest.Entries range ->
+                            new FetchResult.Entries(
+                                    List.copyOf(log.subMap(range.from(), range.until()).values()));
                     case FetchRequest.Rows(Query.Get get, long _) ->
-                            new FetchResult.Rows(get.keys().stream().filter(rows::containsKey).map(rows::get).toList(), Bytes.EMPTY);
+                            new FetchResult.Rows(
+                                    get.keys().stream()
+                                            .filter(rows::containsKey)
+                                            .map(rows::get)
+                                            .toList(),
+                                    Bytes.EMPTY);
                     case FetchRequest.Rows(Query.Scan scan, long _) -> page(scan);
                     default -> throw new AssertionError(what);
                 };
@@ -160,7 +197,9 @@ final class TestPrimary implements Outbox<MultiPrimaryMessage> {
     /// Pages of two rows make a comparison take several parts.
     private FetchResult page(Query.Scan scan) {
         List<VersionedRow> rest = List.copyOf(rows.tailMap(scan.after(), false).values());
-        return rest.size() <= 2 ? new FetchResult.Rows(rest, Bytes.EMPTY) : new FetchResult.Rows(rest.subList(0, 2), rest.get(1).key());
+        return rest.size() <= 2
+                ? new FetchResult.Rows(rest, Bytes.EMPTY)
+                : new FetchResult.Rows(rest.subList(0, 2), rest.get(1).key());
     }
 
     @Override

@@ -15,7 +15,10 @@ import org.junit.jupiter.api.Test;
 final class PrimaryBackupCodecTest {
     private static final EpochRow ROW =
             EpochRow.NONE
-                    .withPrimary(new ReplicaId(2), 5, new TreeSet<>(List.of(new ReplicaId(1), new ReplicaId(2))))
+                    .withPrimary(
+                            new ReplicaId(2),
+                            5,
+                            new TreeSet<>(List.of(new ReplicaId(1), new ReplicaId(2))))
                     .withEnds(new TreeMap<>(Collections.singletonMap(3L, 300L)));
 
     private static final List<PrimaryBackupMessage> SAMPLES =
@@ -32,15 +35,28 @@ final class PrimaryBackupCodecTest {
     void messagesAndTheRowRoundTrip() {
         assertThat(EpochRow.decode(ROW.encode())).isEqualTo(ROW);
         for (PrimaryBackupMessage message : SAMPLES)
-            assertThat(PrimaryBackupCodec.INSTANCE.decode(PrimaryBackupCodec.INSTANCE.encode(message))).isEqualTo(message);
+            assertThat(
+                            PrimaryBackupCodec.INSTANCE.decode(
+                                    PrimaryBackupCodec.INSTANCE.encode(message)))
+                    .isEqualTo(message);
     }
 
     @Test
     void theBytesMatchTheGoldenFile() throws IOException {
         try (var file = getClass().getResourceAsStream("/golden/0.1/primary-backup.txt")) {
             assertThat(file).isNotNull();
-            assertThat(SAMPLES.stream().map(message -> message.getClass().getSimpleName() + " " + PrimaryBackupCodec.INSTANCE.encode(message).hex()))
-                    .containsExactlyElementsOf(new String(file.readAllBytes(), StandardCharsets.UTF_8).lines().toList());
+            assertThat(
+                            SAMPLES.stream()
+                                    .map(message ->
+                                            message.getClass().getSimpleName()
+                                                    + " "
+                                                    + PrimaryBackupCodec.INSTANCE
+                                                            .encode(message)
+                                                            .hex()))
+                    .containsExactlyElementsOf(
+                            new String(file.readAllBytes(), StandardCharsets.UTF_8)
+                                    .lines()
+                                    .toList());
         }
     }
 

@@ -16,7 +16,8 @@ import org.junit.jupiter.api.Test;
 
 /// Options, traits and cards.
 final class PrimaryBackupRulesTest {
-    private static final ProtocolRegistry REGISTRY = new ProtocolRegistry(List.of(PrimaryBackupRules.INSTANCE));
+    private static final ProtocolRegistry REGISTRY =
+            new ProtocolRegistry(List.of(PrimaryBackupRules.INSTANCE));
 
     private static Map<String, String> options(String... settings) {
         Map<String, String> options = new TreeMap<>();
@@ -61,24 +62,29 @@ final class PrimaryBackupRulesTest {
         assertThat(nearest(parse("min_in_sync=0"))).isEqualTo("min_in_sync=1");
         assertThat(nearest(parse("ack=semisync"))).isEqualTo("ack=semi_sync");
         assertThat(nearest(parse("ack=semi_sync", "replicas=1"))).isEqualTo("ack=async");
-        assertThat(parse("ack=async", "consistency=linearizable")).isInstanceOf(PolicyCheck.Refused.class);
+        assertThat(parse("ack=async", "consistency=linearizable"))
+                .isInstanceOf(PolicyCheck.Refused.class);
     }
 
     @Test
     void theDefaultMinimumFollowsTheReplicas() {
-        TablePolicy one = REGISTRY.alter(guarantees().policy(), options("replicas=1")).orElseThrow();
+        TablePolicy one =
+                REGISTRY.alter(guarantees().policy(), options("replicas=1")).orElseThrow();
         assertThat(PrimaryBackupOptions.of(one).minInSync()).isOne();
     }
 
     @Test
     void aSynchronousTableNeverBecomesOneThatLosesWrites() {
-        assertThat(REGISTRY.alter(guarantees().policy(), options("ack=async"))).isInstanceOf(PolicyCheck.Refused.class);
-        assertThat(REGISTRY.alter(guarantees("ack=async").policy(), options("ack=semi_sync"))).isInstanceOf(PolicyCheck.Accepted.class);
+        assertThat(REGISTRY.alter(guarantees().policy(), options("ack=async")))
+                .isInstanceOf(PolicyCheck.Refused.class);
+        assertThat(REGISTRY.alter(guarantees("ack=async").policy(), options("ack=semi_sync")))
+                .isInstanceOf(PolicyCheck.Accepted.class);
     }
 
     @Test
     void theCardSaysWhatAsyncCanLose() {
-        assertThat(GuaranteeCard.format("t", guarantees("ack=async"))).contains("4096", "LOST", "CAP-1205");
+        assertThat(GuaranteeCard.format("t", guarantees("ack=async")))
+                .contains("4096", "LOST", "CAP-1205");
         assertThat(GuaranteeCard.format("t", guarantees())).doesNotContain("LOST");
     }
 }

@@ -72,7 +72,10 @@ public final class TableWriter {
         Bytes context =
                 keepsSiblings && !current.isDeleted() ? currentRows.context(key) : Bytes.EMPTY;
         if (mergesUpdates) {
-            CrdtUpdate update = wanted.isDeleted() ? CrdtUpdate.delete() : CrdtUpdate.replace(wanted.values().getFirst().bytes().utf8());
+            CrdtUpdate update =
+                    wanted.isDeleted()
+                            ? CrdtUpdate.delete()
+                            : CrdtUpdate.replace(wanted.values().getFirst().bytes().utf8());
             add(update.withContext(context).toPut(key), 0);
             return;
         }

@@ -214,7 +214,8 @@ final class ClientEventLoop
         if (ownGroup.isEmpty() || !table.policy().has(Trait.BYZANTINE)) return;
         try {
             runtime.execute(() ->
-                    core.requireAttestations(table.id(), table.policy().replicas(), runtime::randomLong));
+                    core.requireAttestations(
+                            table.id(), table.policy().replicas(), runtime::randomLong));
         } catch (RejectedExecutionException e) {
             // The client is closed.
         }

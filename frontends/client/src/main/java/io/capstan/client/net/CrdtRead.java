@@ -17,7 +17,9 @@ import java.util.SortedSet;
 public record CrdtRead(Optional<CrdtValue> value, Bytes context) {
     /// 0 if there is no value.
     public long counter(String... fields) {
-        return find(CrdtValue.Counter.class, List.of(fields)).map(CrdtValue.Counter::value).orElse(0L);
+        return find(CrdtValue.Counter.class, List.of(fields))
+                .map(CrdtValue.Counter::value)
+                .orElse(0L);
     }
 
     public Optional<String> register(String... fields) {
@@ -25,27 +27,35 @@ public record CrdtRead(Optional<CrdtValue> value, Bytes context) {
     }
 
     public SortedSet<String> set(String... fields) {
-        return find(CrdtValue.Set.class, List.of(fields)).map(CrdtValue.Set::elements).orElse(Collections.emptySortedSet());
+        return find(CrdtValue.Set.class, List.of(fields))
+                .map(CrdtValue.Set::elements)
+                .orElse(Collections.emptySortedSet());
     }
 
     public SortedMap<String, CrdtValue> map(String... fields) {
-        return find(CrdtValue.Map.class, List.of(fields)).map(CrdtValue.Map::fields).orElse(Collections.emptySortedMap());
+        return find(CrdtValue.Map.class, List.of(fields))
+                .map(CrdtValue.Map::fields)
+                .orElse(Collections.emptySortedMap());
     }
 
     private <T extends CrdtValue> Optional<T> find(Class<T> type, List<String> path) {
         Optional<CrdtValue> found =
                 path.isEmpty()
                         ? value
-                        : find(CrdtValue.Map.class, path.subList(0, path.size() - 1)).map(map -> map.fields().get(path.getLast()));
+                        : find(CrdtValue.Map.class, path.subList(0, path.size() - 1))
+                                .map(map -> map.fields().get(path.getLast()));
         return found.map(each -> as(type, each, path));
     }
 
     private static <T extends CrdtValue> T as(Class<T> type, CrdtValue found, List<String> path) {
-        for (CrdtValue each : found instanceof CrdtValue.Mixed mixed ? mixed.values() : List.of(found))
+        for (CrdtValue each :
+                found instanceof CrdtValue.Mixed mixed ? mixed.values() : List.of(found))
             if (type.isInstance(each)) return type.cast(each);
         throw CapstanException.refused(
                 ErrorCode.WRONG_TYPE,
                 (path.isEmpty() ? "the key" : "field " + String.join(".", path))
-                        + " is no " + type.getSimpleName().toLowerCase(Locale.ROOT) + "; value() has what it is");
+                        + " is no "
+                        + type.getSimpleName().toLowerCase(Locale.ROOT)
+                        + "; value() has what it is");
     }
 }

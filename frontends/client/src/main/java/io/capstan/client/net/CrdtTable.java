@@ -17,10 +17,15 @@ public final class CrdtTable {
 
     /// Any other table would store an update as a value.
     CrdtTable(Table table) {
-        if (table.policy().quorum().filter(quorum -> quorum.conflict() == ConflictRule.CRDT).isEmpty())
+        if (table.policy()
+                .quorum()
+                .filter(quorum -> quorum.conflict() == ConflictRule.CRDT)
+                .isEmpty())
             throw CapstanException.refused(
                     ErrorCode.WRONG_TYPE,
-                    "table " + table.name() + " keeps plain values; use a table that was created with conflict=crdt");
+                    "table "
+                            + table.name()
+                            + " keeps plain values; use a table that was created with conflict=crdt");
         this.table = table;
     }
 
@@ -33,11 +38,15 @@ public final class CrdtTable {
     }
 
     public CompletionStage<Response<CrdtRead>> getAsync(Bytes key, ReadOptions options) {
-        return table.withReceipts().siblingsAsync(key, options).thenApply(answer -> answer.map(CrdtTable::read));
+        return table.withReceipts()
+                .siblingsAsync(key, options)
+                .thenApply(answer -> answer.map(CrdtTable::read));
     }
 
     private static CrdtRead read(Siblings found) {
-        return new CrdtRead(found.values().stream().findFirst().map(json -> CrdtValue.fromJson(json.utf8())), found.context());
+        return new CrdtRead(
+                found.values().stream().findFirst().map(json -> CrdtValue.fromJson(json.utf8())),
+                found.context());
     }
 
     public Receipt update(Bytes key, CrdtUpdate update) {
@@ -45,16 +54,19 @@ public final class CrdtTable {
     }
 
     /// An update that removes and has no context reads the key first, so updates that are submitted
-    /// after it may overtake it. That read has the default level, but `read_your_writes` in place of
-    /// `eventual`.
+    /// after it may overtake it. That read has the default level, but `read_your_writes` in place
+    /// of `eventual`.
     public CompletionStage<Receipt> updateAsync(Bytes key, CrdtUpdate update) {
         if (update.lacksContext())
-            return table.siblingsAsync(key, levelOfContext()).thenCompose(read -> updateAsync(key, update.withContext(read.context())));
-        return table.commandWithReceipt(Requests.operation(List.of(), List.of(update.toPut(key)))).thenApply(Response::receipt);
+            return table.siblingsAsync(key, levelOfContext())
+                    .thenCompose(read -> updateAsync(key, update.withContext(read.context())));
+        return table.commandWithReceipt(Requests.operation(List.of(), List.of(update.toPut(key))))
+                .thenApply(Response::receipt);
     }
 
     private ReadOptions levelOfContext() {
         Consistency usual = table.defaultLevel();
-        return ReadOptions.at(usual.equals(Consistency.EVENTUAL) ? Consistency.READ_YOUR_WRITES : usual);
+        return ReadOptions.at(
+                usual.equals(Consistency.EVENTUAL) ? Consistency.READ_YOUR_WRITES : usual);
     }
 }

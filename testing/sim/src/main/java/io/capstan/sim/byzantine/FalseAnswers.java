@@ -55,13 +55,14 @@ final class FalseAnswers {
     void observe(Envelope envelope, Set<ShardId> shards) {
         if (envelope.kind() != Envelope.REQUEST || !shards.contains(envelope.shard())) return;
         Request request = RequestCodec.INSTANCE.decode(envelope.body());
-        if (request.operation() instanceof AdminOperation || request.operation() instanceof Query.Digest) return;
+        if (request.operation() instanceof AdminOperation
+                || request.operation() instanceof Query.Digest) return;
         routed.put(request.id(), request);
         if (routed.size() > MAX_ROUTED) routed.pollFirstEntry();
     }
 
-    /// A false answer that is properly authenticated, or else the true one with a MAC that convinces
-    /// only the router.
+    /// A false answer that is properly authenticated, or else the true one with a MAC that
+    /// convinces only the router.
     Envelope asVoter(NodeId router, Envelope envelope, boolean isFalse) {
         if (envelope.kind() != Envelope.VOTER_ANSWER) return envelope;
         VoterAnswer real = VoterAnswer.decode(envelope.body());
@@ -69,30 +70,40 @@ final class FalseAnswers {
         Bytes statement = new Statement(real.question(), Statement.answer(told)).bytes();
         Bytes mac = keyring.mac(router, statement).orElse(Bytes.EMPTY);
         Bytes clientMac = macFor(real.client(), isFalse ? statement : Bytes.EMPTY);
-        return new VoterAnswer(real.id(), real.question(), told, mac, real.client(), clientMac).toEnvelope();
+        return new VoterAnswer(real.id(), real.question(), told, mac, real.client(), clientMac)
+                .toEnvelope();
     }
 
     /// Gives out its own key as that of every voter, and attests false outcomes in all their names,
     /// or refuses what was carried out.
     List<Envelope> asContact(NodeId client, Envelope envelope) {
         if (!keys.trustsNoContact(client)) return List.of(envelope);
-        if (envelope.kind() == Envelope.ROSTER) return List.of(withOwnKey(Roster.decode(envelope.body())));
+        if (envelope.kind() == Envelope.ROSTER)
+            return List.of(withOwnKey(Roster.decode(envelope.body())));
         if (envelope.kind() != Envelope.OUTCOME) return List.of(envelope);
         MessageSender.RequestOutcome real = MessageSender.decodeOutcome(envelope.body());
         Request request = routed.get(real.id());
         if (request == null) return List.of(envelope);
 
-        Outcome told = random.chance(0.3) ? new Outcome.Refused(ErrorCode.PERMISSION_DENIED, "a lie") : falsify(real.outcome());
+        Outcome told =
+                random.chance(0.3)
+                        ? new Outcome.Refused(ErrorCode.PERMISSION_DENIED, "a lie")
+                        : falsify(real.outcome());
         Bytes mac = macFor(client, Statement.of(request, told).bytes());
         List<Envelope> forged = new ArrayList<>();
-        for (NodeId voter : keys.nodes()) forged.add(new Attestation(real.id(), voter, mac).toEnvelope());
-        Bytes body = RequestIdCodec.INSTANCE.encode(real.id()).concat(OutcomeCodec.INSTANCE.encode(told));
+        for (NodeId voter : keys.nodes())
+            forged.add(new Attestation(real.id(), voter, mac).toEnvelope());
+        Bytes body =
+                RequestIdCodec.INSTANCE
+                        .encode(real.id())
+                        .concat(OutcomeCodec.INSTANCE.encode(told));
         forged.add(Envelope.ofNode(Envelope.OUTCOME, body));
         return forged;
     }
 
     private Envelope withOwnKey(Roster roster) {
-        keys.of(node).ifPresent(own -> roster.agreementKeys().replaceAll((_, _) -> own.agreementKey()));
+        keys.of(node)
+                .ifPresent(own -> roster.agreementKeys().replaceAll((_, _) -> own.agreementKey()));
         return roster.toEnvelope();
     }
 
@@ -108,7 +119,8 @@ final class FalseAnswers {
                 switch (done.result()) {
                     case Result.Rows found -> new Result.Rows(List.of(), found.continuation());
                     case Result.ConditionFailed _ -> Result.WRITTEN;
-                    case Result.Written _ -> new Result.ConditionFailed(Bytes.utf8("a lie"), List.of());
+                    case Result.Written _ ->
+                            new Result.ConditionFailed(Bytes.utf8("a lie"), List.of());
                     default -> done.result();
                 });
     }

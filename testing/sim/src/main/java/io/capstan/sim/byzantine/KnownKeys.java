@@ -30,7 +30,8 @@ final class KnownKeys {
     /// From now on the client counts as one with a key.
     Entropy entropyOf(SimClient client) {
         clients.put(client.endpoint(), client);
-        return new Randomness(world.options().seed()).stream("key of " + client.endpoint())::nextLong;
+        return new Randomness(world.options().seed()).stream("key of " + client.endpoint())
+                ::nextLong;
     }
 
     /// Whether the client has a key, and asks enough contacts to trust none of them.
@@ -53,7 +54,8 @@ final class KnownKeys {
 
     Keyring keyringOf(SimNode node) {
         return new Keyring(
-                () -> of(node), other -> world.nodeOf(other).flatMap(this::of).map(PrivateKeys::publicKeys));
+                () -> of(node),
+                other -> world.nodeOf(other).flatMap(this::of).map(PrivateKeys::publicKeys));
     }
 
     Optional<PrivateKeys> of(SimNode node) {

@@ -50,7 +50,8 @@ final class Liar {
     /// Its replicas of tables that tolerate lies.
     static List<NodeStatus.ReplicaStatus> replicasOf(SimNode node) {
         return node.status().map(NodeStatus::replicas).orElse(List.of()).stream()
-                .filter(replica -> replica.policy().filter(its -> its.has(Trait.BYZANTINE)).isPresent())
+                .filter(replica ->
+                        replica.policy().filter(its -> its.has(Trait.BYZANTINE)).isPresent())
                 .toList();
     }
 
@@ -60,7 +61,9 @@ final class Liar {
     }
 
     private void send(NodeId to, Bytes bytes) {
-        faults.removeIf(fault -> generation != world.generation() || world.now() > fault.atNanos() + fault.durationNanos());
+        faults.removeIf(fault ->
+                generation != world.generation()
+                        || world.now() > fault.atNanos() + fault.durationNanos());
         Frame frame = FrameCodec.decode(bytes);
         List<Envelope> envelopes = frame.envelopes();
         envelopes.forEach(envelope -> record(to, envelope));
@@ -68,11 +71,14 @@ final class Liar {
         for (Fault fault : faults) {
             List<Envelope> before = envelopes;
             envelopes = before.stream().flatMap(each -> rewrite(fault, to, each).stream()).toList();
-            boolean isLate = fault.kind() == FaultKind.SLOW_PRIMARY && before.stream().anyMatch(this::isProposal);
+            boolean isLate =
+                    fault.kind() == FaultKind.SLOW_PRIMARY
+                            && before.stream().anyMatch(this::isProposal);
             if (isLate) delay = (300 + fault.parameter() % 600) * MILLI;
             if (isLate || !envelopes.equals(before)) world.countFault(fault.kind());
         }
-        Bytes told = faults.isEmpty() ? bytes : FrameCodec.encode(new Frame(frame.header(), envelopes));
+        Bytes told =
+                faults.isEmpty() ? bytes : FrameCodec.encode(new Frame(frame.header(), envelopes));
         NodeId from = node.id();
         Runnable transmit = () -> world.network().send(node.place(), from, to, told);
         if (delay == 0) transmit.run();
@@ -103,14 +109,23 @@ final class Liar {
         boolean isDeceived = new Randomness(fault.parameter()).stream(to.toString()).chance(0.5);
         boolean isMessage = isMessage(envelope);
         return switch (fault.kind()) {
-            case SILENCE -> isOfReplica(envelope) && (isDeceived || fault.parameter() % 2 == 0) ? List.of() : List.of(envelope);
+            case SILENCE ->
+                    isOfReplica(envelope) && (isDeceived || fault.parameter() % 2 == 0)
+                            ? List.of()
+                            : List.of(envelope);
             case REPLAY -> isOfReplica(envelope) ? withReplay(to, envelope) : List.of(envelope);
             case FALSE_ANSWER -> List.of(answers.asVoter(to, envelope, random.chance(0.7)));
             case COLLUDE -> List.of(answers.asVoter(to, envelope, true));
             case FORGE_ANSWER -> answers.asContact(to, envelope);
-            case EQUIVOCATE -> List.of(isMessage && isDeceived ? messages.equivocate(to, envelope) : envelope);
-            case FORGE_MESSAGE -> List.of(isMessage && random.chance(0.4) ? messages.forge(to, envelope) : envelope);
-            case CORRUPT_SNAPSHOT -> List.of(isMessage ? messages.corruptTransfer(to, envelope) : envelope);
+            case EQUIVOCATE ->
+                    List.of(isMessage && isDeceived ? messages.equivocate(to, envelope) : envelope);
+            case FORGE_MESSAGE ->
+                    List.of(
+                            isMessage && random.chance(0.4)
+                                    ? messages.forge(to, envelope)
+                                    : envelope);
+            case CORRUPT_SNAPSHOT ->
+                    List.of(isMessage ? messages.corruptTransfer(to, envelope) : envelope);
             default -> List.of(envelope);
         };
     }

@@ -53,7 +53,9 @@ public final class Liars {
         world.letClientsFollowPlaces();
         for (int i = 0; i < clients.size(); i++)
             if (i % CLIENTS_PER_KEYLESS != CLIENTS_PER_KEYLESS - 1)
-                clients.get(i).requireAttestations(table, policy.replicas(), keys.entropyOf(clients.get(i)));
+                clients.get(i)
+                        .requireAttestations(
+                                table, policy.replicas(), keys.entropyOf(clients.get(i)));
     }
 
     public void inject(Fault fault) {
@@ -66,18 +68,24 @@ public final class Liars {
         for (int place : places) {
             SimNode node = world.node(place);
             if (!node.isUp()) continue;
-            liars.computeIfAbsent(node.id(), _ -> new Liar(world, node, keys, random.stream("liar" + place)))
+            liars.computeIfAbsent(
+                            node.id(),
+                            _ -> new Liar(world, node, keys, random.stream("liar" + place)))
                     .begin(fault);
         }
     }
 
     /// Mostly a primary, which can do the most harm.
     private int choose(Randomness random) {
-        List<SimNode> honest = world.nodes().stream().filter(node -> !places.contains(node.place())).toList();
-        List<SimNode> holders = honest.stream().filter(node -> !Liar.replicasOf(node).isEmpty()).toList();
+        List<SimNode> honest =
+                world.nodes().stream().filter(node -> !places.contains(node.place())).toList();
+        List<SimNode> holders =
+                honest.stream().filter(node -> !Liar.replicasOf(node).isEmpty()).toList();
         List<SimNode> primaries =
                 holders.stream()
-                        .filter(node -> Liar.replicasOf(node).stream().anyMatch(its -> its.status().isLeader()))
+                        .filter(node ->
+                                Liar.replicasOf(node).stream()
+                                        .anyMatch(its -> its.status().isLeader()))
                         .toList();
         if (!primaries.isEmpty() && random.chance(0.7)) return random.pick(primaries).place();
         return random.pick(holders.isEmpty() ? honest : holders).place();
@@ -90,8 +98,13 @@ public final class Liars {
                 if (!liars.containsKey(each.liar()))
                     violations.report(
                             ViolationCollector.ACCUSATION,
-                            node.name() + " says that the honest replica of " + each.shard() + " on "
-                                    + each.liar() + " " + each.lie().description());
+                            node.name()
+                                    + " says that the honest replica of "
+                                    + each.shard()
+                                    + " on "
+                                    + each.liar()
+                                    + " "
+                                    + each.lie().description());
         world.scheduler().at(world.now() + CHECK_NANOS, this::checkAccusations);
     }
 }

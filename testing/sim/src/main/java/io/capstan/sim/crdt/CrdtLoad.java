@@ -82,7 +82,12 @@ public final class CrdtLoad implements ClientLoad {
     private long started;
     private boolean stopped;
 
-    public CrdtLoad(World world, SimulationConfig config, List<SimClient> clients, ViolationCollector violations, OperationCounts counts) {
+    public CrdtLoad(
+            World world,
+            SimulationConfig config,
+            List<SimClient> clients,
+            ViolationCollector violations,
+            OperationCounts counts) {
         this.world = world;
         this.clients = clients;
         this.violations = violations;
@@ -94,13 +99,21 @@ public final class CrdtLoad implements ClientLoad {
 
     /// Whether all tables of the run have `conflict=crdt`.
     public static boolean isWanted(SimulationConfig config) {
-        return !config.tables().isEmpty() && config.tables().stream().map(TableSpec::policy).map(TablePolicy::quorum)
-                .allMatch(quorum -> quorum.filter(its -> its.conflict() == ConflictRule.CRDT).isPresent());
+        return !config.tables().isEmpty()
+                && config.tables().stream()
+                        .map(TableSpec::policy)
+                        .map(TablePolicy::quorum)
+                        .allMatch(quorum ->
+                                quorum.filter(its -> its.conflict() == ConflictRule.CRDT)
+                                        .isPresent());
     }
 
     @Override
     public void addTable(TableSpec table, TableId id, Guarantees promised) {
-        ReplicaCount all = table.policy().has(Trait.REQUEST_QUORUMS) ? ReplicaCount.ALL : ReplicaCount.AS_TABLE;
+        ReplicaCount all =
+                table.policy().has(Trait.REQUEST_QUORUMS)
+                        ? ReplicaCount.ALL
+                        : ReplicaCount.AS_TABLE;
         for (Shape shape : Shape.values()) keys.add(newKey(id, all, shape));
     }
 
@@ -120,7 +133,10 @@ public final class CrdtLoad implements ClientLoad {
         if (isOver()) return;
         if (started <= options.operations() * (world.now() - startNanos) / forNanos) burst();
         long gap = options.burstGapMillis() * MILLI;
-        world.scheduler().at(world.now() + gap / 4 + random.below(gap), () -> scheduleBursts(startNanos, forNanos));
+        world.scheduler()
+                .at(
+                        world.now() + gap / 4 + random.below(gap),
+                        () -> scheduleBursts(startNanos, forNanos));
     }
 
     @Override
@@ -138,12 +154,16 @@ public final class CrdtLoad implements ClientLoad {
         busy[client] = remaining > 0 && !isOver();
         if (!busy[client]) return;
         started++;
-        world.scheduler().at(world.now() + random.below(3 * MILLI), () -> operate(client, () -> next(client, remaining - 1)));
+        world.scheduler()
+                .at(
+                        world.now() + random.below(3 * MILLI),
+                        () -> operate(client, () -> next(client, remaining - 1)));
     }
 
     private void operate(int client, Runnable done) {
         Key full = keys.get(hotKey);
-        if (full.history.increments == KeyHistory.MAX_INCREMENTS) keys.set(hotKey, newKey(full.table, full.allReplicas, full.shape));
+        if (full.history.increments == KeyHistory.MAX_INCREMENTS)
+            keys.set(hotKey, newKey(full.table, full.allReplicas, full.shape));
         Key key = keys.get(hotKey);
         double draw = random.nextDouble();
         if (draw < 0.55) add(client, key, done);
@@ -154,7 +174,8 @@ public final class CrdtLoad implements ClientLoad {
     private void add(int client, Key key, Runnable done) {
         int kind = key.shape == Shape.MAP ? random.below(3) : key.shape.ordinal();
         int number = kind == 0 ? key.history.increments++ : key.history.updates.size();
-        String prefix = List.of(KeyHistory.INCREMENT, KeyHistory.ELEMENT, KeyHistory.TEXT).get(kind);
+        String prefix =
+                List.of(KeyHistory.INCREMENT, KeyHistory.ELEMENT, KeyHistory.TEXT).get(kind);
         String token = prefix + number;
         CrdtUpdate update =
                 switch (kind) {
@@ -162,7 +183,11 @@ public final class CrdtLoad implements ClientLoad {
                     case 1 -> CrdtUpdate.add(token);
                     default -> CrdtUpdate.assign(token);
                 };
-        send(key, inField(key, update, prefix), new Update(client, List.of(token), List.of()), done);
+        send(
+                key,
+                inField(key, update, prefix),
+                new Update(client, List.of(token), List.of()),
+                done);
     }
 
     private static CrdtUpdate inField(Key key, CrdtUpdate update, String field) {
@@ -191,47 +216,100 @@ public final class CrdtLoad implements ClientLoad {
 
     /// A second copy of that update may still be on its way.
     private static String newest(Key key, List<String> shown) {
-        return key.history.updates.reversed().stream().flatMap(each -> each.added.stream()).filter(shown::contains).findFirst().orElse(shown.getLast());
+        return key.history.updates.reversed().stream()
+                .flatMap(each -> each.added.stream())
+                .filter(shown::contains)
+                .findFirst()
+                .orElse(shown.getLast());
     }
 
     private void send(Key key, CrdtUpdate update, Update recorded, Runnable done) {
         key.history.updates.add(recorded);
         Operation put = Requests.operation(List.of(), List.of(update.toPut(key.name)));
-        submit(recorded.client, key, Consistency.EVENTUAL, ReplicaCount.AS_TABLE, put, outcome -> {
-            recorded.outcome = outcome;
-            done.run();
-        });
+        submit(
+                recorded.client,
+                key,
+                Consistency.EVENTUAL,
+                ReplicaCount.AS_TABLE,
+                put,
+                outcome -> {
+                    recorded.outcome = outcome;
+                    done.run();
+                });
         if (random.chance(SWITCH_SHARE))
-            world.scheduler().at(world.now() + random.below(2 * MILLI), clients.get(recorded.client)::switchNode);
+            world.scheduler()
+                    .at(
+                            world.now() + random.below(2 * MILLI),
+                            clients.get(recorded.client)::switchNode);
     }
 
     private void read(int client, Key key, BiConsumer<List<String>, Bytes> done) {
         boolean ownWrites = random.nextBoolean();
-        List<Update> visible = key.history.updates.stream().filter(each -> ownWrites && each.client == client && each.isAcknowledged()).toList();
+        List<Update> visible =
+                key.history.updates.stream()
+                        .filter(each -> ownWrites && each.client == client && each.isAcknowledged())
+                        .toList();
         Consistency level = ownWrites ? Consistency.READ_YOUR_WRITES : Consistency.EVENTUAL;
-        submit(client, key, level, ReplicaCount.AS_TABLE, Requests.get(key.name), outcome -> {
-            if (outcome instanceof Outcome.Done answer && answer.result() instanceof Result.Rows found)
-                done.accept(check(key, found.rows(), visible, ViolationCollector.LEVELS), found.rows().isEmpty() ? Bytes.EMPTY : found.rows().getFirst().context());
-            else done.accept(List.of(), Bytes.EMPTY);
-        });
+        submit(
+                client,
+                key,
+                level,
+                ReplicaCount.AS_TABLE,
+                Requests.get(key.name),
+                outcome -> {
+                    if (outcome instanceof Outcome.Done answer
+                            && answer.result() instanceof Result.Rows found)
+                        done.accept(
+                                check(key, found.rows(), visible, ViolationCollector.LEVELS),
+                                found.rows().isEmpty()
+                                        ? Bytes.EMPTY
+                                        : found.rows().getFirst().context());
+                    else done.accept(List.of(), Bytes.EMPTY);
+                });
     }
 
     /// Returns the tokens that were read.
     private List<String> check(Key key, List<Row> rows, List<Update> visible, String law) {
-        Optional<CrdtValue> value = rows.stream().findFirst().map(row -> CrdtValue.fromJson(row.value().utf8()));
+        Optional<CrdtValue> value =
+                rows.stream().findFirst().map(row -> CrdtValue.fromJson(row.value().utf8()));
         SortedMap<String, Long> shown = KeyHistory.tokens(value);
-        key.history.violation(shown, visible).ifPresent(why -> violations.report(law, "key " + key.name + " of " + key.table + " shows " + shown + "\n" + why));
+        key.history
+                .violation(shown, visible)
+                .ifPresent(why ->
+                        violations.report(
+                                law,
+                                "key " + key.name + " of " + key.table + " shows " + shown + "\n"
+                                        + why));
         return List.copyOf(shown.keySet());
     }
 
-    private void submit(int client, Key key, Consistency level, ReplicaCount replicas, Operation operation, Consumer<Outcome> done) {
+    private void submit(
+            int client,
+            Key key,
+            Consistency level,
+            ReplicaCount replicas,
+            Operation operation,
+            Consumer<Outcome> done) {
         boolean overlaps = key.pending++ > 0;
         Duration deadline = Duration.ofMillis(options.deadlineMillis());
-        clients.get(client).submit(new ClientRequest(key.table, ShardId.NONE, List.of(level), replicas, operation, TraceContext.NONE, deadline), outcome -> {
-            key.pending--;
-            counts.transactionEnded(operation.equals(Requests.get(key.name)), resultOf(outcome), overlaps);
-            done.accept(outcome);
-        });
+        clients.get(client)
+                .submit(
+                        new ClientRequest(
+                                key.table,
+                                ShardId.NONE,
+                                List.of(level),
+                                replicas,
+                                operation,
+                                TraceContext.NONE,
+                                deadline),
+                        outcome -> {
+                            key.pending--;
+                            counts.transactionEnded(
+                                    operation.equals(Requests.get(key.name)),
+                                    resultOf(outcome),
+                                    overlaps);
+                            done.accept(outcome);
+                        });
     }
 
     private static ClientOperation.Result resultOf(Outcome outcome) {
@@ -273,11 +351,26 @@ public final class CrdtLoad implements ClientLoad {
             return;
         }
         Key key = allKeys.get(index);
-        submit(0, key, Consistency.EVENTUAL, key.allReplicas, Requests.get(key.name), outcome -> {
-            if (outcome instanceof Outcome.Done answer && answer.result() instanceof Result.Rows found) {
-                check(key, found.rows(), key.history.updates.stream().filter(Update::isAcknowledged).toList(), ViolationCollector.LOST_WRITE);
-                readFrom(index + 1, done);
-            } else world.scheduler().at(world.now() + 500 * MILLI, () -> readFrom(index, done));
-        });
+        submit(
+                0,
+                key,
+                Consistency.EVENTUAL,
+                key.allReplicas,
+                Requests.get(key.name),
+                outcome -> {
+                    if (outcome instanceof Outcome.Done answer
+                            && answer.result() instanceof Result.Rows found) {
+                        check(
+                                key,
+                                found.rows(),
+                                key.history.updates.stream()
+                                        .filter(Update::isAcknowledged)
+                                        .toList(),
+                                ViolationCollector.LOST_WRITE);
+                        readFrom(index + 1, done);
+                    } else
+                        world.scheduler()
+                                .at(world.now() + 500 * MILLI, () -> readFrom(index, done));
+                });
     }
 }

@@ -52,7 +52,14 @@ final class KeyHistory {
 
         @Override
         public String toString() {
-            return "client " + client + " added " + added + " and removed " + removed + ": " + outcome;
+            return "client "
+                    + client
+                    + " added "
+                    + added
+                    + " and removed "
+                    + removed
+                    + ": "
+                    + outcome;
         }
     }
 
@@ -81,7 +88,8 @@ final class KeyHistory {
             }
             case CrdtValue.Register(String text) -> tokens.put(text, 1L);
             case CrdtValue.Set(var elements) -> elements.forEach(each -> tokens.put(each, 1L));
-            case CrdtValue.Map(var fields) -> fields.values().forEach(each -> collect(each, tokens));
+            case CrdtValue.Map(var fields) ->
+                    fields.values().forEach(each -> collect(each, tokens));
             case CrdtValue.Mixed _ -> tokens.put("values of several types", 1L);
         }
     }
@@ -89,16 +97,21 @@ final class KeyHistory {
     /// What is wrong with a read that must see the acknowledged updates `visible`.
     Optional<String> violation(SortedMap<String, Long> shown, List<Update> visible) {
         for (String token : shown.keySet()) {
-            Optional<Update> origin = updates.stream().filter(each -> each.added.contains(token)).findFirst();
+            Optional<Update> origin =
+                    updates.stream().filter(each -> each.added.contains(token)).findFirst();
             if (origin.isEmpty()) return Optional.of(token + " was never sent");
-            if (origin.get().isRefused()) return Optional.of(token + " was refused: " + origin.get());
-            if (shown.getOrDefault(token, 0L) > 1) return Optional.of(token + " counts more than once: " + origin.get());
+            if (origin.get().isRefused())
+                return Optional.of(token + " was refused: " + origin.get());
+            if (shown.getOrDefault(token, 0L) > 1)
+                return Optional.of(token + " counts more than once: " + origin.get());
         }
         for (Update update : visible) {
             for (String token : update.removed)
-                if (shown.containsKey(token)) return Optional.of(token + " is back after its removal: " + update);
+                if (shown.containsKey(token))
+                    return Optional.of(token + " is back after its removal: " + update);
             for (String token : update.added)
-                if (!shown.containsKey(token) && !mayBeGone(token, update)) return Optional.of(token + " is lost: " + update);
+                if (!shown.containsKey(token) && !mayBeGone(token, update))
+                    return Optional.of(token + " is lost: " + update);
         }
         return Optional.empty();
     }
@@ -106,7 +119,9 @@ final class KeyHistory {
     private boolean mayBeGone(String token, Update origin) {
         for (Update other : updates) {
             if (other.equals(origin) || other.isRefused()) continue;
-            boolean overwrites = token.startsWith(TEXT) && other.added.stream().anyMatch(each -> each.startsWith(TEXT));
+            boolean overwrites =
+                    token.startsWith(TEXT)
+                            && other.added.stream().anyMatch(each -> each.startsWith(TEXT));
             if (overwrites || other.removed.contains(token)) return true;
         }
         return false;

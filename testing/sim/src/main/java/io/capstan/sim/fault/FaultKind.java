@@ -152,8 +152,8 @@ public enum FaultKind {
     SILENCE(Group.BYZANTINE),
     /// The liars hold their proposals back, for just less than it takes to replace a primary.
     SLOW_PRIMARY(Group.BYZANTINE),
-    /// One replica more than the table tolerates gives the same false answers. This negative control
-    /// must end in a violation, so it occurs only if no other fault is asked for.
+    /// One replica more than the table tolerates gives the same false answers. This negative
+    /// control must end in a violation, so it occurs only if no other fault is asked for.
     COLLUDE(Group.BYZANTINE);
 
     /// What a kind affects.

@@ -23,7 +23,7 @@ public final class ToleratedFaults {
                         .flatMap(word -> FaultKind.parse(word).stream())
                         .toList();
         return asked.stream()
- .filter(kind -> kind != FaultKind.COLLUDE || asked.size() == 1)
+                .filter(kind -> kind != FaultKind.COLLUDE || asked.size() == 1)
                 .filter(kind -> !excepted.contains(kind) && appliesTo(sample, kind))
                 .toList();
     }

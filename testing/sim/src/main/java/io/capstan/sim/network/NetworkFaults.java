@@ -105,7 +105,16 @@ public final class NetworkFaults {
                     RESTART_LOOP,
                     MEMBERSHIP,
                     TRANSFER,
-                    CREATE_TABLE, EQUIVOCATE, FALSE_ANSWER, FORGE_ANSWER, REPLAY, FORGE_MESSAGE, CORRUPT_SNAPSHOT, SILENCE, SLOW_PRIMARY, COLLUDE ->
+                    CREATE_TABLE,
+                    EQUIVOCATE,
+                    FALSE_ANSWER,
+                    FORGE_ANSWER,
+                    REPLAY,
+                    FORGE_MESSAGE,
+                    CORRUPT_SNAPSHOT,
+                    SILENCE,
+                    SLOW_PRIMARY,
+                    COLLUDE ->
                     throw new IllegalArgumentException(fault.kind() + " is not a network fault");
         };
     }

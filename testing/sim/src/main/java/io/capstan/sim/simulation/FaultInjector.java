@@ -135,7 +135,16 @@ final class FaultInjector {
             case STALE_SNAPSHOT -> staleSnapshotFault.inject(fault);
             case LONG_ISOLATION -> leaderlessFaults.longIsolation(fault);
             case RESTART_LOOP -> leaderlessFaults.restartLoop(fault);
-            case EQUIVOCATE, FALSE_ANSWER, FORGE_ANSWER, REPLAY, FORGE_MESSAGE, CORRUPT_SNAPSHOT, SILENCE, SLOW_PRIMARY, COLLUDE -> liars.inject(fault);
+            case EQUIVOCATE,
+                    FALSE_ANSWER,
+                    FORGE_ANSWER,
+                    REPLAY,
+                    FORGE_MESSAGE,
+                    CORRUPT_SNAPSHOT,
+                    SILENCE,
+                    SLOW_PRIMARY,
+                    COLLUDE ->
+                    liars.inject(fault);
             case MEMBERSHIP -> clusterChanges.changeMembers(fault);
             case TRANSFER -> clusterChanges.transferLeadership(fault);
             case CREATE_TABLE -> clusterChanges.createTable();

@@ -145,22 +145,26 @@ public final class Simulation {
                     case RegionsPlan _ -> new RegionsLoad(run, admin);
                     case NodesPlan _ -> new CatalogLoad(run, admin, clients);
                     case null, default ->
-                            CrdtLoad.isWanted(config) ? new CrdtLoad(world, config, clients, violations, operationCounts) : new Workload(
-                                    world,
-                                    config.workload(),
-                                    new Randomness(plan.seed()).stream("traffic"),
-                                    clients,
-                                    readers,
-                                    List.of(
-                                            observer,
-                                            operationCounts,
-                                            linearizability,
-                                            new ReadOriginCheck(violations),
-                                            new ConsistencyLevelCheck(
-                                                    violations, allowedAnomalies, claimed),
-                                            allowedAnomalies,
-                                            allowedAnomalies.failovers(),
-                                            new SiblingsCheck(violations, allowedAnomalies)));
+                            CrdtLoad.isWanted(config)
+                                    ? new CrdtLoad(
+                                            world, config, clients, violations, operationCounts)
+                                    : new Workload(
+                                            world,
+                                            config.workload(),
+                                            new Randomness(plan.seed()).stream("traffic"),
+                                            clients,
+                                            readers,
+                                            List.of(
+                                                    observer,
+                                                    operationCounts,
+                                                    linearizability,
+                                                    new ReadOriginCheck(violations),
+                                                    new ConsistencyLevelCheck(
+                                                            violations, allowedAnomalies, claimed),
+                                                    allowedAnomalies,
+                                                    allowedAnomalies.failovers(),
+                                                    new SiblingsCheck(
+                                                            violations, allowedAnomalies)));
                 };
         this.liars = new Liars(world, violations);
         this.faults = new FaultInjector(world, plan, admin, workload, counters, liars);

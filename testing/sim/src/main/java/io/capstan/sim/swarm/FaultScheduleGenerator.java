@@ -136,9 +136,16 @@ public final class FaultScheduleGenerator {
             case SLOW_TRANSFER_TARGET -> roleFault(draw, at, kind, duration(draw, 1_200, 4_000));
             case LONG_ISOLATION -> roleFault(draw, at, kind, duration(draw, 4_000, 16_000));
             case RESTART_LOOP -> roleFault(draw, at, kind, duration(draw, 1_000, 5_000));
-            case EQUIVOCATE, FALSE_ANSWER, FORGE_ANSWER, REPLAY, FORGE_MESSAGE, SILENCE, SLOW_PRIMARY ->
+            case EQUIVOCATE,
+                    FALSE_ANSWER,
+                    FORGE_ANSWER,
+                    REPLAY,
+                    FORGE_MESSAGE,
+                    SILENCE,
+                    SLOW_PRIMARY ->
                     roleFault(draw, at, kind, duration(draw, 500, 6_000));
-            case CORRUPT_SNAPSHOT, COLLUDE -> roleFault(draw, at, kind, duration(draw, 4_000, 12_000));
+            case CORRUPT_SNAPSHOT, COLLUDE ->
+                    roleFault(draw, at, kind, duration(draw, 4_000, 12_000));
             case MEMBERSHIP, TRANSFER -> nodeFault(draw, at, kind, 0, draw.below(1_000));
             case CREATE_TABLE -> new Fault(at, kind, List.of(), 0, 0);
         };

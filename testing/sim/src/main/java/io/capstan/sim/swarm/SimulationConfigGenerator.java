@@ -225,7 +225,8 @@ public final class SimulationConfigGenerator {
         List<FaultKind> kinds = new ArrayList<>();
         for (FaultKind kind : allowed) {
             boolean drawn = draw.chance(0.5);
-            if (drawn || kind.group() == FaultKind.Group.CHANGE || kind == FaultKind.COLLUDE) kinds.add(kind);
+            if (drawn || kind.group() == FaultKind.Group.CHANGE || kind == FaultKind.COLLUDE)
+                kinds.add(kind);
         }
         return kinds;
     }

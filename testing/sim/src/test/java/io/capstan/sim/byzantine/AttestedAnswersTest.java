@@ -52,11 +52,20 @@ class AttestedAnswersTest {
     }
 
     private void liars(List<NodeId> liars) {
-        cluster.replicas = (node, request) -> Optional.of(liars.contains(node) ? answer(request, "false", 5) : truth(request));
+        cluster.replicas =
+                (node, request) ->
+                        Optional.of(
+                                liars.contains(node)
+                                        ? answer(request, "false", 5)
+                                        : truth(request));
     }
 
     private List<NodeId> accused() {
-        return cluster.nodes.values().stream().flatMap(node -> node.lies.all().stream()).map(Accusation::liar).distinct().toList();
+        return cluster.nodes.values().stream()
+                .flatMap(node -> node.lies.all().stream())
+                .map(Accusation::liar)
+                .distinct()
+                .toList();
     }
 
     private void contactReports(UnaryOperator<Outcome> forgery) {
@@ -69,7 +78,9 @@ class AttestedAnswersTest {
     }
 
     private static Outcome withoutRows(Outcome outcome) {
-        return outcome instanceof Outcome.Done done ? done.withResult(new Result.Rows(List.of(), Bytes.EMPTY)) : outcome;
+        return outcome instanceof Outcome.Done done
+                ? done.withResult(new Result.Rows(List.of(), Bytes.EMPTY))
+                : outcome;
     }
 
     @Test
@@ -98,7 +109,8 @@ class AttestedAnswersTest {
 
     @Test
     void oneAnswerIsNeverEnoughHoweverOftenItComes() {
-        cluster.replicas = (node, request) -> Optional.of(truth(request)).filter(_ -> node.equals(LIAR));
+        cluster.replicas =
+                (node, request) -> Optional.of(truth(request)).filter(_ -> node.equals(LIAR));
 
         assertThat(cluster.run(Consistency.LINEARIZABLE, PUT)).isInstanceOf(Outcome.Unknown.class);
     }
@@ -106,7 +118,11 @@ class AttestedAnswersTest {
     @Test
     void aWeakReadWithoutAgreementIsOrderedAndNobodyIsAccused() {
         cluster.withClientKey().replicas =
-                (node, request) -> Optional.of(Statement.isWeakRead(request) ? answer(request, "old" + node, node.value()) : truth(request));
+                (node, request) ->
+                        Optional.of(
+                                Statement.isWeakRead(request)
+                                        ? answer(request, "old" + node, node.value())
+                                        : truth(request));
 
         assertThat(read(Consistency.EVENTUAL, GET)).containsExactly("a=true");
         assertThat(accused()).isEmpty();
@@ -129,7 +145,8 @@ class AttestedAnswersTest {
 
     @Test
     void aContactCannotSkipAShardOfAScan() {
-        cluster.withClientKey().requestsAtContact = request -> request.withShard(FourVoters.RIGHT, 1);
+        cluster.withClientKey().requestsAtContact =
+                request -> request.withShard(FourVoters.RIGHT, 1);
 
         assertThat(read(SCAN)).containsExactly("a=true", "m=true");
     }
@@ -137,9 +154,23 @@ class AttestedAnswersTest {
     @Test
     void aContactCannotAskForAWeakerLevel() {
         cluster.withClientKey().replicas =
-                (_, request) -> Optional.of(Statement.isWeakRead(request) ? answer(request, "old", 1) : truth(request));
+                (_, request) ->
+                        Optional.of(
+                                Statement.isWeakRead(request)
+                                        ? answer(request, "old", 1)
+                                        : truth(request));
         cluster.requestsAtContact =
-                its -> new Request(its.tag(), its.origin(), its.table(), its.shard(), 0, Consistency.EVENTUAL, its.token(), its.trace(), its.operation());
+                its ->
+                        new Request(
+                                its.tag(),
+                                its.origin(),
+                                its.table(),
+                                its.shard(),
+                                0,
+                                Consistency.EVENTUAL,
+                                its.token(),
+                                its.trace(),
+                                its.operation());
 
         assertThat(read(GET)).containsExactly("a=true");
     }
@@ -154,10 +185,17 @@ class AttestedAnswersTest {
 
     @Test
     void aRefusalThatTwoContactsGiveIsBelieved() {
-        Command twoShards = Requests.operation(List.of(), List.of(new Mutation.Delete(Bytes.utf8("a")), new Mutation.Delete(Bytes.utf8("z"))));
+        Command twoShards =
+                Requests.operation(
+                        List.of(),
+                        List.of(
+                                new Mutation.Delete(Bytes.utf8("a")),
+                                new Mutation.Delete(Bytes.utf8("z"))));
 
         assertThat(cluster.withClientKey().run(Consistency.LINEARIZABLE, twoShards))
-                .isInstanceOfSatisfying(Outcome.Refused.class, refused -> assertThat(refused.code()).isEqualTo(ErrorCode.SEVERAL_SHARDS));
+                .isInstanceOfSatisfying(
+                        Outcome.Refused.class,
+                        refused -> assertThat(refused.code()).isEqualTo(ErrorCode.SEVERAL_SHARDS));
     }
 
     @Test

@@ -72,12 +72,14 @@ final class FourVoters {
     static final ShardId LEFT = new ShardId(10);
     static final ShardId RIGHT = new ShardId(11);
     static final NodeId ENDPOINT = NodeId.client(1);
-    static final List<NodeId> NODES = List.of(new NodeId(1), new NodeId(2), new NodeId(3), new NodeId(4));
+    static final List<NodeId> NODES =
+            List.of(new NodeId(1), new NodeId(2), new NodeId(3), new NodeId(4));
     private static final List<PrivateKeys> KEYS =
             NODES.stream().map(node -> new PrivateKeys(Bytes.ofLong(node.value()))).toList();
 
     /// What the replica on a node answers; empty for silence.
-    BiFunction<NodeId, Request, Optional<Outcome>> replicas = (_, request) -> Optional.of(truth(request));
+    BiFunction<NodeId, Request, Optional<Outcome>> replicas =
+            (_, request) -> Optional.of(truth(request));
 
     /// What the first contact makes of a request, and of an envelope for the client.
     UnaryOperator<Request> requestsAtContact = request -> request;
@@ -85,7 +87,9 @@ final class FourVoters {
     Function<Envelope, List<Envelope>> envelopesOfContact = List::of;
 
     final Map<NodeId, Node> nodes = new TreeMap<>();
-    final ClientCore client = new ClientCore(ENDPOINT, new ClientId(1), NODES, new Randomness(1), ClientOptions.DEFAULT);
+    final ClientCore client =
+            new ClientCore(
+                    ENDPOINT, new ClientId(1), NODES, new Randomness(1), ClientOptions.DEFAULT);
     final NodeId contact = client.contact();
     private final Catalog catalog = new Catalog();
     private final ArrayDeque<Runnable> network = new ArrayDeque<>();
@@ -95,8 +99,11 @@ final class FourVoters {
     FourVoters() {
         SortedMap<Bytes, Bytes> rows = new TreeMap<>();
         TablePolicy policy =
-                TablePolicy.DEFAULT.withProtocol("made_up", EnumSet.of(Trait.ONE_ORDER, Trait.BYZANTINE), new TreeMap<>());
-        rows.put(CatalogKeys.table("t"), TableEntryCodec.INSTANCE.encode(new TableEntry(TABLE, "t", policy)));
+                TablePolicy.DEFAULT.withProtocol(
+                        "made_up", EnumSet.of(Trait.ONE_ORDER, Trait.BYZANTINE), new TreeMap<>());
+        rows.put(
+                CatalogKeys.table("t"),
+                TableEntryCodec.INSTANCE.encode(new TableEntry(TABLE, "t", policy)));
         addShard(rows, LEFT, new KeyRange(Bytes.EMPTY, Bytes.utf8("m")));
         addShard(rows, RIGHT, new KeyRange(Bytes.utf8("m"), Bytes.EMPTY));
         for (NodeId node : NODES) {
@@ -107,9 +114,12 @@ final class FourVoters {
     }
 
     private static void addShard(Map<Bytes, Bytes> rows, ShardId id, KeyRange range) {
-        List<Member> members = NODES.stream().map(node -> new Member(new ReplicaId(node.value()), node)).toList();
-        Configuration voters = Configuration.ofVoters(members.stream().map(Member::replica).toList());
-        ShardDescriptor shard = new ShardDescriptor(id, TABLE, Partitioning.RANGE, range, 1, members, voters);
+        List<Member> members =
+                NODES.stream().map(node -> new Member(new ReplicaId(node.value()), node)).toList();
+        Configuration voters =
+                Configuration.ofVoters(members.stream().map(Member::replica).toList());
+        ShardDescriptor shard =
+                new ShardDescriptor(id, TABLE, Partitioning.RANGE, range, 1, members, voters);
         rows.put(CatalogKeys.shard(id), ShardDescriptorCodec.INSTANCE.encode(shard));
     }
 
@@ -124,8 +134,16 @@ final class FourVoters {
 
     static Outcome answer(Request request, String value, long index) {
         HybridTime stamp = HybridTime.ofMillis(1);
-        Row row = new Row(Bytes.utf8(request.shard().equals(LEFT) ? "a" : "m"), Bytes.utf8(value), stamp, Bytes.EMPTY);
-        Result result = request.operation() instanceof Query ? new Result.Rows(List.of(row), Bytes.EMPTY) : Result.WRITTEN;
+        Row row =
+                new Row(
+                        Bytes.utf8(request.shard().equals(LEFT) ? "a" : "m"),
+                        Bytes.utf8(value),
+                        stamp,
+                        Bytes.EMPTY);
+        Result result =
+                request.operation() instanceof Query
+                        ? new Result.Rows(List.of(row), Bytes.EMPTY)
+                        : Result.WRITTEN;
         return new Outcome.Done(result, request.shard(), ReadPosition.atIndex(index, stamp), stamp);
     }
 
@@ -161,11 +179,13 @@ final class FourVoters {
     }
 
     private CurrentTime now() {
-        return new CurrentTime(millis * 1_000_000, TimeInterval.around(millis, 0), HybridTime.ofMillis(millis));
+        return new CurrentTime(
+                millis * 1_000_000, TimeInterval.around(millis, 0), HybridTime.ofMillis(millis));
     }
 
     static Envelope outcomeEnvelope(RequestId id, Outcome outcome) {
-        Bytes body = RequestIdCodec.INSTANCE.encode(id).concat(OutcomeCodec.INSTANCE.encode(outcome));
+        Bytes body =
+                RequestIdCodec.INSTANCE.encode(id).concat(OutcomeCodec.INSTANCE.encode(outcome));
         return Envelope.ofNode(Envelope.OUTCOME, body);
     }
 
@@ -177,7 +197,10 @@ final class FourVoters {
 
         Node(NodeId id) {
             this.id = id;
-            Keyring keyring = new Keyring(() -> Optional.of(keysOf(id)), node -> NodeKeys.published(catalog, node));
+            Keyring keyring =
+                    new Keyring(
+                            () -> Optional.of(keysOf(id)),
+                            node -> NodeKeys.published(catalog, node));
             attestations = new Attestations(id, catalog, keyring, lies, this::send);
             router = new Router(this, catalog, new Randomness(id.value()), attestations);
         }
@@ -189,26 +212,40 @@ final class FourVoters {
                 return;
             }
             Request request = RequestCodec.INSTANCE.decode(envelope.body());
-            router.requested(now(), id.equals(contact) ? requestsAtContact.apply(request) : request, 0);
+            router.requested(
+                    now(), id.equals(contact) ? requestsAtContact.apply(request) : request, 0);
         }
 
         private void send(NodeId to, Envelope envelope) {
             network.add(() -> {
                 if (!to.isClient()) node(to).received(id, envelope);
-                else toClient(id.equals(contact) ? envelopesOfContact.apply(envelope) : List.of(envelope));
+                else
+                    toClient(
+                            id.equals(contact)
+                                    ? envelopesOfContact.apply(envelope)
+                                    : List.of(envelope));
             });
         }
 
         private void toClient(List<Envelope> envelopes) {
-            Frame.Header header = new Frame.Header(Network.Priority.DATA, new ClusterId(1), id, 1, now().hybrid(), ++lamport);
-            client.received(id, FrameCodec.encode(new Frame(header, envelopes)), millis * 1_000_000);
+            Frame.Header header =
+                    new Frame.Header(
+                            Network.Priority.DATA,
+                            new ClusterId(1),
+                            id,
+                            1,
+                            now().hybrid(),
+                            ++lamport);
+            client.received(
+                    id, FrameCodec.encode(new Frame(header, envelopes)), millis * 1_000_000);
         }
 
         @Override
         public void ask(NodeId voter, Request request) {
             network.add(() ->
                     replicas.apply(voter, request)
-                            .flatMap(outcome -> node(voter).attestations.answer(id, request, outcome))
+                            .flatMap(outcome ->
+                                    node(voter).attestations.answer(id, request, outcome))
                             .ifPresent(vote -> router.voted(now(), vote)));
         }
 

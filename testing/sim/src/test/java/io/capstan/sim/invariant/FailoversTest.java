@@ -3,20 +3,20 @@ package io.capstan.sim.invariant;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.actor.ActorAddress;
-import io.capstan.recording.operation.ClientOperation;
 import io.capstan.core.consistency.Consistency;
-import java.time.Duration;
-import java.util.EnumSet;
-import io.capstan.core.request.ErrorCode;
-import io.capstan.core.policy.Guarantees;
-import io.capstan.core.time.HybridTime;
-import io.capstan.core.id.NodeId;
-import java.util.Optional;
-import io.capstan.core.policy.RaftRules;
-import io.capstan.core.id.ReplicaId;
-import io.capstan.core.id.ShardId;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.consistency.Trait;
+import io.capstan.core.id.NodeId;
+import io.capstan.core.id.ReplicaId;
+import io.capstan.core.id.ShardId;
+import io.capstan.core.policy.Guarantees;
+import io.capstan.core.policy.RaftRules;
+import io.capstan.core.request.ErrorCode;
+import io.capstan.core.time.HybridTime;
+import io.capstan.recording.operation.ClientOperation;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
@@ -29,9 +29,16 @@ class FailoversTest {
     private final Failovers failovers = allowedAnomalies.failovers();
 
     FailoversTest() {
-        harness.check(new ConsistencyLevelCheck(harness.violations, allowedAnomalies, Optional.empty()), allowedAnomalies, failovers);
+        harness.check(
+                new ConsistencyLevelCheck(harness.violations, allowedAnomalies, Optional.empty()),
+                allowedAnomalies,
+                failovers);
         harness.createTable("durable", "");
-        TablePolicy lossy = TablePolicy.DEFAULT.withProtocol("lossy", EnumSet.of(Trait.ONE_ORDER, Trait.LEADER, Trait.LOSSY_FAILOVER), new TreeMap<>());
+        TablePolicy lossy =
+                TablePolicy.DEFAULT.withProtocol(
+                        "lossy",
+                        EnumSet.of(Trait.ONE_ORDER, Trait.LEADER, Trait.LOSSY_FAILOVER),
+                        new TreeMap<>());
         failovers.tableAdded("lossy", Guarantees.ofLog(RaftRules.INSTANCE, lossy, 1, 1));
         failovers.termKnown(leaderOf(1), 1);
     }

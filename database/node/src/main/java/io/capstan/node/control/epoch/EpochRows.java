@@ -1,8 +1,8 @@
 package io.capstan.node.control.epoch;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.catalog.JobKeys;
 import io.capstan.core.catalog.CatalogKeys;
+import io.capstan.core.catalog.JobKeys;
 import io.capstan.core.id.ShardId;
 import io.capstan.node.catalog.Catalog;
 import java.util.Optional;
