@@ -1,47 +1,51 @@
 #!/usr/bin/env bash
 # What each replication protocol costs: one table of each, with one shard, on one cluster of four processes. Prints a table.
 #   scripts/bench/protocols.sh [OPTION...]
-#     --rounds N           rounds of puts; every second one takes the protocols in reverse order (2)
+#     --rounds N           rounds of puts without a delay; every second one takes the protocols in reverse order (4)
 #     --delay MS           the second distance between nodes, one way; the first is 0 (20)
 #     --in-flight N        calls in flight (64)
-#     --warm S, --count S  seconds of load that do not count, and that do (1, 2)
-#     --watch S            how long to watch one client's puts after the leader is killed (8)
+#     --warm MS            load before each measurement (200)
+#     --count MS           the length of a measurement (1000)
+#     --watch S            how long to watch one client's puts after the leader is killed (5)
 #     --keys N             so many keys (1000)
 #
 # Values have 256 bytes, fsync is on. Gets use each table's own level. With the defaults it takes some four minutes.
 set -eu
-declare -A option=([rounds]=2 [delay]=20 [in-flight]=64 [warm]=1 [count]=2 [watch]=8 [keys]=1000)
+declare -A option=([rounds]=4 [delay]=20 [in-flight]=64 [warm]=200 [count]=1000 [watch]=5 [keys]=1000)
 . "$(dirname "${BASH_SOURCE[0]}")/rounds.sh"
 read_options "$@"
 
+protocols=(raft paxos primary_backup multi_primary quorum pbft)
 declare -A policy=([primary_backup]='--ack sync' [multi_primary]='--conflict lww' [quorum]='--conflict lww')
-protocols=()
 
 create_tables() {
-    local name known
-    known=$("$capstan" table create --help)
-    for name in raft paxos primary_backup multi_primary quorum pbft; do
-        grep -qw "$name" <<<"$known" || continue
+    local name
+    for name in "${protocols[@]}"; do
         # shellcheck disable=SC2086
-        "$capstan" table create "$name" --replication "$name" ${policy[$name]:-} --shards 1 --server "$servers" >&2
-        protocols+=("$name")
+        "$capstan" table create "$name" --replication "$name" ${policy[$name]:-} --shards 1 --server "$servers" >/dev/null
     done
 }
 
 bench() { # TABLE OPTION...
-    timeout 120 "$capstan" bench kv --table "$1" --json --keys "${option[keys]}" "${@:2}"
+    timeout 900 "$capstan" bench kv --table "$1" --json --keys "${option[keys]}" "${@:2}"
 }
 
-# Appends the throughput and the median latency of each operation to $work/TABLE.DELAY.OP.
-cell() { # TABLE DELAY OPS
-    local line op
-    bench "$1" --op "$3" --server "$servers" --in-flight "${option[in-flight]}" \
-        --warm "${option[warm]}s" --count "${option[count]}s" >"$work/cell" || fail "$1 has no figure" >&2
+# All tables take turns in one client, whose compiler is then as warm for each. Prints a line of JSON for each turn.
+in_turns() { # OPTION...
+    local others=${protocols[*]:1}
+    bench "${protocols[0]}" --beside "${others// /,}" --server "$servers" --in-flight "${option[in-flight]}" "$@"
+}
+
+# Appends the throughput and the median latency of each turn to $work/TABLE.DELAY.OP. The first round only warms up.
+measure() { # DELAY OP ROUNDS
+    local line table
+    in_turns --op "$2" --rounds "$(($3 + 1))" --warm "${option[warm]}ms" --count "${option[count]}ms" >"$work/cell" ||
+        fail "a table has no figure" >&2
     while read -r line; do
-        op=$(sed -E 's/.*"op":"([a-z]+)".*/\1/' <<<"$line")
-        echo "$(figure %.0f throughput "$line") $(figure %.2f p50_millis "$line")" >>"$work/$1.$2.$op"
-        [ "$(errors "$line")" = 0 ] || said "$1, $2 ms, $op: errors $(errors "$line")" >&2
-    done <"$work/cell"
+        table=$(sed -E 's/^\{"table":"([a-z_]+)".*/\1/' <<<"$line")
+        echo "$(figure %.0f throughput "$line") $(figure %.2f p50_millis "$line")" >>"$work/$table.$1.$2"
+        said "$table, $1 ms, $2: $(tail -n 1 "$work/$table.$1.$2"), errors $(errors "$line")" >&2
+    done < <(tail -n "+$((${#protocols[@]} + 1))" "$work/cell")
 }
 
 median() {
@@ -84,18 +88,13 @@ kill_leader() { # TABLE
 founders=4 begin_measured
 on 1 cluster set splitting=off balancing=off >/dev/null
 create_tables
-for table in "${protocols[@]}"; do bench "$table" --op put,get --server "$servers" --in-flight 64 --warm 0s --count 2s >/dev/null; done
+in_turns --op put --rounds 2 --warm 0s --count 3s >/dev/null
 machine
-for delay in 0 "${option[delay]}"; do
-    echo "* ${delay}ms" >"$links"
-    sleep 1
-    order=("${protocols[@]}") operations=put,get
-    for _ in $(seq "${option[rounds]}"); do
-        for table in "${order[@]}"; do cell "$table" "$delay" "$operations"; done
-        mapfile -t order < <(printf '%s\n' "${order[@]}" | tac)
-        operations=put
-    done
-done
+measure 0 put "${option[rounds]}"
+measure 0 get 1
+echo "* ${option[delay]}ms" >"$links"
+measure "${option[delay]}" put 1
+measure "${option[delay]}" get 1
 : >"$links"
 for table in "${protocols[@]}"; do kill_leader "$table"; done
 
@@ -106,5 +105,5 @@ for table in "${protocols[@]}"; do
     echo "| $table |$(figures "$table" 0)$(figures "$table" "${option[delay]}") $(<"$work/$table.death") |"
 done
 echo
-echo "Puts: medians of ${option[rounds]} rounds; gets and deaths: one. ${option[in-flight]} calls in flight, 256-byte values, ${option[keys]} keys, ${option[count]} s counted."
+echo "Puts without a delay: medians of ${option[rounds]} rounds; all else: one. ${option[in-flight]} calls in flight, 256-byte values, ${option[keys]} keys, ${option[count]} ms counted."
 stolen

@@ -4,30 +4,29 @@ import static io.capstan.cli.common.JsonObject.decimal;
 
 import io.capstan.bench.kv.BenchResult;
 import io.capstan.cli.common.JsonObject;
+import java.util.Optional;
 
 /// The result of a measurement as one JSON object. Figures that are unavailable are left out. With
 /// results by second, `seconds` is their list, and the duration is `measured_seconds`.
 final class BenchJson {
     private BenchJson() {}
 
-    static String of(BenchResult result) {
+    static String of(Optional<String> table, BenchResult result) {
         boolean bySecond = !result.perSecond().isEmpty();
-        JsonObject object =
-                new JsonObject()
-                        .put("op", result.load().operation().word())
-                        .put("in_flight", result.inFlight())
-                        .put("connections", result.connections())
-                        .put("value_bytes", result.load().valueBytes())
-                        .put("keys", result.load().keys())
-                        .put(
-                                bySecond ? "measured_seconds" : "seconds",
-                                decimal(result.seconds(), 3))
-                        .put("operations", result.operations())
-                        .put("throughput", decimal(result.throughput(), 1))
-                        .put("p50_millis", decimal(result.p50(), 4))
-                        .put("p99_millis", decimal(result.p99(), 4))
-                        .put("p999_millis", decimal(result.p999(), 4))
-                        .put("max_millis", decimal(result.max(), 4));
+        JsonObject object = new JsonObject();
+        table.ifPresent(name -> object.put("table", name));
+        object.put("op", result.load().operation().word())
+                .put("in_flight", result.inFlight())
+                .put("connections", result.connections())
+                .put("value_bytes", result.load().valueBytes())
+                .put("keys", result.load().keys())
+                .put(bySecond ? "measured_seconds" : "seconds", decimal(result.seconds(), 3))
+                .put("operations", result.operations())
+                .put("throughput", decimal(result.throughput(), 1))
+                .put("p50_millis", decimal(result.p50(), 4))
+                .put("p99_millis", decimal(result.p99(), 4))
+                .put("p999_millis", decimal(result.p999(), 4))
+                .put("max_millis", decimal(result.max(), 4));
         result.clientCpu()
                 .ifPresent(cpu -> object.put("client_cpu_seconds_per_1000", decimal(cpu, 6)));
         result.serverCpu()

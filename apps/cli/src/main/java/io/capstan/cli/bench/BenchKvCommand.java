@@ -19,8 +19,10 @@ import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.request.RequestLimits;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -30,7 +32,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /// `capstan bench kv`: a closed-loop load of puts, gets or transactions on a running cluster. It
-/// prints one line for each round, operation and number of calls in flight.
+/// prints one line for each round, table, operation and number of calls in flight.
 @Command(
         name = "kv",
         description = {
@@ -75,11 +77,19 @@ final class BenchKvCommand implements Callable<Integer> {
     private List<String> operations = List.of();
 
     @Option(
+            names = "--beside",
+            paramLabel = "TABLE",
+            split = ",",
+            description =
+                    "Further tables that get the same load in turn, to compare their policies.")
+    private List<String> beside = List.of();
+
+    @Option(
             names = "--rounds",
             paramLabel = "N",
             description =
-                    "Repeats all measurements, every second time with the operations in reverse"
-                            + " order (default: ${DEFAULT-VALUE}).")
+                    "Repeats all measurements, every second time in reverse order"
+                            + " (default: ${DEFAULT-VALUE}).")
     private int rounds = 1;
 
     @Option(
@@ -244,20 +254,22 @@ final class BenchKvCommand implements Callable<Integer> {
     }
 
     private int measure(CapstanClient first, List<ProcessHandle> processes) {
-        Table table = common.openTable(first);
+        List<Table> tables = new ArrayList<>(List.of(common.openTable(first)));
+        for (String name : beside) tables.add(common.openNamed(first, name));
         CpuMeter servers = cpuMeter(first, processes);
         List<CapstanClient> sessions = new ArrayList<>(List.of(first));
         try {
             while (sessions.size() < connections) sessions.add(server.client());
             List<KvBench> benches = new ArrayList<>();
             for (String word : operations)
-                benches.add(
-                        new KvBench(
-                                sessions,
-                                table,
-                                load(table, word),
-                                server.requestTimeout(),
-                                servers));
+                for (Table table : tables)
+                    benches.add(
+                            new KvBench(
+                                    sessions,
+                                    table,
+                                    load(table, word),
+                                    server.requestTimeout(),
+                                    servers));
             return measure(benches);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -268,13 +280,7 @@ final class BenchKvCommand implements Callable<Integer> {
     }
 
     private int measure(List<KvBench> benches) throws InterruptedException {
-        // All operations use the same keys.
-        Optional<KvBench> loading = benches.stream().filter(KvBench::needsKeys).findFirst();
-        Optional<String> problem = loading.isEmpty() ? Optional.empty() : loading.get().loadKeys();
-        if (problem.isPresent()) {
-            terminal.err().println("capstan bench kv: cannot store the keys: " + problem.get());
-            return ExitCode.FAILED;
-        }
+        if (!storeKeys(benches)) return ExitCode.FAILED;
         boolean whole = true;
         for (int round = 0; round < rounds; round++)
             for (KvBench bench : round % 2 == 0 ? benches : benches.reversed())
@@ -285,10 +291,29 @@ final class BenchKvCommand implements Callable<Integer> {
         return whole && contradictions.isEmpty() ? ExitCode.OK : ExitCode.FAILED;
     }
 
+    /// Once for each table, since all operations use the same keys.
+    private boolean storeKeys(List<KvBench> benches) throws InterruptedException {
+        Set<String> filled = new HashSet<>();
+        for (KvBench bench : benches) {
+            if (!bench.needsKeys() || !filled.add(bench.tableName())) continue;
+            Optional<String> problem = bench.loadKeys();
+            if (problem.isEmpty()) continue;
+            terminal.err()
+                    .printf(
+                            "capstan bench kv: cannot store the keys in '%s': %s%n",
+                            bench.tableName(), problem.get());
+            return false;
+        }
+        return true;
+    }
+
     /// Prints one line; false if no call succeeded.
     private boolean measureCell(KvBench bench, int calls) throws InterruptedException {
         BenchResult cell = bench.measure(calls, this::announceMeasurement);
-        terminal.out().println(common.json() ? BenchJson.of(cell) : cell.text());
+        Optional<String> table =
+                beside.isEmpty() ? Optional.empty() : Optional.of(bench.tableName());
+        String prefix = table.map("%-16s "::formatted).orElse("");
+        terminal.out().println(common.json() ? BenchJson.of(table, cell) : prefix + cell.text());
         if (!common.json()) cell.linesBySecond().forEach(terminal.out()::println);
         terminal.out().flush();
         return cell.operations() > 0;

@@ -54,16 +54,21 @@ public final class TableOptions {
     /// Looks up the table. This works without a majority of the system shard, too: the table's own
     /// shards may still have one.
     public Table openTable(CapstanClient client) {
-        return findKnown(client)
+        return openNamed(client, table);
+    }
+
+    /// Looks up a further table in the same way.
+    public Table openNamed(CapstanClient client, String name) {
+        return findKnown(client, name)
                 .filter(found -> !found.policy().has(Trait.LEADER))
-                .orElseGet(() -> client.table(table, NEWEST))
+                .orElseGet(() -> client.table(name, NEWEST))
                 .withReplicas(replies);
     }
 
     /// The table as any node knows it; empty if that node does not know it.
-    private Optional<Table> findKnown(CapstanClient client) {
+    private static Optional<Table> findKnown(CapstanClient client, String name) {
         try {
-            return Optional.of(client.table(table, ReadOptions.at(Consistency.EVENTUAL)));
+            return Optional.of(client.table(name, ReadOptions.at(Consistency.EVENTUAL)));
         } catch (CapstanException missing) {
             if (!missing.code().equals(Optional.of(ErrorCode.UNKNOWN_TABLE))) throw missing;
             return Optional.empty();
@@ -74,7 +79,7 @@ public final class TableOptions {
     /// because the lookup needed a majority.
     public Table openTable(CapstanClient client, ConsistencyOptions read) {
         if (!read.allowsWeakAnswer()) return openTable(client);
-        return findKnown(client)
+        return findKnown(client, table)
                 .map(found -> found.withReplicas(replies))
                 .orElseGet(() -> openTable(client));
     }

@@ -9,6 +9,7 @@ import io.capstan.core.quorum.ReplicaCount;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -44,7 +45,7 @@ class BenchJsonTest {
                         OptionalDouble.of(0.25),
                         OptionalDouble.empty(),
                         seconds);
-        return BenchJson.of(result);
+        return BenchJson.of(Optional.empty(), result);
     }
 
     @Test

@@ -89,6 +89,14 @@ class BenchKvCommandIT {
     }
 
     @Test
+    void everyFurtherTableGetsItsKeysAndItsLine() {
+        assertThat(bench("--op", "get", "--in-flight", "4", "--beside", "three"))
+                .as(err.toString())
+                .isEqualTo(ExitCode.OK);
+        assertThat(out.toString()).matches("bench +get .*errors 0\nthree +get .*errors 0\n");
+    }
+
+    @Test
     void getsReadTheKeysStoredBefore() {
         String self = Long.toString(ProcessHandle.current().pid());
         assertThat(

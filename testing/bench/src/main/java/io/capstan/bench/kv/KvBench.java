@@ -27,6 +27,7 @@ public final class KvBench {
 
     private final List<CapstanClient> sessions;
     private final TableId table;
+    private final String tableName;
     private final KvLoad load;
     private final BenchRows rows;
     private final BenchCall call;
@@ -44,6 +45,7 @@ public final class KvBench {
             CpuMeter servers) {
         this.sessions = List.copyOf(sessions);
         this.table = table.id();
+        this.tableName = table.entry().name();
         this.load = load;
         this.rows = BenchRows.of(load);
         this.deadline = deadline;
@@ -65,6 +67,10 @@ public final class KvBench {
             case TXN_READ -> new SnapshotReadCall(target, rows, options.asReadOnly());
             case TXN_COUNTER -> CounterCall.startingAtZero(target, options);
         };
+    }
+
+    public String tableName() {
+        return tableName;
     }
 
     /// How the table contradicts the answers of the measurements so far; empty if it does not.
