@@ -68,24 +68,23 @@ public final class Applier {
         if (fetching != 0) return;
         long until = Math.min(state.commit, state.log.durable());
         until = Math.min(until, state.applied + MAX_AHEAD);
-        if (state.submitted >= until) return;
-        ReplicaEvidence holders = readEvidence.forCommitted();
         while (state.submitted < until) {
             Entry entry = state.log.entry(state.submitted + 1);
             if (entry == null) {
                 fetch(until);
                 return;
             }
-            submit(entry, state.log.proposedAt(entry.index()), holders);
+            submit(entry, state.log.proposedAt(entry.index()));
         }
     }
 
-    private void submit(Entry entry, @Nullable Command proposed, ReplicaEvidence holders) {
+    private void submit(Entry entry, @Nullable Command proposed) {
         Position at = new Position.LogIndex(entry.index());
         switch (entry.kind()) {
             case NOOP -> state.out.skip(at, entry.term(), entry.stamp());
             case COMMAND -> {
                 Command command = proposed != null ? proposed : decoded(entry.body());
+                ReplicaEvidence holders = readEvidence.forCommitted(entry.index());
                 state.out.apply(at, entry.term(), entry.stamp(), command, holders);
                 if (proposed != null) state.log.forgetProposal(entry.index());
             }
@@ -131,11 +130,9 @@ public final class Applier {
         if (ticket != fetching) return false;
         fetching = 0;
         if (answer instanceof FetchResult.Entries(List<Entry> entries)) {
-            ReplicaEvidence holders = readEvidence.forCommitted();
             for (Entry entry : entries) {
                 boolean next = entry.index() == state.submitted + 1;
-                if (next && entry.index() <= state.commit && matchesLog(entry))
-                    submit(entry, null, holders);
+                if (next && entry.index() <= state.commit && matchesLog(entry)) submit(entry, null);
             }
         } else {
             Invariant.check(

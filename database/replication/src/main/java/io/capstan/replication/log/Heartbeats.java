@@ -22,7 +22,8 @@ public final class Heartbeats {
         if (!(state.role instanceof Leader leader)) return;
         if (!replica.hasQuorumContact(leader)) {
             state.mark(LogMark.STEPPED_DOWN_ON_CHECK_QUORUM);
-            replica.leadership.stepDown("no majority heard for an election timeout");
+            replica.leadership.stepDown(
+                    "no " + state.quorumName() + " heard for an election timeout");
             return;
         }
         if (leader.lease.wasHeld() && !leader.lease.holds(state.now)) {
@@ -66,7 +67,7 @@ public final class Heartbeats {
     }
 
     /// The time until this member counts as silent; 0 if it does already.
-    private long nanosUntilSilent(Leader leader, ReplicaId member) {
+    public long nanosUntilSilent(Leader leader, ReplicaId member) {
         if (member.equals(state.self)) return Long.MAX_VALUE;
         Progress peer = leader.peer(member);
         if (peer == null) return 0;

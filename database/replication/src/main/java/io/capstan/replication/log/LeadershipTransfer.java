@@ -64,6 +64,12 @@ public final class LeadershipTransfer {
                     shard + " is being handed to " + pendingTransfer.target() + " already");
         } else if (target == null || !state.configurations.configuration().isVoter(transfer.to())) {
             refuse(request.id(), transfer.to() + " is not a voter of " + shard);
+        } else if (!replica.canBeSucceeded(leader)) {
+            refuse(
+                    request.id(),
+                    "too few replicas of "
+                            + shard
+                            + " answer to elect another leader; start the others first");
         } else {
             begin(leader, target, request.id());
         }
@@ -100,7 +106,7 @@ public final class LeadershipTransfer {
     }
 
     /// Hands over to the voter with the longest log among those that still answer, without a
-    /// request, and steps down whether or not that succeeds. False if there is no such voter.
+    /// request, and steps down whether or not that succeeds. False if no voter could take over.
     public boolean transferLeadership(Leader leader, String why) {
         Progress best = null;
         for (Progress peer : leader.peers) {
@@ -108,7 +114,7 @@ public final class LeadershipTransfer {
             if (state.nanos() - peer.heardNanos >= state.electionTimeoutNanos) continue;
             if (best == null || peer.match() > best.match()) best = peer;
         }
-        if (best == null) return false;
+        if (best == null || !replica.canBeSucceeded(leader)) return false;
         leader.lease.release();
         if (best.match() >= state.commit)
             state.out.send(best.address, state.messages.timeoutNow(state.term()));

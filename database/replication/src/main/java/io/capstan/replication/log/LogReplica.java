@@ -133,6 +133,11 @@ public abstract class LogReplica<M extends Message> implements Replica<M> {
         return heartbeats.hasQuorumContact(leader);
     }
 
+    /// Whether enough replicas answer to elect another leader. If not, this one does not hand over.
+    protected boolean canBeSucceeded(Leader leader) {
+        return true;
+    }
+
     /// Whether an idle leader may stop its timer.
     protected boolean mayQuiesce(Leader leader) {
         return true;

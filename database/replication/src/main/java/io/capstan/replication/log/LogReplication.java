@@ -119,7 +119,9 @@ public final class LogReplication {
                         + (state.log.lastIndex() - state.commit)
                         + " commands of "
                         + leader.uncommittedBytes
-                        + " bytes waiting for a majority; retry later");
+                        + " bytes waiting for a "
+                        + state.quorumName()
+                        + "; retry later");
     }
 
     /// Appends an entry to the leader's log. It is sent with the next [#flush].

@@ -183,6 +183,16 @@ public class LogState {
         return next.encoded();
     }
 
+    /// What messages call the replicas whose answers a leader needs.
+    protected String quorumName() {
+        return "majority";
+    }
+
+    /// Whether a receipt may name this member as a holder of the committed entry at `index`.
+    protected boolean holdsCommitted(Progress peer, long index) {
+        return peer.match() >= commit;
+    }
+
     public void persisted(long ticket) {
         durableTicket = Math.max(durableTicket, ticket);
     }

@@ -15,7 +15,7 @@ import java.util.TreeSet;
 /// The leader announces this in its heartbeats, and stops once every member has answered that it
 /// has stopped. A request, a message, or news of the leader's node wakes a replica. A follower then
 /// waits a full election timeout. A leader starts with a heartbeat round, because its lease was not
-/// renewed meanwhile. It also wakes when the nodes of a majority fall silent, and then steps down
+/// renewed meanwhile. It also wakes when the nodes of its quorum fall silent, and then steps down
 /// like any leader without answers.
 ///
 /// After CockroachDB's quiescent replicas and TiKV's hibernating regions.
@@ -109,7 +109,8 @@ public final class Quiescence {
         return replica.quorum().voteResult(this::isHeard) == VoteResult.WON;
     }
 
-    private boolean isHeard(ReplicaId member) {
+    /// Whether the liveness layer considers the member's node alive.
+    public boolean isHeard(ReplicaId member) {
         NodeId node = state.nodeOf(member);
         return !node.isNone() && !silentNodes.contains(node);
     }

@@ -62,12 +62,12 @@ public final class ReadEvidence {
         return Optional.of(Duration.ofMillis(Math.max(0, millis)));
     }
 
-    /// For what is committed now: the members that hold all of it. Only the leader knows them.
-    ReplicaEvidence forCommitted() {
+    /// For a committed entry: the members that hold it. Only the leader knows them.
+    ReplicaEvidence forCommitted(long index) {
         if (!(state.role instanceof Leader leader)) return ReplicaEvidence.NONE;
         long holds = 0;
         for (int i = 0; i < leader.peers.length; i++)
-            if (leader.peers[i].match() >= state.commit) holds |= 1L << i;
+            if (state.holdsCommitted(leader.peers[i], index)) holds |= 1L << i;
         if (holds == holding && Arrays.equals(leader.peers, peers)) return holders;
         holding = holds;
         peers = leader.peers;

@@ -294,7 +294,7 @@ public final class Reads {
                         + state.node
                         + (leader.isNone()
                                 ? ": no leader is known"
-                                : ": no majority answered " + leader)
+                                : ": no " + state.quorumName() + " answered " + leader)
                         + ". Retry, or read with consistency=eventual");
         return true;
     }

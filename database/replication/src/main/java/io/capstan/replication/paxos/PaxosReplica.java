@@ -6,6 +6,7 @@ import io.capstan.core.actor.Outbox;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.log.FetchResult;
 import io.capstan.core.log.RecoveredState;
+import io.capstan.core.policy.PolicyChange;
 import io.capstan.core.protocol.ReplicaContext;
 import io.capstan.core.quorum.Quorum;
 import io.capstan.core.request.Request;
@@ -47,6 +48,8 @@ final class PaxosReplica extends LogReplica<PaxosMessage> {
 
     @Override
     public void on(CurrentTime now, ActorInput<PaxosMessage> input, Outbox<PaxosMessage> out) {
+        if (input instanceof ActorInput.PolicyChanged<PaxosMessage>(PolicyChange change))
+            paxos.quorums = PaxosRules.quorumsOf(change.replicaPolicy());
         super.on(now, input, out);
         window.release();
         paxos.storeCommitIfDue();
@@ -131,6 +134,17 @@ final class PaxosReplica extends LogReplica<PaxosMessage> {
             phaseTwoQuorum = paxos.quorums.toChoose(configuration);
         }
         return phaseTwoQuorum;
+    }
+
+    /// A leader may go on with fewer replicas than an election needs. An idle one has not asked
+    /// them for long, so liveness counts too.
+    @Override
+    protected boolean canBeSucceeded(Leader leader) {
+        return paxos.quorums
+                .toLead(state.configurations.configuration())
+                .isMetBy(member ->
+                        heartbeats.nanosUntilSilent(leader, member) > 0
+                                && quiescence.isHeard(member));
     }
 
     @Override

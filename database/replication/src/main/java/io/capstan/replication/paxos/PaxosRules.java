@@ -7,12 +7,14 @@ import io.capstan.core.id.NodeId;
 import io.capstan.core.policy.CardText;
 import io.capstan.core.policy.Guarantees;
 import io.capstan.core.policy.OptionValues;
+import io.capstan.core.policy.PolicyOptions;
 import io.capstan.core.policy.ProtocolOption;
 import io.capstan.core.policy.ProtocolRules;
 import io.capstan.core.policy.ProtocolSettings;
 import io.capstan.core.shard.ShardDescriptor;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
@@ -35,14 +37,13 @@ final class PaxosRules implements ProtocolRules {
     public List<ProtocolOption> options() {
         return List.of(
                 new ProtocolOption(
-                                PHASE_ONE,
-                                "N",
-                                "Replicas that elect a leader: a number, majority, or auto for the fewest that meet every phase-two quorum (default: auto).")
-                        .fixed(WHY_FIXED),
+                        PHASE_ONE,
+                        "N",
+                        "Replicas that elect a leader: a number, majority, or auto for the fewest that meet every phase-two quorum (default: auto)."),
                 new ProtocolOption(
                                 PHASE_TWO,
                                 "N",
-                                "Replicas that hold a write before it is acknowledged: a number, majority or auto (default: majority, or auto if only phase one is given).")
+                                "Replicas that hold a write before it is acknowledged: a number or majority (default: majority, or the fewest that meet a given phase one).")
                         .fixed(WHY_FIXED),
                 new ProtocolOption(
                                 COLUMNS,
@@ -54,22 +55,27 @@ final class PaxosRules implements ProtocolRules {
     @Override
     public ProtocolSettings parse(OptionValues given, int replicas) {
         Map<String, String> options =
-                given.value(COLUMNS).isPresent()
+                valueOf(given, COLUMNS).isPresent()
                         ? parseGrid(given, replicas)
                         : parseSizes(given, replicas);
         return new ProtocolSettings(Trait.ofConsensusLog(), options, Consistency.LINEARIZABLE);
     }
 
+    /// A refused `table alter` calls an option that a table does not have `off`.
+    private static Optional<String> valueOf(OptionValues given, String key) {
+        return given.value(key).filter(value -> !value.equals("off"));
+    }
+
     private static Map<String, String> parseGrid(OptionValues given, int replicas) {
         for (String size : List.of(PHASE_ONE, PHASE_TWO))
-            if (given.value(size).isPresent())
+            if (valueOf(given, size).isPresent())
                 throw given.refusal(
                         "a grid has its own quorums, so "
                                 + size
                                 + " cannot be given with "
                                 + COLUMNS,
-                        COLUMNS + "=" + given.value(COLUMNS).orElseThrow() + " without " + size);
-        int columns = given.number(COLUMNS, 2, 2, most(replicas));
+                        size + "=off");
+        int columns = given.number(COLUMNS, 2, 2, PolicyOptions.MAX_REPLICAS / 2);
         if (replicas > 1 && !new QuorumSystem.Grid(columns).fits(replicas))
             throw given.refusal(
                     "replicas="
@@ -77,23 +83,26 @@ final class PaxosRules implements ProtocolRules {
                             + " do not fill two or more rows of "
                             + columns
                             + " columns",
-                    nearestGrid(replicas, columns));
-        Map<String, String> options = new TreeMap<>();
-        options.put(COLUMNS, Integer.toString(columns));
-        return options;
+                    "replicas=" + Math.max(2, replicas / columns) * columns);
+        return Map.of(COLUMNS, Integer.toString(columns));
     }
 
-    private static String nearestGrid(int replicas, int columns) {
-        for (int fewer = columns - 1; fewer >= 2; fewer--)
-            if (new QuorumSystem.Grid(fewer).fits(replicas)) return COLUMNS + "=" + fewer;
-        int even = Math.max(4, replicas - replicas % 2);
-        return "replicas=" + even + (columns == 2 ? "" : ", " + COLUMNS + "=2");
-    }
-
+    /// Refusals advise only what `table alter` can change, too: `replicas` and phase one.
     private static Map<String, String> parseSizes(OptionValues given, int replicas) {
-        String one = size(given, PHASE_ONE, replicas);
-        String two = size(given, PHASE_TWO, replicas);
-        if (one.equals(AUTO) && two.equals(AUTO)) two = MAJORITY;
+        String one =
+                size(
+                        given,
+                        PHASE_ONE,
+                        replicas,
+                        replicas == 1 ? PolicyOptions.MAX_REPLICAS : replicas);
+        String two = size(given, PHASE_TWO, replicas, PolicyOptions.MAX_REPLICAS);
+        if (two.equals(AUTO)) two = fewestToMeet(one, replicas);
+        // One replica decides alone. `capstan recover` leaves one, and the options apply again
+        // later.
+        if (replicas > 1 && sizeOf(two) > replicas)
+            throw given.refusal(
+                    PHASE_TWO + "=" + two + " needs more replicas than " + replicas,
+                    "replicas=" + two);
         var sizes = new QuorumSystem.Sizes(sizeOf(one), sizeOf(two));
         int least = sizes.phaseOneSize(replicas);
         if (!one.equals(AUTO) && QuorumSystem.Sizes.resolve(sizes.one(), replicas) < least)
@@ -113,30 +122,28 @@ final class PaxosRules implements ProtocolRules {
         if (replicas > 1 && sizes.phaseTwoSize(replicas) == 1)
             given.note(
                     "a write is acknowledged by the leader alone, and is lost with the leader's disk");
-        Map<String, String> options = new TreeMap<>();
-        options.put(PHASE_ONE, one);
-        options.put(PHASE_TWO, two);
-        return options;
+        return new TreeMap<>(Map.of(PHASE_ONE, one, PHASE_TWO, two));
     }
 
-    private static String size(OptionValues given, String key, int replicas) {
-        String text = given.value(key).orElse(AUTO);
-        if (text.matches("-?\\d+"))
-            return Integer.toString(given.number(key, replicas, 1, most(replicas)));
+    /// Phase two is settled when the table is created. If it followed phase one, a shard with a
+    /// voter less would acknowledge writes with a copy less.
+    private static String fewestToMeet(String one, int replicas) {
+        if (one.equals(AUTO)) return MAJORITY;
+        int fewest = replicas - QuorumSystem.Sizes.resolve(sizeOf(one), replicas) + 1;
+        return fewest == replicas / 2 + 1 ? MAJORITY : Integer.toString(fewest);
+    }
+
+    private static String size(OptionValues given, String key, int replicas, int most) {
+        String text = valueOf(given, key).orElse(AUTO);
+        if (text.matches("-?\\d+")) return Integer.toString(given.number(key, replicas, 1, most));
         if (text.equals(AUTO) || text.equals(MAJORITY)) return text;
         throw given.refusal(
                 key + " cannot be '" + text + "'; it is a number, majority or auto",
                 key + "=" + (text.equals("all") ? Integer.toString(replicas) : MAJORITY));
     }
 
-    /// A single replica decides alone whatever the options say. `capstan recover` leaves one, and
-    /// the options apply again once it has company.
-    private static int most(int replicas) {
-        return replicas == 1 ? Integer.MAX_VALUE : replicas;
-    }
-
     private static int sizeOf(String text) {
-        if (text.equals(AUTO)) return QuorumSystem.Sizes.DERIVED;
+        if (text.equals(AUTO)) return QuorumSystem.Sizes.AUTO;
         return text.equals(MAJORITY) ? QuorumSystem.Sizes.MAJORITY : Integer.parseInt(text);
     }
 

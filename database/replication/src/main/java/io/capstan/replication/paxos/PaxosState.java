@@ -2,11 +2,15 @@ package io.capstan.replication.paxos;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
+import io.capstan.core.id.ReplicaId;
 import io.capstan.core.log.Entry;
+import io.capstan.core.log.LogRecord;
 import io.capstan.core.log.RecoveredState;
 import io.capstan.core.protocol.ReplicaContext;
+import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.replication.log.HardState;
 import io.capstan.replication.log.LogState;
+import io.capstan.replication.log.Progress;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -30,13 +34,19 @@ import java.util.TreeMap;
 /// 4. The records of one step are durable together or not at all, since the node writes a turn as
 ///    one batch. So a slot that moves between the log and the detached ones is never in neither.
 final class PaxosState extends LogState {
-    /// The commit index is stored after this many bytes were committed. After a restart the later
-    /// slots count as open: they are read into memory, and a new leader proposes them again.
-    private static final int MAX_UNSTORED_COMMIT_BYTES = 256 << 10;
+    /// The commit index is stored whenever the log has grown by this many bytes. After a restart
+    /// the later slots count as open: they are read into memory, and a new leader proposes them
+    /// again.
+    private static final int BYTES_PER_STORED_COMMIT = 256 << 10;
 
     final NavigableMap<Long, Entry> detached = new TreeMap<>();
-    final QuorumSystem quorums;
     final PaxosMessages accepts;
+
+    /// At the leader: the slots that each acceptor has accepted out of order in this ballot.
+    final NavigableMap<ReplicaId, List<SlotRange>> acceptedBeyond = new TreeMap<>();
+
+    /// A change of the policy can alter the size of phase one, and nothing else.
+    QuorumSystem quorums;
 
     /// The commit index that was stored before the restart.
     final long recoveredCommit;
@@ -46,9 +56,9 @@ final class PaxosState extends LogState {
     long established;
 
     private long detachedTicket;
-    private long countedCommit;
+    private long countedIndex;
     private long unstoredBytes;
-    private long storedConfiguration;
+    private ShardDescriptor lastDescriptor;
 
     PaxosState(ReplicaContext context, RecoveredState recovered) {
         this(
@@ -70,8 +80,8 @@ final class PaxosState extends LogState {
         established = stored.established();
         for (Entry slot : stored.detached()) detached.put(slot.index(), slot);
         forgetDetachedInLog();
-        countedCommit = recoveredCommit;
-        storedConfiguration = configurations.index();
+        countedIndex = log.lastIndex();
+        lastDescriptor = configurations.descriptor();
         verified = log.lastTerm() == term() ? log.lastIndex() : recoveredCommit;
     }
 
@@ -98,25 +108,48 @@ final class PaxosState extends LogState {
         return isDurable(detachedTicket);
     }
 
-    /// At the end of a step: stores the commit index if it is due. It is due with every new
-    /// configuration, because that shows the one before to be chosen, whose predecessor's voters
-    /// may then leave.
+    /// At the end of a step: stores the commit index if it is due. That is only ever the case
+    /// beside new entries, so it costs no sync, and no answer has to wait for it. It is due with
+    /// every new configuration, because that shows the one before to be chosen, whose predecessor's
+    /// voters may then leave.
+    @SuppressWarnings("ReferenceEquality") // each entry brings a descriptor of its own
     void storeCommitIfDue() {
-        for (countedCommit = Math.max(countedCommit, log.previousIndex());
-                countedCommit < commit; ) {
-            Entry entry = log.entry(++countedCommit);
+        for (long slot = Math.max(countedIndex, log.previousIndex()) + 1;
+                slot <= log.lastIndex();
+                slot++) {
+            Entry entry = log.entry(slot);
             if (entry != null) unstoredBytes += entry.weight();
         }
-        if (unstoredBytes >= MAX_UNSTORED_COMMIT_BYTES
-                || configurations.index() != storedConfiguration) persist(hard);
+        countedIndex = log.lastIndex();
+        if (unstoredBytes < BYTES_PER_STORED_COMMIT
+                && configurations.descriptor() == lastDescriptor) return;
+        unstoredBytes = 0;
+        lastDescriptor = configurations.descriptor();
+        out.persist(new LogRecord.HardState(encode(hard)));
     }
 
     @Override
     protected Bytes encode(HardState next) {
-        unstoredBytes = 0;
-        storedConfiguration = configurations.index();
         return new AcceptorRecord(next, commit, established, List.copyOf(detached.values()))
                 .encoded();
+    }
+
+    /// Whether the leader knows that this acceptor has durably accepted the slot.
+    boolean hasAccepted(Progress peer, long slot) {
+        if (peer.match() >= slot) return true;
+        for (SlotRange range : acceptedBeyond.getOrDefault(peer.member.replica(), List.of()))
+            if (range.contains(slot)) return true;
+        return false;
+    }
+
+    @Override
+    protected boolean holdsCommitted(Progress peer, long index) {
+        return hasAccepted(peer, index);
+    }
+
+    @Override
+    protected String quorumName() {
+        return "quorum";
     }
 
     void checkInvariants() {

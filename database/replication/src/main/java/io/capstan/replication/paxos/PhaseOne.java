@@ -72,6 +72,8 @@ final class PhaseOne implements Role.Candidate {
         pages.slots.addAll(page.slots());
         if (page.more()) {
             state.mark(PaxosMark.PROMISE_IN_PAGES);
+            // All pages together may take longer than an election timeout.
+            replica.electionTimer.candidateHeard();
             pages.nextSlot = page.slots().getLast().index() + 1;
             state.out.send(from, new PaxosMessage.Prepare(state.term(), pages.nextSlot, transfer));
             return;
@@ -93,8 +95,9 @@ final class PhaseOne implements Role.Candidate {
         for (ShardDescriptor descriptor : governing) askVotersOf(descriptor);
         if (!state.isDurable(ownTicket)) return;
         for (ShardDescriptor descriptor : governing)
-            if (!state.quorums.canLead(descriptor.configuration().voters(), promised::contains))
-                return;
+            if (!state.quorums
+                    .bothPhases(descriptor.configuration().voters())
+                    .isMetBy(promised::contains)) return;
         if (governing.size() > 1) state.mark(PaxosMark.PHASE_ONE_OVER_CONFIGURATIONS);
         lead();
     }

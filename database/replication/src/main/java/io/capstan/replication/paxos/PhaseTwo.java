@@ -26,7 +26,6 @@ import java.util.TreeMap;
 final class PhaseTwo {
     private final PaxosReplica replica;
     private final PaxosState state;
-    private final TreeMap<ReplicaId, List<SlotRange>> beyond = new TreeMap<>();
 
     /// For each acceptor, the start of the last gap that was sent again. If that is lost too, the
     /// next heartbeat shows it.
@@ -39,20 +38,20 @@ final class PhaseTwo {
 
     /// Acceptances of earlier ballots count for nothing.
     void begin() {
-        beyond.clear();
+        state.acceptedBeyond.clear();
         resentGaps.clear();
     }
 
     void on(ActorAddress from, PaxosMessage.Accepted accepted) {
         replica.replication.on(from, accepted);
         if (accepted.beyond().isEmpty()) {
-            if (!beyond.isEmpty()) beyond.remove(from.replica());
+            state.acceptedBeyond.remove(from.replica());
             return;
         }
         if (!(state.role instanceof Leader leader)) return;
         Progress peer = leader.peer(from.replica());
         if (peer == null) return;
-        beyond.put(from.replica(), accepted.beyond());
+        state.acceptedBeyond.put(from.replica(), accepted.beyond());
         resendGap(leader, peer, accepted.beyond().getFirst().first());
         if (isChosen(leader, accepted.beyond().getLast().last())
                 && !isChosen(leader, peer.match() + 1))
@@ -91,8 +90,9 @@ final class PhaseTwo {
     long committable(Leader leader) {
         long last = Math.max(state.commit, replica.replication.heldByQuorum());
         if (last < leader.firstIndex) return state.commit;
-        while (!beyond.isEmpty() && last < state.log.lastIndex() && isChosen(leader, last + 1))
-            last++;
+        while (!state.acceptedBeyond.isEmpty()
+                && last < state.log.lastIndex()
+                && isChosen(leader, last + 1)) last++;
         return last;
     }
 
@@ -103,9 +103,6 @@ final class PhaseTwo {
     private boolean hasAccepted(Leader leader, ReplicaId member, long slot) {
         if (member.equals(state.self)) return state.log.durable() >= slot;
         Progress peer = leader.peer(member);
-        if (peer != null && peer.match() >= slot) return true;
-        for (SlotRange range : beyond.getOrDefault(member, List.of()))
-            if (range.contains(slot)) return true;
-        return false;
+        return peer != null && state.hasAccepted(peer, slot);
     }
 }

@@ -7,6 +7,7 @@ import io.capstan.replication.log.ElectionTimer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /// Phase one at an acceptor: promises a ballot, and reports what it has accepted, page by page.
@@ -24,6 +25,10 @@ final class Promises {
     private final PaxosState state;
     private boolean turnedAway;
 
+    /// A proposer is reading the promise page by page until then. Other proposers would interrupt
+    /// each other for ever if that takes longer than their timeouts.
+    private OptionalLong pagingUntilNanos = OptionalLong.empty();
+
     Promises(PaxosReplica replica, PaxosState state) {
         this.replica = replica;
         this.state = state;
@@ -37,7 +42,10 @@ final class Promises {
     }
 
     void on(ActorAddress from, PaxosMessage.PreVote request) {
-        boolean free = request.term() >= state.term() && !replica.electionTimer.isBoundToLeader();
+        boolean free =
+                request.term() >= state.term()
+                        && !replica.electionTimer.isBoundToLeader()
+                        && !isPaging();
         boolean hasChosen =
                 request.lastSlot() >= state.commit
                         && request.lastBallot() >= state.log.termAt(state.commit);
@@ -51,6 +59,10 @@ final class Promises {
                 from,
                 new PaxosMessage.PreVoteResponse(
                         state.term(), request.term() + 1, free && canCatchUp));
+    }
+
+    private boolean isPaging() {
+        return pagingUntilNanos.isPresent() && state.nanos() - pagingUntilNanos.getAsLong() < 0;
     }
 
     private boolean canReportFrom(long slot) {
@@ -77,11 +89,12 @@ final class Promises {
         boolean complete = canReportFrom(prepare.fromSlot());
         if (complete) timer.candidateHeard();
         long first = complete ? prepare.fromSlot() : state.commit + 1;
+        PaxosMessage.Promise page =
+                report(first, state.options.maxAppendEntries(), state.options.maxAppendBytes());
+        if (complete && page.more())
+            pagingUntilNanos = OptionalLong.of(state.nanos() + state.electionTimeoutNanos);
         // The promise was written after everything that it reports.
-        state.respond(
-                0,
-                from,
-                report(first, state.options.maxAppendEntries(), state.options.maxAppendBytes()));
+        state.respond(0, from, page);
     }
 
     /// What is accepted from `first` on, within these limits, but at least one slot if there is

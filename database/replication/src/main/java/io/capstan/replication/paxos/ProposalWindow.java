@@ -2,6 +2,7 @@ package io.capstan.replication.paxos;
 
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Request;
@@ -17,7 +18,8 @@ import java.util.function.Consumer;
 /// - While [#MAX_OPEN_BYTES] are open.
 ///
 /// Requests of transactions and administrators keep their place behind waiting commands. At most
-/// `maxUncommittedEntries` requests wait; further ones are refused.
+/// `maxUncommittedEntries` requests wait, with writes of `maxUncommittedBytes`; further ones are
+/// refused.
 final class ProposalWindow {
     /// Bounds what a promise has to report, and what an acceptor may have to detach.
     private static final int MAX_OPEN_BYTES = 8 << 20;
@@ -25,6 +27,7 @@ final class ProposalWindow {
     private final PaxosState state;
     private final Consumer<Request> next;
     private final ArrayDeque<Request> waiting = new ArrayDeque<>();
+    private long waitingBytes;
 
     ProposalWindow(PaxosState state, Consumer<Request> next) {
         this.state = state;
@@ -34,9 +37,11 @@ final class ProposalWindow {
     void requested(Request request) {
         if (!mustWait(request.operation())) {
             next.accept(request);
-        } else if (waiting.size() < state.options.maxUncommittedEntries()) {
+        } else if (waiting.size() < state.options.maxUncommittedEntries()
+                && waitingBytes < state.options.maxUncommittedBytes()) {
             state.mark(PaxosMark.COMMAND_HELD_BACK);
             waiting.add(request);
+            waitingBytes += bytesOf(request);
         } else {
             state.refuse(
                     request.id(),
@@ -61,6 +66,20 @@ final class ProposalWindow {
 
     /// Passes on what may go on now. A replica that no longer leads redirects it.
     void release() {
-        while (!waiting.isEmpty() && !isClosed()) next.accept(waiting.remove());
+        while (!waiting.isEmpty() && !isClosed()) {
+            Request request = waiting.remove();
+            waitingBytes -= bytesOf(request);
+            next.accept(request);
+        }
+    }
+
+    private static long bytesOf(Request request) {
+        if (!(request.operation() instanceof Command command)) return 0;
+        long bytes = 0;
+        for (Mutation write : command.writes())
+            bytes +=
+                    write.key().length()
+                            + (write instanceof Mutation.Put put ? put.value().length() : 0);
+        return bytes;
     }
 }

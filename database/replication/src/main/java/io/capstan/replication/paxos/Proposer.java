@@ -2,6 +2,7 @@ package io.capstan.replication.paxos;
 
 import io.capstan.core.actor.ActorAddress;
 import io.capstan.core.id.ReplicaId;
+import io.capstan.core.shard.Configuration;
 import io.capstan.replication.log.Role;
 import io.capstan.replication.log.VoteCounter;
 
@@ -53,11 +54,20 @@ final class Proposer {
 
     private void countPreVotes() {
         if (!(state.role instanceof Role.PreCandidate pre)) return;
-        switch (pre.votes().tally(state.quorums.toLead(state.configurations.configuration()))) {
+        switch (pre.votes().tally(quorumToAsk())) {
             case WON -> beginBallot(false);
             case LOST -> state.role = new Role.Follower(ReplicaId.NONE);
             case PENDING -> {}
         }
+    }
+
+    /// Once a joint configuration is chosen, its old voters may have left. This log may still end
+    /// with it, because the slot that ends it is detached.
+    private ThresholdQuorum quorumToAsk() {
+        Configuration newest = state.configurations.configuration();
+        return state.configurations.index() <= state.commit
+                ? state.quorums.bothPhases(newest.voters())
+                : state.quorums.toLead(newest);
     }
 
     /// The leader has asked for it: no pre-vote, no waiting.

@@ -5,10 +5,9 @@ import io.capstan.core.shard.Configuration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
-import java.util.function.Predicate;
 
 /// The quorums of both phases, for any set of voters: while replicas move, a shard may have more or
-/// fewer than its policy says. All replicas must use the same system, so it cannot be altered.
+/// fewer than its policy says. All replicas must agree on phase two, so that cannot be altered.
 ///
 /// Invariant: each quorum of phase one shares a voter with each quorum of phase two.
 ///
@@ -18,11 +17,11 @@ sealed interface QuorumSystem {
 
     ThresholdQuorum phaseTwo(SortedSet<ReplicaId> voters);
 
-    /// Any `one` and any `two` voters; [#DERIVED] stands for the fewest that meet the other phase.
-    /// Phase one grows as far as it must.
+    /// Any `one` and any `two` voters. Phase one grows as far as it must to meet phase two, which
+    /// is all that [#AUTO] asks for.
     record Sizes(int one, int two) implements QuorumSystem {
         static final int MAJORITY = -1;
-        static final int DERIVED = 0;
+        static final int AUTO = 0;
         static final Sizes MAJORITIES = new Sizes(MAJORITY, MAJORITY);
 
         int phaseOneSize(int voters) {
@@ -30,7 +29,7 @@ sealed interface QuorumSystem {
         }
 
         int phaseTwoSize(int voters) {
-            return two == DERIVED ? voters - resolve(one, voters) + 1 : resolve(two, voters);
+            return resolve(two, voters);
         }
 
         static int resolve(int size, int voters) {
@@ -97,14 +96,10 @@ sealed interface QuorumSystem {
                 : incoming;
     }
 
-    /// Whether these promises win a ballot. Two quorums of phase one need not meet, so the promises
-    /// must contain one of phase two as well; the leader needs that anyway. Then no ballot has two
+    /// Whose promises win a ballot. Two quorums of phase one need not meet, so the promises must
+    /// contain one of phase two as well; the leader needs that anyway. Then no ballot has two
     /// winners, although ballots are plain numbers.
-    default boolean canLead(SortedSet<ReplicaId> voters, Predicate<ReplicaId> promised) {
-        return bothPhases(voters).isMetBy(promised);
-    }
-
-    private ThresholdQuorum bothPhases(SortedSet<ReplicaId> voters) {
+    default ThresholdQuorum bothPhases(SortedSet<ReplicaId> voters) {
         return ThresholdQuorum.both(phaseOne(voters), phaseTwo(voters));
     }
 }

@@ -25,8 +25,10 @@ import io.capstan.core.log.SnapshotChunk;
 import io.capstan.core.protocol.ReplicaContext;
 import io.capstan.core.protocol.ReplicationOptions;
 import io.capstan.core.random.Randomness;
+import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Mutation;
+import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.ReplicaEvidence;
 import io.capstan.core.request.Request;
@@ -57,13 +59,13 @@ final class Acceptors {
 
     private static final ShardId SHARD = new ShardId(7);
 
+    final ShardDescriptor descriptor;
     Predicate<Sent> lost = _ -> false;
+    long millis = 1_000_000;
     private final List<Host> hosts = new ArrayList<>();
     private final ArrayDeque<Runnable> work = new ArrayDeque<>();
     private final PaxosGroupInvariants invariants = new PaxosGroupInvariants();
-    private final ShardDescriptor descriptor;
     private final TablePolicy policy;
-    private long millis = 1_000_000;
     private long requests;
 
     Acceptors(String options) {
@@ -100,6 +102,15 @@ final class Acceptors {
     void put(long id, String text) {
         var tag = new RequestTag(new RequestId(new ClientId(1), ++requests), 1, HybridTime.MAX);
         var put = new Mutation.Put(Bytes.utf8(text), Bytes.EMPTY);
+        request(id, tag, new Command.ConditionalWrite(tag, List.of(), List.of(put)));
+    }
+
+    void transfer(long from, long to) {
+        var tag = new RequestTag(new RequestId(new ClientId(1), ++requests), 1, HybridTime.MAX);
+        request(from, tag, new AdminOperation.TransferLeadership(new ReplicaId(to)));
+    }
+
+    private void request(long id, RequestTag tag, Operation operation) {
         var request =
                 new Request(
                         tag,
@@ -110,8 +121,15 @@ final class Acceptors {
                         Consistency.LINEARIZABLE,
                         SessionToken.NONE,
                         TraceContext.NONE,
-                        new Command.ConditionalWrite(tag, List.of(), List.of(put)));
+                        operation);
         get(id).offer(new ActorInput.RequestReceived<>(request));
+        run();
+    }
+
+    /// Delivers a message that was held back, or that the test makes up.
+    void deliver(long from, long to, PaxosMessage message) {
+        var sender = new ActorAddress(new NodeId(from), SHARD, new ReplicaId(from));
+        get(to).offer(new ActorInput.MessageReceived<>(sender, message));
         run();
     }
 
@@ -122,6 +140,12 @@ final class Acceptors {
     final class Host implements Outbox<PaxosMessage> {
         /// The keys of the applied commands, and `-` for a no-op. A restart empties it.
         final List<String> applied = new ArrayList<>();
+
+        /// For each applied command, the nodes that its receipt names.
+        final List<List<NodeId>> holders = new ArrayList<>();
+
+        /// What was stored when the last chunk of a snapshot was installed.
+        AcceptorRecord storedAtInstall = AcceptorRecord.NONE;
 
         private final Member member;
         private final List<Entry> log = new ArrayList<>();
@@ -160,7 +184,9 @@ final class Acceptors {
                             0,
                             0,
                             descriptor,
-                            List.of(),
+                            log.stream()
+                                    .filter(entry -> entry.kind() == Entry.Kind.CONFIGURATION)
+                                    .toList(),
                             Optional.empty(),
                             new DotSet(),
                             hardState.isEmpty());
@@ -223,6 +249,7 @@ final class Acceptors {
                 Command command,
                 ReplicaEvidence holders) {
             applied.add(command.writes().getFirst().key().utf8());
+            this.holders.add(holders.answered());
         }
 
         @Override
@@ -247,7 +274,8 @@ final class Acceptors {
 
         @Override
         public long installChunk(SnapshotChunk chunk) {
-            throw new AssertionError("nothing is compacted");
+            storedAtInstall = hardState.map(AcceptorRecord::decoded).orElseThrow();
+            return ++tickets;
         }
 
         @Override

@@ -2,7 +2,16 @@ package io.capstan.replication.paxos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.capstan.core.Bytes;
+import io.capstan.core.id.ReplicaId;
+import io.capstan.core.log.Entry;
+import io.capstan.core.log.SnapshotChunk;
+import io.capstan.core.shard.Configuration;
+import io.capstan.core.time.HybridTime;
+import io.capstan.replication.log.ConfigurationHistory;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /// What sets Paxos apart from a log that is copied in order. Slot 1 is the first leader's no-op.
@@ -26,6 +35,7 @@ final class PaxosReplicaTest {
         for (String key : List.of("a", "b", "c")) group.put(1, key);
 
         assertThat(group.get(1).applied).containsExactly("-", "a", "b", "c");
+        assertThat(group.get(1).holders).hasSize(3).allMatch(nodes -> nodes.size() == 2);
         assertThat(group.get(2).status().detail()).isEqualTo("detached=1");
         assertThat(group.get(3).status().detail()).isEqualTo("detached=1");
     }
@@ -80,6 +90,85 @@ final class PaxosReplicaTest {
         group.isolate(2);
         group.campaign(3);
         assertThat(group.get(3).applied).containsExactly("-", "-", "-");
+    }
+
+    @Test
+    void aPromiseMayTakeLongerThanAnElectionTimeout() {
+        Acceptors group = ledByOne("replicas=3");
+        group.isolate(3);
+        for (int i = 0; i < 5; i++) group.put(1, "a".repeat(600_000));
+        List<PaxosMessage> pages = new ArrayList<>();
+        group.lost =
+                sent ->
+                        sent.from() == 1
+                                || sent.to() == 1
+                                || (sent.message() instanceof PaxosMessage.Promise
+                                        && pages.add(sent.message()));
+
+        group.campaign(3);
+        for (int page = 0; page < 5; page++) {
+            group.millis += 900;
+            group.fire(3, "election");
+            group.deliver(2, 3, pages.get(page));
+        }
+        assertThat(group.get(3).status().isLeader()).isTrue();
+    }
+
+    @Test
+    void aLeaderDoesNotHandOverIfNobodyCouldBeElected() {
+        Acceptors group = ledByOne("replicas=5,phase_two_quorum=2");
+        group.lost = sent -> sent.to() > 3;
+        for (int beat = 0; beat < 3; beat++) {
+            group.millis += 500;
+            group.fire(1, "heartbeat");
+        }
+        group.transfer(1, 2);
+        group.put(1, "a");
+        assertThat(group.get(1).applied).containsExactly("-", "a");
+    }
+
+    @Test
+    void theNewVotersElectWithoutTheOldOnesOnceTheChangeIsChosenAlsoAfterARestart() {
+        Acceptors group = new Acceptors("replicas=3");
+        var joint =
+                new Configuration(
+                        new TreeSet<>(List.of(new ReplicaId(2))),
+                        group.descriptor.configuration().voters(),
+                        new TreeSet<>(),
+                        new TreeSet<>());
+        Bytes body =
+                ConfigurationHistory.encoded(
+                        group.descriptor.withMembers(group.descriptor.members(), joint));
+        group.isolate(2);
+        group.deliver(
+                1,
+                2,
+                accept(
+                        2,
+                        noop(1),
+                        new Entry(2, 1, HybridTime.ofMillis(2), Entry.Kind.CONFIGURATION, body)));
+        group.get(2).restart();
+
+        group.campaign(2);
+        assertThat(group.get(2).status().isLeader()).isTrue();
+    }
+
+    @Test
+    void theSlotsAfterASnapshotStayAccepted() {
+        Acceptors group = new Acceptors("replicas=3");
+        group.isolate(2);
+        group.deliver(1, 2, accept(0, noop(1), noop(2), noop(3)));
+        var chunk = new SnapshotChunk(2, 2, group.descriptor, 0, true, Bytes.EMPTY);
+        group.deliver(3, 2, new PaxosMessage.SnapshotRequest(2, 1, HybridTime.ZERO, chunk));
+        assertThat(group.get(2).storedAtInstall.detached()).containsExactly(noop(3));
+    }
+
+    private static Entry noop(long slot) {
+        return new Entry(slot, 1, HybridTime.ofMillis(slot), Entry.Kind.NOOP, Bytes.EMPTY);
+    }
+
+    private static PaxosMessage accept(long commit, Entry... slots) {
+        return new PaxosMessage.Accept(1, 0, 0, List.of(slots), commit, HybridTime.ZERO, 0, 1);
     }
 
     @Test

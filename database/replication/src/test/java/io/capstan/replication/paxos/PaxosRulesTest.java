@@ -43,13 +43,13 @@ final class PaxosRulesTest {
     void impossibleQuorumsAreRefusedWithTheNearestValidOnes() {
         assertThat(nearest("replicas=5,phase_one_quorum=3,phase_two_quorum=2"))
                 .isEqualTo("phase_one_quorum=4");
-        assertThat(nearest("replicas=3,phase_two_quorum=4")).isEqualTo("phase_two_quorum=3");
-        assertThat(nearest("replicas=6,grid_columns=4")).isEqualTo("grid_columns=3");
+        assertThat(nearest("replicas=3,phase_two_quorum=4")).isEqualTo("replicas=4");
+        assertThat(nearest("replicas=6,grid_columns=4")).isEqualTo("replicas=8");
         assertThat(nearest("replicas=5,grid_columns=2")).isEqualTo("replicas=4");
     }
 
     @Test
-    void theNumberOfReplicasCanBeAlteredButNotTheQuorums() {
+    void theNumberOfReplicasCanBeAlteredButNotPhaseTwo() {
         TablePolicy grid = policy("replicas=4,grid_columns=2");
         assertThat(REGISTRY.alter(grid, options("replicas=6")))
                 .isInstanceOf(PolicyCheck.Accepted.class);
@@ -57,6 +57,37 @@ final class PaxosRulesTest {
                 .isInstanceOf(PolicyCheck.Accepted.class);
         assertThat(REGISTRY.alter(policy("replicas=5"), options("phase_two_quorum=2")))
                 .isInstanceOf(PolicyCheck.Refused.class);
+    }
+
+    @Test
+    void theAdviceOfARefusedAlterCanBeFollowed() {
+        for (String table :
+                List.of(
+                        "replicas=5",
+                        "replicas=5,phase_one_quorum=4",
+                        "replicas=5,phase_two_quorum=4",
+                        "replicas=6,grid_columns=3"))
+            for (String change :
+                    List.of(
+                            "replicas=3",
+                            "replicas=7",
+                            "phase_one_quorum=2",
+                            "phase_two_quorum=3",
+                            "grid_columns=2")) {
+                Map<String, String> wanted = options(change);
+                if (REGISTRY.alter(policy(table), wanted) instanceof PolicyCheck.Refused refused)
+                    wanted.putAll(options(refused.nearest()));
+                assertThat(REGISTRY.alter(policy(table), wanted))
+                        .as(table + " to " + wanted)
+                        .isInstanceOf(PolicyCheck.Accepted.class);
+            }
+    }
+
+    @Test
+    void phaseTwoDoesNotShrinkWithTheVoters() {
+        var quorums =
+                (QuorumSystem.Sizes) PaxosRules.quorumsOf(policy("replicas=5,phase_one_quorum=4"));
+        assertThat(quorums.phaseTwoSize(4)).isEqualTo(2);
     }
 
     @Test
