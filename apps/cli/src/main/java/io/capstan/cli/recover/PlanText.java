@@ -31,6 +31,13 @@ record PlanText(PlanSummary plan) {
             table.row(each.name(), Integer.toString(each.shards()), loss(each));
         lines.addAll(table.lines());
         lines.add("");
+        for (PlanSummary.Table each : plan.tables())
+            if (changesProtocol(each))
+                lines.add(
+                        each.name()
+                                + " becomes a "
+                                + each.protocol()
+                                + " table: its protocol needs more than one replica. Each shard keeps the rows of one survivor, which no other replica confirms.");
         if (plan.committed() + plan.undecided() > 0)
             lines.add(
                     "Unfinished transactions: "
@@ -44,6 +51,17 @@ record PlanText(PlanSummary plan) {
             lines.add(
                     "Where writes are lost, a transaction over several shards may remain in part.");
         return lines;
+    }
+
+    private static boolean changesProtocol(PlanSummary.Table table) {
+        return table.formerOptions().containsKey("replication");
+    }
+
+    private static String formerFlags(PlanSummary.Table table) {
+        StringBuilder flags = new StringBuilder(" --replicas " + table.replicas());
+        table.formerOptions()
+                .forEach((key, value) -> flags.append(" --" + key.replace('_', '-') + " " + value));
+        return flags.toString();
     }
 
     private static String loss(PlanSummary.Table table) {
@@ -60,7 +78,10 @@ record PlanText(PlanSummary plan) {
                     table.lastWrite()
                                     .map(time ->
                                             "writes after " + Instant.ofEpochMilli(time.millis()))
-                                    .orElse("writes that reached no survivor")
+                                    .orElse(
+                                            table.leaderless()
+                                                    ? "writes that reached no survivor"
+                                                    : "the latest writes")
                             + ", in "
                             + table.behind()
                             + (table.behind() == 1 ? " shard" : " shards"));
@@ -83,14 +104,22 @@ record PlanText(PlanSummary plan) {
                                 + " gets its replicas back by itself with "
                                 + table.replicas()
                                 + " nodes; until then it may lack its quorums.");
+            else if (changesProtocol(table))
+                lines.add(
+                        "- "
+                                + table.name()
+                                + " is a "
+                                + table.protocol()
+                                + " table now. With enough nodes: capstan table create NAME"
+                                + formerFlags(table)
+                                + ", and copy the rows with kv export and kv import.");
             else if (table.replicas() > 1)
                 lines.add(
                         "- "
                                 + table.name()
                                 + " has one replica now. With enough nodes: capstan table alter "
                                 + table.name()
-                                + " --replicas "
-                                + table.replicas());
+                                + formerFlags(table));
         }
         lines.add("- In each SQL database, run CHECK DATABASE.");
         return lines;

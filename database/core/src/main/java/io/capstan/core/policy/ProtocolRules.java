@@ -1,8 +1,10 @@
 package io.capstan.core.policy;
 
+import io.capstan.core.Bytes;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.id.NodeId;
+import io.capstan.core.id.ReplicaId;
 import io.capstan.core.shard.ShardDescriptor;
 import java.util.List;
 import java.util.Optional;
@@ -51,10 +53,15 @@ public interface ProtocolRules {
         return serves(policy, shard, up);
     }
 
+    /// Whether the replica may become the leader, by the shard's row under `epoch/`.
+    default boolean mayLead(ReplicaId replica, Bytes epochRow) {
+        return true;
+    }
+
     /// Whether the newest log among enough replicas has every acknowledged write. If not, `capstan
     /// recover` always warns that the latest writes may be lost.
     default boolean keepsWritesInNewestLog() {
-        return true;
+        return false;
     }
 
     /// Why a table cannot get from one valid policy to the other; empty if it can. Changes of fixed

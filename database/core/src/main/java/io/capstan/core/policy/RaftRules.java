@@ -33,4 +33,9 @@ public record RaftRules() implements ProtocolRules {
         int majority = policy.replicas() / 2 + 1;
         return Guarantees.ofLog(this, policy, majority, policy.replicas() - majority);
     }
+
+    @Override
+    public boolean keepsWritesInNewestLog() {
+        return true;
+    }
 }

@@ -15,19 +15,16 @@ import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.TableId;
 import io.capstan.core.policy.PolicyChange;
-import io.capstan.core.policy.PolicyCheck;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.wire.ShardDescriptorCodec;
-import io.capstan.node.Protocols;
 import io.capstan.node.catalog.BootstrapRows;
 import io.capstan.node.catalog.BoundsIntent;
 import io.capstan.node.catalog.BoundsKeys;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.control.epoch.EpochRows;
 import io.capstan.node.control.job.Jobs;
-import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -110,12 +107,8 @@ final class CatalogRewrite {
 
     /// The policy says what is true, so that its guarantees are, and an alteration can raise it.
     void setOneReplica(TableEntry table, int wanted) {
-        if (!(withOneReplica(table.policy()) instanceof PolicyCheck.Accepted one))
-            throw new RecoveryException(
-                    "the policy of table '"
-                            + table.name()
-                            + "' does not allow one replica; restore a backup into a new cluster");
-        put(new TableEntry(table.id(), table.name(), one.policy()));
+        TablePolicy one = OneReplica.policyOf(table.policy());
+        put(new TableEntry(table.id(), table.name(), one));
         old.policyChange(table.id())
                 .ifPresent(last ->
                         rows.put(
@@ -126,23 +119,10 @@ final class CatalogRewrite {
                                                 last.number() + 1,
                                                 PolicyChange.Stage.DONE,
                                                 table.policy(),
-                                                one.policy(),
+                                                one,
                                                 last.historySince()))));
         if (wanted >= TablePolicy.DEFAULT.replicas())
             rows.put(JobKeys.growing(table.id()), Bytes.EMPTY);
-    }
-
-    /// An option that needs more replicas, such as a minimum of copies, takes its nearest value.
-    private static PolicyCheck withOneReplica(TablePolicy policy) {
-        SortedMap<String, String> changes =
-                new TreeMap<>(Collections.singletonMap("replicas", "1"));
-        while (true) {
-            PolicyCheck check = Protocols.REGISTRY.alter(policy, changes);
-            if (!(check instanceof PolicyCheck.Refused refused)) return check;
-            String[] nearest = refused.nearest().split("=", 2);
-            if (nearest.length < 2 || changes.putIfAbsent(nearest[0], nearest[1]) != null)
-                return check;
-        }
     }
 
     private void put(ShardDescriptor shard) {

@@ -3,15 +3,18 @@ package io.capstan.node.recovery;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
+import io.capstan.core.policy.PolicyOptions;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.Attempt;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.SortedMap;
 
 /// What people need to know of a recovery before they confirm it.
 ///
@@ -27,13 +30,18 @@ public record PlanSummary(
         List<Table> tables,
         long committed,
         long undecided) {
+    /// - `replicas`: how many it had.
+    /// - `formerOptions`: the other options that the recovery changes, with their values before.
+    /// - `protocol`: the one that it has afterwards.
     /// - `behind`: the shards that may lack their latest writes.
-    /// - `lastWrite`: the earliest of their last writes; empty if the table is leaderless.
+    /// - `lastWrite`: the earliest of their last writes; empty if earlier ones may be lost too.
     /// - `empty`: the key ranges that no survivor has.
     public record Table(
             String name,
             boolean leaderless,
             int replicas,
+            SortedMap<String, String> formerOptions,
+            String protocol,
             int shards,
             long behind,
             Optional<HybridTime> lastWrite,
@@ -76,14 +84,21 @@ public record PlanSummary(
                 shards.stream()
                         .filter(shard -> shard.loss() == RecoveredShard.Loss.LATEST_WRITES)
                         .toList();
+        TablePolicy recovered = plan.catalog.table(table.id()).orElseThrow().policy();
+        SortedMap<String, String> former = PolicyOptions.toOptions(table.policy());
+        former.entrySet().removeAll(PolicyOptions.toOptions(recovered).entrySet());
+        former.remove("replicas");
         return new Table(
                 table.name(),
                 !table.policy().has(Trait.ONE_ORDER),
-                plan.wantedReplicas(table),
+                plan.wantedPolicy(table).replicas(),
+                former,
+                recovered.replication(),
                 shards.size(),
                 behind.size(),
                 behind.stream()
                         .flatMap(shard -> shard.source().stream())
+                        .filter(copy -> plan.old.keepsWritesInNewestLog(copy.descriptor()))
                         .map(ShardCopy::stamp)
                         .reduce(HybridTime::min),
                 shards.stream()

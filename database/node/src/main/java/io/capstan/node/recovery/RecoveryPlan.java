@@ -4,17 +4,23 @@ import io.capstan.core.Bytes;
 import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.TableId;
+import io.capstan.core.policy.Guarantees;
 import io.capstan.core.policy.PolicyChange;
 import io.capstan.core.shard.Member;
+import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.Attempt;
 import io.capstan.node.catalog.Catalog;
+import io.capstan.node.control.epoch.EpochRows;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -81,9 +87,9 @@ final class RecoveryPlan {
         return tables.values().stream().flatMap(List::stream);
     }
 
-    /// The number of replicas that the table had, or was about to get.
-    int wantedReplicas(TableEntry table) {
-        return old.policyChange(table.id()).map(PolicyChange::to).orElse(table.policy()).replicas();
+    /// The policy that the table had, or was about to get.
+    TablePolicy wantedPolicy(TableEntry table) {
+        return old.policyChange(table.id()).map(PolicyChange::to).orElse(table.policy());
     }
 
     /// A catalog file has only committed rows; logs are ordered by their terms first.
@@ -129,16 +135,21 @@ final class RecoveryPlan {
     }
 
     private void refuseIfNeedless() {
-        List<NodeId> nodes = nodes();
-        boolean serves =
-                old.shards().stream()
-                        .allMatch(shard ->
-                                old.lacks(shard, Trait.ONE_ORDER)
-                                        ? nodes.stream().anyMatch(shard::holdsRowsOn)
-                                        : old.serves(shard, nodes::contains));
-        if (serves)
+        if (old.shards().stream().allMatch(this::canReplaceLostMembers))
             throw new RecoveryException(
                     "no majority is lost: these nodes can serve every shard. Start them, and give up the others with capstan node remove or node replace");
+    }
+
+    private boolean canReplaceLostMembers(ShardDescriptor shard) {
+        List<NodeId> nodes = new ArrayList<>(nodes());
+        if (old.lacks(shard, Trait.ONE_ORDER)) return nodes.stream().anyMatch(shard::holdsRowsOn);
+        Guarantees table = old.guarantees(shard.table()).orElse(null);
+        if (table == null) return shard.hasMajority(nodes::contains);
+        Optional<Bytes> epochRow = old.row(EpochRows.key(shard.shard()));
+        for (Member member : shard.members())
+            if (epochRow.isPresent() && !table.rules().mayLead(member.replica(), epochRow.get()))
+                nodes.remove(member.node());
+        return table.rules().canChangeMembers(table.policy(), shard, nodes::contains);
     }
 
     private void recover(TableEntry table, ShardChoice choice, CatalogRewrite rewrite) {
@@ -154,6 +165,6 @@ final class RecoveryPlan {
                                         .filter(shard -> shard.table().equals(table.id())))
                         .toList());
         if (table.policy().has(Trait.ONE_ORDER))
-            rewrite.setOneReplica(table, wantedReplicas(table));
+            rewrite.setOneReplica(table, wantedPolicy(table).replicas());
     }
 }

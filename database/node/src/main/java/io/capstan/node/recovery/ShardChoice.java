@@ -152,8 +152,7 @@ final class ShardChoice {
                 .toList();
     }
 
-    /// Whether the voters without an intact copy are too few to have committed anything. With
-    /// epochs, the survivors may not know which of them were in sync.
+    /// Whether the voters without an intact copy are too few to have committed anything.
     private boolean hasAllWrites(ShardCopy copy, List<ShardCopy> own) {
         ShardDescriptor shard = copy.descriptor();
         List<NodeId> witnesses =
@@ -166,7 +165,6 @@ final class ShardChoice {
                         .toList();
         return catalog.shard(copy.shard()).equals(Optional.of(shard))
                 && !shard.configuration().isJoint()
-                && !catalog.has(shard, Trait.EPOCHS)
                 && catalog.keepsWritesInNewestLog(shard)
                 && !catalog.serves(shard, node -> !witnesses.contains(node));
     }

@@ -6,12 +6,12 @@ import io.capstan.core.Bytes;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
-import io.capstan.core.policy.PolicyOptions;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Row;
 import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.node.Protocols;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.control.job.Jobs;
 import io.capstan.node.handshake.StartOptions;
@@ -50,7 +50,7 @@ final class DamagedCluster {
         SortedMap<String, String> pairs = new TreeMap<>();
         for (String pair : ("shards=1 " + options).split(" ", -1))
             pairs.put(pair.split("=", 2)[0], pair.split("=", 2)[1]);
-        TableId table = client.createTable(n1(), name, PolicyOptions.parse(pairs).orElseThrow());
+        TableId table = client.createTable(n1(), name, Protocols.REGISTRY.parse(pairs).orElseThrow());
         run(1);
         return table;
     }

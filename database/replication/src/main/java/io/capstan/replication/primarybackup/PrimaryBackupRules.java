@@ -3,10 +3,12 @@ package io.capstan.replication.primarybackup;
 import static io.capstan.replication.primarybackup.PrimaryBackupOptions.ACK;
 import static io.capstan.replication.primarybackup.PrimaryBackupOptions.MIN_IN_SYNC;
 
+import io.capstan.core.Bytes;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
+import io.capstan.core.id.ReplicaId;
 import io.capstan.core.policy.CardText;
 import io.capstan.core.policy.Guarantees;
 import io.capstan.core.policy.OptionValues;
@@ -132,5 +134,10 @@ final class PrimaryBackupRules implements ProtocolRules {
                 .distinct()
                 .filter(up)
                 .count();
+    }
+
+    @Override
+    public boolean mayLead(ReplicaId replica, Bytes epochRow) {
+        return EpochRow.decode(epochRow).inSync().contains(replica);
     }
 }
