@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -60,20 +61,44 @@ public final class AlterRules {
         return check(protocols, from, options);
     }
 
-    static Map<String, String> changed(TablePolicy policy, Map<String, String> changes) {
+    static PolicyCheck alter(
+            ProtocolRegistry protocols, TablePolicy from, Map<String, String> changes) {
+        return new Advice(its -> check(protocols, from, changed(from, its)), changes)
+                .result(smallerChanges(from, changes));
+    }
+
+    /// What to advise if the rules would change a fixed option: a number of replicas between the
+    /// asked and the present one, or at last no change at all.
+    private static List<Map<String, String>> smallerChanges(
+            TablePolicy from, Map<String, String> changes) {
+        List<Map<String, String>> smaller = new ArrayList<>();
+        String asked = value(changes, "replicas");
+        int replicas = asked.matches("\\d") ? Integer.parseInt(asked) : from.replicas();
+        while (replicas != from.replicas()) {
+            replicas += Integer.signum(from.replicas() - replicas);
+            smaller.add(new TreeMap<>(changes));
+            smaller.getLast().put("replicas", Integer.toString(replicas));
+        }
+        smaller.add(PolicyOptions.toOptions(from));
+        smaller.getLast().keySet().retainAll(changes.keySet());
+        return smaller;
+    }
+
+    private static Map<String, String> changed(TablePolicy policy, Map<String, String> changes) {
         Map<String, String> options = PolicyOptions.toOptions(policy);
         options.putAll(changes);
         if (value(options, "consistency_floor").equals("none")) options.remove("consistency_floor");
         return options;
     }
 
-    static PolicyCheck check(
+    private static PolicyCheck check(
             ProtocolRegistry protocols, TablePolicy from, Map<String, String> options) {
         ProtocolRules rules = protocols.named(from.replication()).orElse(null);
         if (rules == null) return protocols.parse(PolicyOptions.toOptions(from));
         PolicyCheck check =
                 fixedRefusal(fixedOptions(rules), from, options)
-                        .orElseGet(() -> protocols.parse(options));
+                        .or(() -> refusalAtAnyLevel(protocols, from, options))
+                        .orElseGet(() -> protocols.check(options));
         if (!(check instanceof PolicyCheck.Accepted(TablePolicy to, List<String> notices)))
             return check;
         Optional<PolicyCheck.Refused> refusal =
@@ -82,6 +107,18 @@ public final class AlterRules {
         List<String> all = new ArrayList<>(notices);
         all.addAll(notices(from, to));
         return new PolicyCheck.Accepted(to, all);
+    }
+
+    /// A table of another kind may not support the present level. Its kind is the better reason.
+    private static Optional<PolicyCheck> refusalAtAnyLevel(
+            ProtocolRegistry protocols, TablePolicy from, Map<String, String> options) {
+        if (!from.describesProtocol()) return Optional.empty();
+        Map<String, String> rest = new TreeMap<>(options);
+        rest.keySet().removeAll(List.of("consistency", "consistency_floor", "commit_wait"));
+        return protocols.check(rest) instanceof PolicyCheck.Accepted to
+                ? traitsRefusal(from, to.policy().withConsistency(from.consistency()))
+                        .map(PolicyCheck.class::cast)
+                : Optional.empty();
     }
 
     private static List<Fixed> fixedOptions(ProtocolRules rules) {

@@ -2,6 +2,7 @@ package io.capstan.core.policy;
 
 import io.capstan.core.Internal;
 import io.capstan.core.consistency.Trait;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -27,8 +28,12 @@ public final class DirectoryOptions {
     }
 
     public static PolicyCheck parse(Map<String, String> options, ProtocolRegistry protocols) {
-        if (!namesDirectory(options)) return protocols.parse(options);
-        PolicyCheck check = asRangeTable(options, protocols::parse);
+        return new Advice(its -> check(its, protocols), options).result(List.of());
+    }
+
+    private static PolicyCheck check(Map<String, String> options, ProtocolRegistry protocols) {
+        if (!namesDirectory(options)) return protocols.check(options);
+        PolicyCheck check = asRangeTable(options, protocols::check);
         if (check instanceof PolicyCheck.Accepted accepted && !accepted.policy().has(Trait.SPLITS))
             return new PolicyCheck.Refused(
                     "partitioning=directory gives partitions shards of their own, and only tables"

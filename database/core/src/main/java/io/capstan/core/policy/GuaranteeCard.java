@@ -1,6 +1,7 @@
 package io.capstan.core.policy;
 
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.consistency.Trait;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -49,7 +50,10 @@ public final class GuaranteeCard {
                         "the system group "
                                 + survives
                                 + "; without it there are no new tables, backups, or changes of"
-                                + " users and nodes");
+                                + " users and nodes"
+                                + (guarantees.policy().has(Trait.EPOCHS)
+                                        ? ", and this table has no failover"
+                                        : ""));
     }
 
     /// How the keys are partitioned.

@@ -2,6 +2,8 @@ package io.capstan.core.policy;
 
 import io.capstan.core.consistency.TablePolicy;
 import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
 
 /// The result of parsing the options of a table.
 public sealed interface PolicyCheck {
@@ -23,6 +25,11 @@ public sealed interface PolicyCheck {
 
     /// The options are invalid: the reason, and the nearest valid setting as `key=value`.
     record Refused(String reason, String nearest) implements PolicyCheck {
+        /// The refused options with the nearest setting; with the first, if it offers several.
+        public SortedMap<String, String> appliedTo(Map<String, String> options) {
+            return Advice.follow(options, nearest);
+        }
+
         @Override
         public String toString() {
             return reason + "; nearest valid setting: " + nearest;

@@ -41,6 +41,9 @@ public final class PolicyOptions {
                     "durability",
                     "commit_wait");
 
+    /// Among the protocol's options of a draft, it says that the user has named no number.
+    private static final String DEFAULT_REPLICAS = "default_replicas";
+
     private PolicyOptions() {}
 
     /// The options of the [built-in protocols][ProtocolRegistry#BUILT_IN].
@@ -65,6 +68,7 @@ public final class PolicyOptions {
                         "the option " + option + " has a semicolon", "omit it");
         SortedMap<String, String> own = new TreeMap<>(options);
         own.keySet().removeAll(COMMON);
+        if (!options.containsKey("replicas")) own.put(DEFAULT_REPLICAS, "on");
         SortedMap<String, String> common = new TreeMap<>(options);
         common.keySet().retainAll(COMMON);
         common.remove("replication");
@@ -72,6 +76,15 @@ public final class PolicyOptions {
         if (!(check instanceof PolicyCheck.Accepted accepted)) return check;
         return new PolicyCheck.Accepted(
                 accepted.policy().withProtocol(name, EnumSet.noneOf(Trait.class), own), List.of());
+    }
+
+    /// The options of a policy that a client has sent, without the defaults that a [#draft] has
+    /// taken from another protocol.
+    public static SortedMap<String, String> ofRequest(TablePolicy policy, boolean namesLevel) {
+        SortedMap<String, String> options = toOptions(policy);
+        if (policy.describesProtocol() && !namesLevel) options.remove("consistency");
+        if (options.remove(DEFAULT_REPLICAS) != null) options.remove("replicas");
+        return options;
     }
 
     /// All options of the policy, sorted by name.

@@ -61,9 +61,10 @@ record PolicyParser(ProtocolRegistry protocols, OptionValues given) {
     }
 
     private void check(TablePolicy policy, ProtocolRules rules, Consistency usual) {
-        policy.floor().ifPresent(least -> requireAboveFloor(policy.consistency(), least));
+        Guarantees guarantees = rules.guarantees(policy);
+        policy.floor().ifPresent(least -> requireAboveFloor(guarantees, least));
         rules.check(policy, given);
-        if (!rules.guarantees(policy).supports(policy.consistency()))
+        if (!guarantees.supports(policy.consistency()))
             throw new InvalidOptionException(
                     "with these options, replication="
                             + rules.name()
@@ -190,7 +191,8 @@ record PolicyParser(ProtocolRegistry protocols, OptionValues given) {
         };
     }
 
-    private static void requireAboveFloor(Consistency consistency, Consistency floor) {
+    private static void requireAboveFloor(Guarantees guarantees, Consistency floor) {
+        Consistency consistency = guarantees.policy().consistency();
         if (consistency.isAtLeast(floor)) return;
         throw new InvalidOptionException(
                 "consistency="
@@ -198,6 +200,8 @@ record PolicyParser(ProtocolRegistry protocols, OptionValues given) {
                         + " is not at least consistency_floor="
                         + floor
                         + ", so requests without a level would be refused",
-                "consistency=" + floor);
+                guarantees.supports(floor)
+                        ? "consistency=" + floor
+                        : "consistency_floor=" + consistency);
     }
 }

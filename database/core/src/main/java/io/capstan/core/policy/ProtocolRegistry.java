@@ -7,6 +7,7 @@ import io.capstan.core.shard.ShardDescriptor;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -48,6 +49,11 @@ public record ProtocolRegistry(List<ProtocolRules> all) {
 
     /// The policy that these options describe, with defaults for the others.
     public PolicyCheck parse(Map<String, String> options) {
+        return new Advice(this::check, options).result(List.of());
+    }
+
+    /// A refusal has only the advice of the first rule that is broken.
+    PolicyCheck check(Map<String, String> options) {
         try {
             return new PolicyParser(this, new OptionValues(options)).parse();
         } catch (InvalidOptionException refusal) {
@@ -57,7 +63,17 @@ public record ProtocolRegistry(List<ProtocolRules> all) {
 
     /// The policy with these options changed; `consistency_floor=none` removes the floor.
     public PolicyCheck alter(TablePolicy policy, Map<String, String> changes) {
-        return AlterRules.check(this, policy, AlterRules.changed(policy, changes));
+        return AlterRules.alter(this, policy, changes);
+    }
+
+    /// The most replicas, up to `limit`, that such a table can have; empty if it needs more.
+    public OptionalInt mostReplicas(TablePolicy policy, int limit) {
+        Map<String, String> options = PolicyOptions.toOptions(policy);
+        for (int replicas = limit; replicas > 0; replicas--) {
+            options.put("replicas", Integer.toString(replicas));
+            if (check(options) instanceof PolicyCheck.Accepted) return OptionalInt.of(replicas);
+        }
+        return OptionalInt.empty();
     }
 
     /// Invalid if the policy's protocol is not among these.

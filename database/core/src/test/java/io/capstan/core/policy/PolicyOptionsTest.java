@@ -72,7 +72,7 @@ class PolicyOptionsTest {
                 "consistency=strong | unknown consistency level 'strong' |"
                         + " consistency=linearizable",
                 "read_quorum=1 | read_quorum is only valid with replication=quorum |"
-                        + " replication=quorum, or omit read_quorum",
+                        + " replication=quorum conflict=lww, or omit read_quorum",
                 "max_bytes=1 | this release does not support the option max_bytes | omit it",
                 "replica=3 | unknown option 'replica' | replicas=…",
                 "nonsense=1 | unknown option 'nonsense' | one of replication, replicas"

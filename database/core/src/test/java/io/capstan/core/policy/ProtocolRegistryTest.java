@@ -70,7 +70,7 @@ final class ProtocolRegistryTest {
     @Test
     void aNodeCompletesTheDraftOfAClient() {
         TablePolicy draft = PolicyOptions.draft(options("copies=3")).orElseThrow();
-        assertThat(ALL.parse(PolicyOptions.toOptions(draft)).orElseThrow())
+        assertThat(ALL.parse(PolicyOptions.ofRequest(draft, false)).orElseThrow())
                 .isEqualTo(mirror("copies=3"));
         assertThat(PolicyOptions.draft(options("copies=3;ack=later")))
                 .isInstanceOf(PolicyCheck.Refused.class);

@@ -35,8 +35,8 @@ import io.capstan.placement.ring.HashRing;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /// A new table as one conditional change of the system table: the table's row, the rows of all its
 /// shards, and the counters of free ids, provided that none of them has changed since the catalog
@@ -53,10 +53,8 @@ public record TableCreation(TableEntry table, List<Condition> conditions, List<M
     /// The requested policy as the catalog stores it. A client that does not know the protocol has
     /// left out its defaults and traits.
     static PolicyCheck policyOf(AdminOperation.CreateTable create) {
-        Map<String, String> options = PolicyOptions.toOptions(create.policy());
-        if (create.policy().describesProtocol() && !create.levelExplicit())
-            options.remove("consistency");
-        return Protocols.REGISTRY.parse(options);
+        return Protocols.REGISTRY.parse(
+                PolicyOptions.ofRequest(create.policy(), create.levelExplicit()));
     }
 
     /// Why the table cannot be created on so many nodes; empty if it can.
@@ -97,14 +95,9 @@ public record TableCreation(TableEntry table, List<Condition> conditions, List<M
         return Optional.empty();
     }
 
-    /// Some protocols are impossible with so few.
     private static String fewerReplicas(TablePolicy policy, int nodes) {
-        Map<String, String> options = PolicyOptions.toOptions(policy);
-        options.put("replicas", Integer.toString(nodes));
-        boolean impossible =
-                policy.describesProtocol()
-                        && Protocols.REGISTRY.parse(options) instanceof PolicyCheck.Refused;
-        return impossible ? "" : " or use replicas=" + nodes;
+        OptionalInt most = Protocols.REGISTRY.mostReplicas(policy, nodes);
+        return most.isEmpty() ? "" : " or use replicas=" + most.getAsInt();
     }
 
     public static TableCreation of(

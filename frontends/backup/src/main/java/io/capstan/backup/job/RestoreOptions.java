@@ -14,6 +14,7 @@ import io.capstan.sql.table.transaction.KeyspaceNames;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -94,11 +95,16 @@ public record RestoreOptions(
                                             + " table first",
                                     table.name(), refused.reason());
                 };
-        if (policy.replicas() > nodes)
+        if (policy.replicas() > nodes) {
+            OptionalInt most = protocols.mostReplicas(policy, nodes);
             throw new BackupException(
-                    "table %s has %d replicas, more than the cluster has nodes; add nodes, or use"
-                            + " --replicas %d",
-                    table.name(), policy.replicas(), nodes);
+                    "table %s has %d replicas, more than the cluster has nodes; add nodes, or %s",
+                    table.name(),
+                    policy.replicas(),
+                    most.isEmpty()
+                            ? "create the table first, with other options"
+                            : "use --replicas " + most.getAsInt());
+        }
         return policy;
     }
 }
