@@ -5,6 +5,7 @@ import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.SystemGroupSize;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.catalog.TableEntryCodec;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
@@ -202,9 +203,18 @@ record SystemGroup(
         return catalog.tables().stream()
                 .map(TableEntry::id)
                 .filter(table -> !table.equals(TableId.SYSTEM))
-                .mapToInt(table -> catalog.replicaPolicy(table).orElseThrow().replicas())
+                .mapToInt(this::votersWantedBy)
                 .max()
                 .orElse(0);
+    }
+
+    /// A table whose leaders the group appoints survives no more failures than the group.
+    private int votersWantedBy(TableId table) {
+        int replicas = catalog.replicaPolicy(table).orElseThrow().replicas();
+        return catalog.guarantees(table)
+                .filter(its -> its.policy().has(Trait.EPOCHS))
+                .map(its -> Math.max(replicas, 2 * its.writeFaultTolerance() + 1))
+                .orElse(replicas);
     }
 
     private int fullSize() {

@@ -1,5 +1,6 @@
 package io.capstan.node.dispatch;
 
+import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.request.Command;
@@ -8,6 +9,7 @@ import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Request;
 import io.capstan.core.shard.Member;
 import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.node.Protocols;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -16,7 +18,7 @@ import java.util.TreeMap;
 /// ([io.capstan.core.wire.Envelope#DISK_FULL]).
 ///
 /// A follower must store all that its leader sends, even if it uses up the space that is reserved
-/// for deletions. So the leader refuses writes while most of the shard's members are full. While
+/// for deletions. So the leader refuses writes while the shard cannot do without full members. While
 /// only a few are, writes continue, and those members catch up later.
 final class FullDisks {
     /// How long a message counts. Afterwards some writes pass, and the answers to them tell again:
@@ -32,7 +34,8 @@ final class FullDisks {
     }
 
     /// The reason to refuse a request to the leader of this shard; empty if it is accepted.
-    Optional<Outcome.Refused> refusal(Request request, ShardDescriptor shard, long nowNanos) {
+    Optional<Outcome.Refused> refusal(
+            Request request, TablePolicy policy, ShardDescriptor shard, long nowNanos) {
         if (fullUntilNanos.isEmpty() || shard.shard().equals(ShardId.SYSTEM))
             return Optional.empty();
         if (!(request.operation() instanceof Command command) || command.onlyDeletes())
@@ -43,8 +46,7 @@ final class FullDisks {
                         .map(Member::node)
                         .filter(fullUntilNanos::containsKey)
                         .toList();
-        if (2 * (shard.members().size() - full.size()) > shard.members().size())
-            return Optional.empty();
+        if (continuesWithout(full, policy, shard)) return Optional.empty();
         return Optional.of(
                 new Outcome.Refused(
                         ErrorCode.DISK_FULL,
@@ -52,7 +54,16 @@ final class FullDisks {
                                 + full
                                 + " are full, and without them "
                                 + shard.shard()
-                                + " has no majority; delete rows, drop tables or free space there,"
+                                + " has no quorum; delete rows, drop tables or free space there,"
                                 + " then retry"));
+    }
+
+    /// Where majorities decide, learners count too, since they are about to vote.
+    private static boolean continuesWithout(
+            List<NodeId> full, TablePolicy policy, ShardDescriptor shard) {
+        if (full.isEmpty()) return true;
+        return policy.describesProtocol()
+                ? Protocols.REGISTRY.serves(policy, shard, node -> !full.contains(node))
+                : 2 * full.size() < shard.members().size();
     }
 }

@@ -289,7 +289,7 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
         // Replicas that merge concurrent writes need no majority; each refuses for itself.
         if (slot.store.mergesConcurrentWrites()) return null;
         return fullDisks
-                .refusal(request, slot.store.descriptor(), now.monotonicNanos())
+                .refusal(request, slot.policy(), slot.store.descriptor(), now.monotonicNanos())
                 .orElse(null);
     }
 

@@ -1,5 +1,6 @@
 package io.capstan.node.handshake;
 
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.shard.Member;
 import io.capstan.core.shard.ShardDescriptor;
@@ -79,7 +80,7 @@ final class StartProgress {
         return true;
     }
 
-    /// The peers with which another process of this node could still form the majority of a shard.
+    /// The peers with which another process of this node could still form a quorum of a shard.
     SortedSet<NodeId> missingConfirmations() {
         SortedSet<NodeId> missing = new TreeSet<>();
         for (ShardDescriptor shard : catalog.shards()) {
@@ -90,9 +91,17 @@ final class StartProgress {
                             .map(Member::node)
                             .filter(node -> !node.equals(self) && !acceptedBy.contains(node))
                             .toList();
-            if (2 * (silent.size() + 1) > shard.configuration().voters().size())
-                missing.addAll(silent);
+            if (silent.size() + 1 >= smallestQuorum(shard)) missing.addAll(silent);
         }
         return missing;
+    }
+
+    /// The leader of some protocols goes on with less than a majority.
+    private int smallestQuorum(ShardDescriptor shard) {
+        int majority = shard.configuration().voters().size() / 2 + 1;
+        return catalog.guarantees(shard.table())
+                .filter(its -> its.policy().describesProtocol() && its.policy().has(Trait.LEADER))
+                .map(its -> Math.min(majority, its.writeQuorum()))
+                .orElse(majority);
     }
 }

@@ -24,8 +24,9 @@ import java.util.Set;
 /// The folder does not even know the replicas that the node got after the copy was made. So at
 /// first every id counts as outdated, until the node has read the current catalog.
 ///
-/// A replica that its shard could not replace is kept: the only one, or one of two in a Raft group,
-/// where the other one has every committed entry and votes for no shorter log.
+/// A replica that its shard could not replace is kept: the only one, or one of a group that needs
+/// all its voters, such as two with Raft. Every election then asks the others, which have what it
+/// has acknowledged with them.
 public final class OutdatedReplicas {
     private record ShardReplica(ShardId shard, ReplicaId replica) {}
 
@@ -62,7 +63,17 @@ public final class OutdatedReplicas {
         int voters = row.get().configuration().voters().size();
         if (catalog.lacks(row.get(), Trait.ONE_ORDER)) return voters > 1;
         // A leader that the system group appoints needs no majority of the shard.
-        return voters > (catalog.has(row.get(), Trait.EPOCHS) ? 1 : 2) && !keepRaftReplicas;
+        boolean replaceable =
+                catalog.has(row.get(), Trait.EPOCHS)
+                        ? voters > 1
+                        : voters > 2 && !needsAllOfMany(row.get());
+        return replaceable && !keepRaftReplicas;
+    }
+
+    private boolean needsAllOfMany(ShardDescriptor shard) {
+        return catalog.guarantees(shard.table())
+                .filter(table -> table.policy().replicas() > 2 && table.writeFaultTolerance() == 0)
+                .isPresent();
     }
 
     /// Every id counts as outdated until [#limitToExisting].
