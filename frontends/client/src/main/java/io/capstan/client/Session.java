@@ -1,20 +1,29 @@
 package io.capstan.client;
 
+import io.capstan.core.Internal;
 import io.capstan.core.catalog.CatalogKeys;
+import io.capstan.core.consistency.ReadPosition;
 import io.capstan.core.consistency.SessionToken;
 import io.capstan.core.id.ClusterId;
+import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.TransactionResult;
+import io.capstan.core.shard.Position;
 import io.capstan.core.time.HybridTime;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
-/// What a session has seen so far, as the token that its next requests carry. It only grows.
+/// What a session has seen so far, as the token that its next requests carry. It only grows,
+/// unless it is told to [forget][#forget].
 public final class Session {
     /// How far one node's time can be ahead of another's last answer: a wall clock is off by at
     /// most ten seconds (`clock.max_error`), so two clocks differ by at most twenty; the rest is
@@ -32,6 +41,21 @@ public final class Session {
     /// Adds what another session has seen, so that this one never reads anything older.
     public void merge(SessionToken other) {
         token = token.merge(other);
+    }
+
+    /// Gives up the positions in these shards, after their writes have been reported as lost. Their
+    /// time stays, so reads still include whatever has survived.
+    @Internal
+    public void forget(Collection<ShardId> shards, boolean withCausalPast) {
+        SortedMap<ShardId, ReadPosition> kept = new TreeMap<>();
+        HybridTime gone = HybridTime.ZERO;
+        for (Map.Entry<ShardId, ReadPosition> each : token.positions().entrySet()) {
+            boolean isPast = each.getValue().position() instanceof Position.CausalPast;
+            if (isPast ? withCausalPast : shards.contains(each.getKey()))
+                gone = HybridTime.max(gone, each.getValue().time());
+            else kept.put(each.getKey(), each.getValue());
+        }
+        token = new SessionToken(token.seen(), token.dropped(), kept).coveringAll(gone);
     }
 
     /// @deprecated use [#merge]

@@ -3,6 +3,7 @@ package io.capstan.sqlstore;
 import io.capstan.client.ReadOptions;
 import io.capstan.client.Requests;
 import io.capstan.client.net.CapstanClient;
+import io.capstan.client.net.CapstanException;
 import io.capstan.client.net.HeldVersions;
 import io.capstan.client.net.SystemGroupGrowth;
 import io.capstan.client.net.Table;
@@ -18,6 +19,7 @@ import io.capstan.core.policy.Guarantees;
 import io.capstan.core.policy.ProtocolRegistry;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Condition;
+import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.Row;
@@ -182,10 +184,7 @@ public final class ClusterStore implements KvDatabase {
 
     @Override
     public @Nullable Bytes get(String keyspace, Bytes key, @Nullable Consistency level) {
-        return keyspaces
-                .call(() -> table(keyspace).get(key, at(level)))
-                .map(Row::value)
-                .orElse(null);
+        return read(keyspace, table -> table.get(key, at(level))).map(Row::value).orElse(null);
     }
 
     @Override
@@ -196,9 +195,7 @@ public final class ClusterStore implements KvDatabase {
     @Override
     public KvPage scan(KvScan scan, @Nullable Consistency level) {
         CapstanClient.Page page =
-                keyspaces.call(() ->
-                        table(scan.keyspace())
-                                .page(
+                read(scan.keyspace(), table -> table.page(
                                         scan.from(),
                                         scan.to(),
                                         ScanConversions.limit(scan),
@@ -232,6 +229,24 @@ public final class ClusterStore implements KvDatabase {
     public @Nullable Bytes getAndUpdate(
             String keyspace, Bytes key, Function<@Nullable Bytes, Bytes> change, WaitLimit limit) {
         return updates.getAndUpdate(keyspace, key, change, limit);
+    }
+
+    /// All sessions of a node share its client. If that has seen a write which is lost, one
+    /// statement is told; otherwise nobody could read the shard here until the node restarts.
+    private <T> T read(String keyspace, Function<Table, T> read) {
+        return keyspaces.call(() -> {
+            Table table = table(keyspace);
+            try {
+                return read.apply(table);
+            } catch (CapstanException failure) {
+                if (!failure.code().equals(Optional.of(ErrorCode.HISTORY_LOST))) throw failure;
+                client.forgetLostWrites(table.entry());
+                throw new KvException(
+                        KvException.Kind.UNAVAILABLE,
+                        ErrorCode.HISTORY_LOST
+                                + ": writes to this table that were made or read through this node are lost, as its guarantee card allows; check the latest ones. Further statements read what has survived");
+            }
+        });
     }
 
     private Table table(String keyspace) {

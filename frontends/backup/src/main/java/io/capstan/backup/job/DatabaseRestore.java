@@ -152,7 +152,7 @@ final class DatabaseRestore {
         present = live().read();
         if (keptTables.stream().anyMatch(this::hasOtherStorage))
             throw new BackupException(
-                    "a quorum table of %s was just truncated or dropped; nothing was changed, so"
+                    "a non-transactional table of %s was just truncated or dropped; nothing was changed, so"
                             + " run the command again",
                     name);
     }

@@ -20,6 +20,7 @@ import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.ShardId;
@@ -374,6 +375,18 @@ public final class CapstanClient implements AutoCloseable {
     /// that matter.
     public String exportSession() {
         return connection.exportSession();
+    }
+
+    /// For a client that many users share, and that must go on after `CAP-1205` from this table.
+    @Internal
+    public void forgetLostWrites(TableEntry table) {
+        List<ShardId> shards =
+                catalog(ReadOptions.at(Consistency.EVENTUAL)).shards().stream()
+                        .filter(shard -> shard.table().equals(table.id()))
+                        .map(ShardDescriptor::shard)
+                        .toList();
+        connection.changeSession(
+                session -> session.forget(shards, !table.policy().has(Trait.ONE_ORDER)));
     }
 
     /// Adds what another session of the same cluster has seen, from the text of its

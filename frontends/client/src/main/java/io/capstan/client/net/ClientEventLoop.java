@@ -6,6 +6,7 @@ import io.capstan.client.ClientRequest;
 import io.capstan.client.LinkChange;
 import io.capstan.client.OutboundFrame;
 import io.capstan.client.RequestResult;
+import io.capstan.client.Session;
 import io.capstan.client.SessionTokenText;
 import io.capstan.client.net.security.Credentials;
 import io.capstan.client.net.security.SessionSecret;
@@ -50,6 +51,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -296,6 +298,14 @@ final class ClientEventLoop
     /// From any thread.
     String exportSession() {
         return onLoop(core::exportSession);
+    }
+
+    /// From any thread.
+    void changeSession(Consumer<Session> change) {
+        onLoop(() -> {
+            change.accept(core.session());
+            return true;
+        });
     }
 
     /// From any thread.

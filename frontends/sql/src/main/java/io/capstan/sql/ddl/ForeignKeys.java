@@ -25,7 +25,7 @@ record ForeignKeys(SchemaEdit edit) {
         TableDefinition parent = edit.requireTable(written.referencedTable());
         if (!child.storage().keyspace().transactional()
                 || !parent.storage().keyspace().transactional()) {
-            throw SqlException.unsupported("a foreign key from or to a quorum table");
+            throw SqlException.unsupported("a foreign key from or to a table without transactions");
         }
         Indexes.requirePartCount(written.columns().size());
         List<Integer> columns = numbers(child, written.columns());

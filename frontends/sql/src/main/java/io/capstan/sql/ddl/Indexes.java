@@ -67,7 +67,7 @@ record Indexes(SchemaEdit edit) {
 
     int newStorageId(TableDefinition table, List<IndexDefinition.Part> parts) {
         if (table.storage().keyspace().transactional()) return edit.newStorageId(table, parts);
-        throw SqlException.unsupported("a secondary index on a quorum table")
+        throw SqlException.unsupported("a secondary index on a table without transactions")
                 .withDetail(
                         "Without transactions, a row and its index entry cannot change together.");
     }

@@ -36,7 +36,7 @@ record TableCreation(SchemaEdit edit) {
         List<TableConstraint> constraints = new ArrayList<>(create.constraints());
         create.columns().forEach(column -> constraints.addAll(column.constraints()));
         new Constraints(edit, oid).addAll(constraints);
-        requireKeyIfQuorum(edit.table(oid));
+        requireKeyOrTransactions(edit.table(oid));
     }
 
     /// Returns the number of rows if the query ran.
@@ -54,7 +54,7 @@ record TableCreation(SchemaEdit edit) {
                         create.options());
         if (created.isEmpty()) return OptionalLong.empty();
         TableDefinition table = edit.table(created.getAsInt());
-        requireKeyIfQuorum(table);
+        requireKeyOrTransactions(table);
         for (TableColumn column : NewColumns.ofQuery(query, create.columns()))
             table = table.with(column);
         edit.put(table);
@@ -100,8 +100,8 @@ record TableCreation(SchemaEdit edit) {
         return OptionalInt.of(oid);
     }
 
-    private static void requireKeyIfQuorum(TableDefinition table) {
+    private static void requireKeyOrTransactions(TableDefinition table) {
         if (!table.storage().keyspace().transactional() && table.primaryKey().isEmpty())
-            throw SqlException.unsupported("a quorum table without a primary key");
+            throw SqlException.unsupported("a table with neither transactions nor a primary key");
     }
 }

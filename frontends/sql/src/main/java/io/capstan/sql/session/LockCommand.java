@@ -58,10 +58,8 @@ record LockCommand(SessionContext context, Command.Lock lock) {
         if (!keyValue && table.storage().keyspace().transactional()) return;
         throw SqlException.unsupported(
                         SqlErrors.format(
-                                keyValue
-                                        ? "locking out the writers of key-value table \"%s\""
-                                        : "locking out the writers of quorum table \"%s\"",
-                                table.name()))
+                                "locking out the writers of %s table \"%s\"",
+                                keyValue ? "key-value" : "non-transactional", table.name()))
                 .withDetail("Its writers do not check for table locks.");
     }
 }

@@ -32,7 +32,7 @@ public final class KeyspaceNames {
         return PREFIX + database + POLICY + firstTableOid;
     }
 
-    /// For one hash or quorum table, or one with a placement.
+    /// For one table that is hashed, has a placement, or has no transactions.
     public static String ofTable(String database, int tableOid) {
         return PREFIX + database + TABLE + tableOid;
     }

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The keyspace of a quorum table during one statement, which may write one row.
+/// The keyspace of a table without transactions during one statement, which may write one row.
 ///
 /// There are no locks. If the table has compare-and-set, the write succeeds only if the row still
 /// has the value that was read. Otherwise the table's conflict rule decides between writers.
@@ -35,10 +35,9 @@ final class QuorumRows implements RowStore {
 
     static SqlException refusalInBlock(TableDefinition table) {
         return SqlException.unsupported(
-                        "using quorum table \"" + table.name() + "\" inside a transaction block")
+                        "using non-transactional table \"" + table.name() + "\" inside a transaction block")
                 .withDetail(
-                        "It has no leader that could order or undo the statements of a"
-                                + " transaction.")
+                        "Its replication protocol cannot commit several statements together.")
                 .withHint(
                         "Run the statement in autocommit mode, or create the table with"
                                 + " replication='raft'.");
@@ -58,7 +57,7 @@ final class QuorumRows implements RowStore {
 
     @Override
     public KvPage scanVerified(KvScan scan) {
-        throw Invariant.violation("quorum keyspace %s has a foreign key", keyspace.name());
+        throw Invariant.violation("keyspace %s has a foreign key but no transactions", keyspace.name());
     }
 
     @Override
@@ -92,7 +91,7 @@ final class QuorumRows implements RowStore {
     }
 
     private static SqlException severalRows() {
-        return SqlException.unsupported("writing several rows of a quorum table in one statement")
+        return SqlException.unsupported("writing several rows of a non-transactional table in one statement")
                 .withDetail("The table has no transactions, so the statement could not be atomic.")
                 .withHint("Write one row per statement, and do not change its primary key.");
     }

@@ -83,7 +83,7 @@ public final class SchemaChange {
     public void excludeWriters(TableDefinition table) {
         if (!table.storage().keyspace().transactional()) {
             throw SqlException.unsupported(
-                            "checking or rewriting the rows of quorum table \""
+                            "checking or rewriting the rows of non-transactional table \""
                                     + table.name()
                                     + "\"")
                     .withDetail("Its writers cannot be paused, because it has no transactions.");
@@ -109,7 +109,7 @@ public final class SchemaChange {
     }
 
     /// [#excludeWriters] if `edited` has changed or dropped the table, or renamed its schema.
-    /// Quorum tables are left out, since no transaction includes their rows.
+    /// Tables without transactions are left out, since no commit includes their rows.
     void excludeWritersIfChanged(int tableOid, SqlCatalog edited) {
         if (base.entry(tableOid).orElse(null) instanceof TableDefinition table
                 && TableVersionRow.existsFor(table)

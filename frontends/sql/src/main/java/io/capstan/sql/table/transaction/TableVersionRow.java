@@ -25,7 +25,7 @@ record TableVersionRow(int tableOid, String keyspace, long version) {
         return new TableVersionRow(table.oid(), table.storage().keyspace().name(), table.version());
     }
 
-    /// Quorum tables have no commits to check, and key-value tables no definition to change.
+    /// Without transactions there is no commit to check, and key-value tables have no definition.
     static boolean existsFor(TableDefinition table) {
         return table.storage().keyspace().transactional() && !table.storage().isKeyValueTable();
     }

@@ -10,7 +10,7 @@ public final class StatementWrites {
     private final WriteContext context;
     private final Map<Integer, TableWriter> writers = new LinkedHashMap<>();
     private final ForeignKeyChecks foreignKeys;
-    private boolean writesQuorumTable;
+    private boolean writesOutsideTransaction;
 
     public StatementWrites(WriteContext context) {
         this.context = context;
@@ -28,10 +28,10 @@ public final class StatementWrites {
 
     private TableWriter open(WritableTable table, boolean largeInsert) {
         TableDefinition definition = table.definition();
-        writesQuorumTable |= !definition.storage().keyspace().transactional();
-        if (writesQuorumTable && !writers.isEmpty())
+        writesOutsideTransaction |= !definition.storage().keyspace().transactional();
+        if (writesOutsideTransaction && !writers.isEmpty())
             throw SqlException.unsupported(
-                    "writing a quorum table and another table in one statement");
+                    "writing a non-transactional table and another table in one statement");
         context.transaction().dependOn(definition);
         var buffer =
                 new WriteBuffer(
