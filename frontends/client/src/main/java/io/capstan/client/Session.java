@@ -22,8 +22,8 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// What a session has seen so far, as the token that its next requests carry. It only grows,
-/// unless it is told to [forget][#forget].
+/// What a session has seen so far, as the token that its next requests carry. It only grows, unless
+/// it is told to [forget][#forget].
 public final class Session {
     /// How far one node's time can be ahead of another's last answer: a wall clock is off by at
     /// most ten seconds (`clock.max_error`), so two clocks differ by at most twenty; the rest is

@@ -195,7 +195,10 @@ public final class ClusterStore implements KvDatabase {
     @Override
     public KvPage scan(KvScan scan, @Nullable Consistency level) {
         CapstanClient.Page page =
-                read(scan.keyspace(), table -> table.page(
+                read(
+                        scan.keyspace(),
+                        table ->
+                                table.page(
                                         scan.from(),
                                         scan.to(),
                                         ScanConversions.limit(scan),

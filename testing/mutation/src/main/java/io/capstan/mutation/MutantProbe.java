@@ -10,6 +10,7 @@ import io.capstan.sim.swarm.CampaignOverrides;
 import io.capstan.sqlsim.SqlPlan;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongFunction;
 
 /// The entry point for mutant tests, in a simulator that was compiled together with the mutant.
 /// Only JDK types cross the boundary between the two class loaders.
@@ -37,7 +38,7 @@ public final class MutantProbe {
             long toSeed,
             int operations,
             boolean invariantsOff) {
-        List<FaultKind> kinds = ToleratedFaults.of(protocol, FaultKind.parse(faults));
+        List<FaultKind> asked = FaultKind.parse(faults);
         CampaignOverrides terms =
                 workload.isEmpty()
                         ? CampaignOverrides.of(policy, level).withReshard(reshard)
@@ -46,10 +47,14 @@ public final class MutantProbe {
                                 workload,
                                 level);
         for (long seed = fromSeed; seed <= toSeed; seed++) {
-            SimulationPlan plan =
-                    SimulationPlan.generate(seed, protocol, operations, kinds, !invariantsOff)
-                            .withOverrides(terms);
-            Optional<InvariantViolation> breach = breach(plan);
+            LongFunction<SimulationPlan> plans =
+                    its -> {
+                        List<FaultKind> kinds = ToleratedFaults.of(protocol, asked);
+                        return SimulationPlan.generate(
+                                        its, protocol, operations, kinds, !invariantsOff)
+                                .withOverrides(terms);
+                    };
+            Optional<InvariantViolation> breach = breach(plans, seed);
             if (breach.isPresent())
                 return List.of(
                         Long.toString(seed),
@@ -60,9 +65,10 @@ public final class MutantProbe {
     }
 
     /// Catching errors is safe here, because the simulation that threw is discarded.
-    private static Optional<InvariantViolation> breach(SimulationPlan plan) {
+    private static Optional<InvariantViolation> breach(
+            LongFunction<SimulationPlan> plans, long seed) {
         try {
-            return Simulation.run(plan).violation();
+            return Simulation.run(plans.apply(seed)).violation();
         } catch (Exception | StackOverflowError | OutOfMemoryError | AssertionError thrown) {
             return Optional.of(
                     new InvariantViolation(ViolationCollector.DEFECT, 0, thrown.toString()));

@@ -18,7 +18,8 @@ import java.util.regex.Pattern;
 ///
 /// Each rule mends only what it has found wrong, and the next rule may refuse that. For example,
 /// `replication=pbft replicas=12` is first advised `replicas=9`, the most of any table, and nine
-/// are advised `replicas=7`. So the advice is followed until it ends, and the user is told that end.
+/// are advised `replicas=7`. So the advice is followed until it ends, and the user is told that
+/// end.
 ///
 /// @param check applies the rules
 /// @param asked the options that the user has asked for
@@ -58,7 +59,8 @@ record Advice(Function<Map<String, String>, PolicyCheck> check, Map<String, Stri
             return new PolicyCheck.Refused(refused.reason(), String.join(OR, choices));
         for (Map<String, String> options : otherwise)
             if (check.apply(options) instanceof PolicyCheck.Accepted)
-                return new PolicyCheck.Refused(refused.reason(), describe(options, refused.nearest()));
+                return new PolicyCheck.Refused(
+                        refused.reason(), describe(options, refused.nearest()));
         return refused;
     }
 
@@ -80,8 +82,8 @@ record Advice(Function<Map<String, String>, PolicyCheck> check, Map<String, Stri
         return Optional.empty();
     }
 
-    /// The way from the asked options to these, such as `replication=raft, omit conflict`. What
-    /// the rules have advised comes first.
+    /// The way from the asked options to these, such as `replication=raft, omit conflict`. What the
+    /// rules have advised comes first.
     private String describe(Map<String, String> options, String advised) {
         List<String> settings =
                 options.keySet().stream()

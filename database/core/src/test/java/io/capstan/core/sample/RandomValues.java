@@ -1,6 +1,7 @@
 package io.capstan.core.sample;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.QuorumPolicy;
 import io.capstan.core.consistency.ReadPosition;
@@ -27,6 +28,7 @@ import io.capstan.core.time.HybridTime;
 import io.capstan.core.time.VectorClock;
 import io.capstan.core.time.WriterIncarnation;
 import io.capstan.core.trace.TraceContext;
+import io.capstan.core.version.ConflictRule;
 import io.capstan.core.version.RowVersion;
 import io.capstan.core.version.VersionedRow;
 import java.lang.reflect.ParameterizedType;
@@ -85,6 +87,7 @@ public final class RandomValues {
         generators.put(Entry.class, this::entry);
         generators.put(TablePolicy.class, this::policy);
         generators.put(PolicyChange.class, this::policyChange);
+        generators.put(TableEntry.class, this::tableEntry);
         generators.put(Expiry.At.class, r -> new Expiry.At(new HybridTime(Math.max(1, number(r)))));
     }
 
@@ -208,6 +211,19 @@ public final class RandomValues {
         return new VersionedRow(bytes(r), List.copyOf(versions.values()));
     }
 
+    private Object tableEntry(Randomness r) {
+        TableEntry any = (TableEntry) record(TableEntry.class);
+        return new TableEntry(any.id(), any.name(), unmarked(any.policy()));
+    }
+
+    /// In the catalog, `conflict=crdt` is a mark that older clients skip, and that both policies of
+    /// a change share. So such rows have a test of their own.
+    private static TablePolicy unmarked(TablePolicy policy) {
+        return policy.withProtocolText(
+                policy.protocolText(),
+                policy.quorum().filter(quorum -> quorum.conflict() != ConflictRule.CRDT));
+    }
+
     /// The high bits of the number are not free in its row.
     private Object policyChange(Randomness r) {
         PolicyChange any = (PolicyChange) record(PolicyChange.class);
@@ -215,8 +231,8 @@ public final class RandomValues {
                 any.table(),
                 any.number() % (1L << 48),
                 any.stage(),
-                any.from(),
-                any.to(),
+                unmarked(any.from()),
+                unmarked(any.to()),
                 any.historySince());
     }
 

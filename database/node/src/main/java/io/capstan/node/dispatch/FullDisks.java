@@ -18,8 +18,8 @@ import java.util.TreeMap;
 /// ([io.capstan.core.wire.Envelope#DISK_FULL]).
 ///
 /// A follower must store all that its leader sends, even if it uses up the space that is reserved
-/// for deletions. So the leader refuses writes while the shard cannot do without full members. While
-/// only a few are, writes continue, and those members catch up later.
+/// for deletions. So the leader refuses writes while the shard cannot do without full members.
+/// While only a few are, writes continue, and those members catch up later.
 final class FullDisks {
     /// How long a message counts. Afterwards some writes pass, and the answers to them tell again:
     /// an idle shard sends none.

@@ -50,7 +50,8 @@ final class DamagedCluster {
         SortedMap<String, String> pairs = new TreeMap<>();
         for (String pair : ("shards=1 " + options).split(" ", -1))
             pairs.put(pair.split("=", 2)[0], pair.split("=", 2)[1]);
-        TableId table = client.createTable(n1(), name, Protocols.REGISTRY.parse(pairs).orElseThrow());
+        TableId table =
+                client.createTable(n1(), name, Protocols.REGISTRY.parse(pairs).orElseThrow());
         run(1);
         return table;
     }

@@ -50,7 +50,8 @@ final class SplitCommand implements Plan {
         String table = target.table().name();
         if (!target.keyspace().transactional())
             throw SqlException.unsupported("splitting non-transactional table \"" + table + "\"")
-                    .withDetail("Its replication protocol keeps the shards that it was created with.");
+                    .withDetail(
+                            "Its replication protocol keeps the shards that it was created with.");
         if (!target.keyspace().ordered())
             throw SqlException.unsupported("SPLIT AT for hashed table \"" + table + "\"")
                     .withDetail("Its shards are ranges of hashes, not of values.");

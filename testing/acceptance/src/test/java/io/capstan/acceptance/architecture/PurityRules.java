@@ -28,7 +28,9 @@ final class PurityRules {
                     && isOwner(called.getOwner());
         }
 
+        /// An `EnumSet` has the order of its constants.
         private boolean isOwner(JavaClass called) {
+            if (called.isEquivalentTo(java.util.EnumSet.class)) return false;
             return method.equals("<init>")
                     ? called.isEquivalentTo(owner)
                     : called.isAssignableTo(owner);

@@ -35,9 +35,10 @@ final class QuorumRows implements RowStore {
 
     static SqlException refusalInBlock(TableDefinition table) {
         return SqlException.unsupported(
-                        "using non-transactional table \"" + table.name() + "\" inside a transaction block")
-                .withDetail(
-                        "Its replication protocol cannot commit several statements together.")
+                        "using non-transactional table \""
+                                + table.name()
+                                + "\" inside a transaction block")
+                .withDetail("Its replication protocol cannot commit several statements together.")
                 .withHint(
                         "Run the statement in autocommit mode, or create the table with"
                                 + " replication='raft'.");
@@ -57,7 +58,8 @@ final class QuorumRows implements RowStore {
 
     @Override
     public KvPage scanVerified(KvScan scan) {
-        throw Invariant.violation("keyspace %s has a foreign key but no transactions", keyspace.name());
+        throw Invariant.violation(
+                "keyspace %s has a foreign key but no transactions", keyspace.name());
     }
 
     @Override
@@ -91,7 +93,8 @@ final class QuorumRows implements RowStore {
     }
 
     private static SqlException severalRows() {
-        return SqlException.unsupported("writing several rows of a non-transactional table in one statement")
+        return SqlException.unsupported(
+                        "writing several rows of a non-transactional table in one statement")
                 .withDetail("The table has no transactions, so the statement could not be atomic.")
                 .withHint("Write one row per statement, and do not change its primary key.");
     }
