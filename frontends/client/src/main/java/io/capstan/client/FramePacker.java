@@ -19,6 +19,7 @@ import io.capstan.core.wire.LeaderHint;
 import io.capstan.core.wire.LeaderHintCodec;
 import io.capstan.core.wire.MalformedDataException;
 import io.capstan.core.wire.OutcomeCodec;
+import io.capstan.core.wire.ReadPositionCodec;
 import io.capstan.core.wire.RequestIdCodec;
 import io.capstan.core.wire.RowExpiries;
 import io.capstan.core.wire.WireReader;
@@ -227,6 +228,8 @@ final class FramePacker {
             if (envelope.kind() == Envelope.OUTCOME) answers.add(answer(envelope.body()));
             else if (envelope.kind() == Envelope.ROW_EXPIRIES && !answers.isEmpty())
                 answers.add(withExpiries(answers.removeLast(), envelope.body()));
+            else if (envelope.kind() == Envelope.CAUSAL_PAST && !answers.isEmpty())
+                answers.add(withPosition(answers.removeLast(), envelope.body()));
         return answers;
     }
 
@@ -237,6 +240,13 @@ final class FramePacker {
                         RequestIdCodec.INSTANCE.read(in), OutcomeCodec.INSTANCE.read(in));
         in.requireEnd();
         return answer;
+    }
+
+    private static RequestOutcome withPosition(RequestOutcome answer, Bytes body) {
+        if (!(answer.outcome() instanceof Outcome.Done done))
+            throw new MalformedDataException("a position follows an outcome without one");
+        return new RequestOutcome(
+                answer.id(), done.withPosition(ReadPositionCodec.INSTANCE.decode(body)));
     }
 
     private static RequestOutcome withExpiries(RequestOutcome answer, Bytes body) {

@@ -27,9 +27,9 @@ import java.util.zip.CRC32C;
 public final class SessionTokenText {
     static final int VERSION = 1;
 
-    /// The longest text that is read. No token with [SessionToken#MAX_POSITIONS] positions and
-    /// [SessionToken#MAX_WRITERS] origins needs more.
-    static final int MAX_CHARS = 8_192;
+    /// The longest text that is read. No token with [SessionToken#MAX_POSITIONS] positions,
+    /// [SessionToken#MAX_WRITERS] origins and a full causal past needs more.
+    static final int MAX_CHARS = 24_576;
 
     private static final int CHECKSUM_BYTES = 4;
     private static final int HEAD_BYTES = 9;

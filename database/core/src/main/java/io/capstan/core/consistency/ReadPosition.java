@@ -2,6 +2,7 @@ package io.capstan.core.consistency;
 
 import io.capstan.core.shard.Position;
 import io.capstan.core.time.HybridTime;
+import io.capstan.core.time.LatestWrites;
 
 /// The position of a shard's state when it answered. A session must later find at least this state
 /// again, including the absence of rows.
@@ -15,6 +16,16 @@ public record ReadPosition(Position position, HybridTime time) implements Reache
     }
 
     public ReadPosition max(ReadPosition other) {
-        return new ReadPosition(position.max(other.position), HybridTime.max(time, other.time));
+        return new ReadPosition(
+                comparableWith(other).max(other.comparableWith(this)),
+                HybridTime.max(time, other.time));
+    }
+
+    /// The token of an older client has only a time where this one has a causal past.
+    private Position comparableWith(ReadPosition other) {
+        return other.position instanceof Position.CausalPast
+                        && !(position instanceof Position.CausalPast)
+                ? new Position.CausalPast(LatestWrites.allUntil(time), LatestWrites.NONE)
+                : position;
     }
 }

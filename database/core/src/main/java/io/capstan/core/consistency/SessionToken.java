@@ -54,7 +54,7 @@ public record SessionToken(
             newest = HybridTime.max(newest, reached.time());
         HybridTime gone = dropped;
         while (next.size() > MAX_POSITIONS)
-            gone = HybridTime.max(gone, drop(next, next.firstKey()));
+            gone = HybridTime.max(gone, drop(next, firstToDrop(next)));
         while (writers(next) > MAX_WRITERS)
             gone = HybridTime.max(gone, drop(next, firstWithWriters(next)));
         return new SessionToken(HybridTime.max(newest, gone), gone, next);
@@ -66,6 +66,14 @@ public record SessionToken(
             for (var each : positions.entrySet())
                 if (each.getValue().position() instanceof Position.CausalPast) return each.getKey();
         return shard;
+    }
+
+    /// A causal past stays: a time could replace it only while all replicas are up.
+    private static ShardId firstToDrop(TreeMap<ShardId, ReadPosition> positions) {
+        ShardId first = positions.firstKey();
+        return positions.firstEntry().getValue().position() instanceof Position.CausalPast
+                ? positions.tailMap(first, false).firstKey()
+                : first;
     }
 
     private static int writers(SortedMap<ShardId, ReadPosition> positions) {

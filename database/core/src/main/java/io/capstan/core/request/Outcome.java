@@ -1,5 +1,6 @@
 package io.capstan.core.request;
 
+import io.capstan.core.Internal;
 import io.capstan.core.consistency.ReadPosition;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
@@ -39,6 +40,11 @@ public sealed interface Outcome {
 
         public Done withEvidence(ReplicaEvidence known) {
             return new Done(result, shard, position, stamp, known);
+        }
+
+        @Internal
+        public Done withPosition(ReadPosition other) {
+            return new Done(result, shard, other, stamp, evidence);
         }
 
         public Done withResult(Result other) {

@@ -10,6 +10,7 @@ import io.capstan.core.request.ReplicaEvidence;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.Row;
 import io.capstan.core.shard.Partitioning;
+import io.capstan.core.shard.Position;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.HybridTime;
 import java.util.ArrayList;
@@ -60,8 +61,12 @@ public final class MultiShardScan {
         boolean positionsFull =
                 positions.size() >= SessionToken.MAX_POSITIONS - 1 && !rows.isEmpty();
         boolean full = rows.size() >= limit() || bytes >= Query.MAX_BYTES / 2 || positionsFull;
+        ReadPosition reached = done.position();
+        // A causal past spans shards, so the last one takes in those before.
+        if (reached.position() instanceof Position.CausalPast && !positions.isEmpty())
+            reached = reached.max(positions.pollFirstEntry().getValue());
         if (page.continuation().isEmpty() && reachesPast(shard) && !full) {
-            positions.put(done.shard(), done.position());
+            positions.put(done.shard(), reached);
             if (positions.size() > SessionToken.MAX_POSITIONS) positions.pollFirstEntry();
             return Optional.empty();
         }
@@ -72,7 +77,7 @@ public final class MultiShardScan {
                 new Outcome.Done(
                         new Result.Rows(rows, more, positions),
                         done.shard(),
-                        done.position(),
+                        reached,
                         newest,
                         evidence));
     }

@@ -2,8 +2,11 @@ package io.capstan.core.shard;
 
 import io.capstan.core.Internal;
 import io.capstan.core.Invariant;
+import io.capstan.core.id.ReplicaId;
+import io.capstan.core.time.Dot;
 import io.capstan.core.time.LatestWrites;
 import io.capstan.core.time.VectorClock;
+import io.capstan.core.time.WriterIncarnation;
 
 /// A position in a shard's history; comparable only within one shard and protocol.
 @SuppressWarnings("deprecation") // first names are interfaces of some
@@ -29,6 +32,13 @@ public sealed interface Position {
     /// that a session has made or read. `inherited`: what those depend on besides.
     @Internal
     record CausalPast(LatestWrites seen, LatestWrites inherited) implements Position {
+        /// What older clients get instead, because they cannot decode this kind. It stands for all
+        /// writes to such tables up to the time that goes with it. No replica has this writer.
+        public static final Position STAND_IN =
+                new SeenEvents(
+                        VectorClock.EMPTY.with(
+                                new Dot(new WriterIncarnation(ReplicaId.NONE, 2), 1)));
+
         public CausalPast merge(CausalPast other) {
             LatestWrites both = seen.merge(other.seen);
             return new CausalPast(both, inherited.merge(other.inherited).minus(both));

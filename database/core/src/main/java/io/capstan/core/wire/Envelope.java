@@ -86,6 +86,10 @@ public record Envelope(
     /// a connection, and never reaches the host.
     public static final int IDENTITY = 16;
 
+    /// The real position of the [#OUTCOME] before it in the same frame, which has a stand-in that
+    /// older clients can decode. They skip this.
+    public static final int CAUSAL_PAST = 17;
+
     /// A `SessionKey` for the requests that follow. It and the next three kinds are sent only for
     /// tables whose replicas may lie.
     public static final int SESSION_KEY = 20;
@@ -98,6 +102,11 @@ public record Envelope(
 
     /// A client asks for a table's `Roster`, or a node answers that.
     public static final int ROSTER = 23;
+
+    /// Whether it completes the [#OUTCOME] before it, and so must be in the same frame.
+    public boolean completesOutcome() {
+        return kind == ROW_EXPIRIES || kind == CAUSAL_PAST;
+    }
 
     /// A message that concerns no shard and no request.
     public static Envelope ofNode(int kind, Bytes body) {

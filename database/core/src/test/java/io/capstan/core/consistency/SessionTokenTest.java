@@ -7,6 +7,7 @@ import io.capstan.core.id.ShardId;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.shard.Position;
 import io.capstan.core.time.HybridTime;
+import io.capstan.core.time.LatestWrites;
 import io.capstan.core.time.VectorClock;
 import io.capstan.core.time.WriterIncarnation;
 import java.util.TreeMap;
@@ -50,6 +51,29 @@ class SessionTokenTest {
     void onlyATokenThatHasSeenNothingIsNone() {
         assertThat(SessionToken.NONE.isNone()).isTrue();
         assertThat(at(1, 0, HybridTime.ZERO).isNone()).isFalse();
+    }
+
+    private static ReadPosition causalPast(long shard, HybridTime time) {
+        LatestWrites write = LatestWrites.of(new ShardId(shard), new ReplicaId(1), time);
+        return new ReadPosition(new Position.CausalPast(write, LatestWrites.NONE), time);
+    }
+
+    @Test
+    void aCausalPastIsNeverDropped() {
+        HybridTime time = new HybridTime(5);
+        SessionToken token = SessionToken.NONE.advance(new ShardId(2), causalPast(2, time), time);
+        for (int shard = 3; shard < 100; shard++) token = token.merge(at(shard, 1, time));
+        assertThat(token.positions()).containsEntry(new ShardId(2), causalPast(2, time));
+    }
+
+    @Test
+    void theTimeOfAnOlderClientJoinsACausalPast() {
+        ReadPosition older = new ReadPosition(Position.CausalPast.STAND_IN, new HybridTime(9));
+        ReadPosition newer = causalPast(2, new HybridTime(5));
+        assertThat(older.max(newer)).isEqualTo(newer.max(older));
+        LatestWrites seen = ((Position.CausalPast) older.max(newer).position()).seen();
+        assertThat(seen.size()).isEqualTo(1);
+        assertThat(seen.untracked()).isEqualTo(older.time());
     }
 
     private static SessionToken at(long shard, long index, HybridTime time) {

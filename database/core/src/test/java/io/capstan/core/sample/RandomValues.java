@@ -25,6 +25,7 @@ import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.Dot;
 import io.capstan.core.time.DotSet;
 import io.capstan.core.time.HybridTime;
+import io.capstan.core.time.LatestWrites;
 import io.capstan.core.time.VectorClock;
 import io.capstan.core.time.WriterIncarnation;
 import io.capstan.core.trace.TraceContext;
@@ -79,6 +80,7 @@ public final class RandomValues {
         generators.put(Dot.class, r -> new Dot(draw(WriterIncarnation.class), 1 + number(r) / 2));
         generators.put(VectorClock.class, this::clock);
         generators.put(DotSet.class, this::dots);
+        generators.put(LatestWrites.class, RandomValues::writes);
         generators.put(RowVersion.class, this::version);
         generators.put(VersionedRow.class, this::versions);
         generators.put(ReplicaCount.class, RandomValues::replies);
@@ -287,6 +289,18 @@ public final class RandomValues {
         long seen = number(r);
         HybridTime dropped = new HybridTime(seen == 0 ? 0 : r.below(seen));
         return new SessionToken(new HybridTime(seen), dropped, positions);
+    }
+
+    private static Object writes(Randomness r) {
+        LatestWrites writes = LatestWrites.allUntil(new HybridTime(number(r)));
+        for (int i = r.below(4); i > 0; i--)
+            writes =
+                    writes.merge(
+                            LatestWrites.of(
+                                    new ShardId(number(r) / 4),
+                                    new ReplicaId(r.below(2) == 0 ? 1 : r.nextLong()),
+                                    new HybridTime(number(r) / 4)));
+        return writes;
     }
 
     private static Object bounded(Randomness r) {

@@ -15,11 +15,14 @@ import io.capstan.core.request.Row;
 import io.capstan.core.shard.Configuration;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.Partitioning;
+import io.capstan.core.shard.Position;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.HybridTime;
+import io.capstan.core.time.LatestWrites;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 class MultiShardScanTest {
@@ -38,7 +41,7 @@ class MultiShardScanTest {
     }
 
     /// One answer of a scan that begins at this shard; every shard has one row.
-    private static Outcome.Done page(int from) {
+    private static Outcome.Done page(int from, Function<ShardId, Position> positionOf) {
         MultiShardScan scan =
                 new MultiShardScan(
                         new Query.Scan(Bytes.EMPTY, Bytes.EMPTY, Query.MAX_ROWS, Bytes.EMPTY));
@@ -49,11 +52,24 @@ class MultiShardScanTest {
                     new Outcome.Done(
                             new Result.Rows(List.of(row), Bytes.EMPTY),
                             here.shard(),
-                            ReadPosition.atIndex(1, HybridTime.ofMillis(1)),
+                            new ReadPosition(positionOf.apply(here.shard()), HybridTime.ofMillis(1)),
                             HybridTime.ofMillis(1));
             Optional<Outcome> whole = scan.addPage(done, (Result.Rows) done.result(), here);
             if (whole.isPresent()) return (Outcome.Done) whole.get();
         }
+    }
+
+    @Test
+    void oneCausalPastNamesAnyNumberOfShards() {
+        Outcome.Done page = page(0, MultiShardScanTest::oneWrite);
+        assertThat(((Result.Rows) page.result()).earlierPositions()).isEmpty();
+        assertThat(((Position.CausalPast) page.position().position()).seen().size())
+                .isEqualTo(SHARDS);
+    }
+
+    private static Position oneWrite(ShardId shard) {
+        LatestWrites write = LatestWrites.of(shard, new ReplicaId(1), HybridTime.ofMillis(1));
+        return new Position.CausalPast(write, LatestWrites.NONE);
     }
 
     /// What a session does not know of a shard it cannot ask for in its next read there.
@@ -62,7 +78,7 @@ class MultiShardScanTest {
         List<ShardId> named = new ArrayList<>();
         int from = 0;
         while (from < SHARDS) {
-            Outcome.Done page = page(from);
+            Outcome.Done page = page(from, shard -> new Position.LogIndex(1));
             Result.Rows rows = (Result.Rows) page.result();
             assertThat(rows.earlierPositions()).hasSizeLessThan(SessionToken.MAX_POSITIONS);
             named.addAll(rows.earlierPositions().keySet());

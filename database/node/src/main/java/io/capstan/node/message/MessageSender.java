@@ -3,6 +3,7 @@ package io.capstan.node.message;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.NodeEntryCodec;
+import io.capstan.core.consistency.ReadPosition;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.RequestId;
@@ -10,12 +11,14 @@ import io.capstan.core.id.ShardId;
 import io.capstan.core.port.Network.Priority;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Request;
+import io.capstan.core.shard.Position;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.trace.TraceContext;
 import io.capstan.core.wire.Envelope;
 import io.capstan.core.wire.LeaderHint;
 import io.capstan.core.wire.LeaderHintCodec;
 import io.capstan.core.wire.OutcomeCodec;
+import io.capstan.core.wire.ReadPositionCodec;
 import io.capstan.core.wire.RequestCodec;
 import io.capstan.core.wire.RequestIdCodec;
 import io.capstan.core.wire.RowExpiries;
@@ -49,6 +52,16 @@ public final class MessageSender {
     }
 
     public void sendOutcome(NodeId to, RequestId id, Outcome outcome) {
+        if (to.isClient()
+                && outcome instanceof Outcome.Done done
+                && done.position().position() instanceof Position.CausalPast) {
+            var standIn = new ReadPosition(Position.CausalPast.STAND_IN, done.position().time());
+            sendOutcome(to, id, done.withPosition(standIn));
+            scratch.clear();
+            ReadPositionCodec.INSTANCE.write(done.position(), scratch);
+            send(to, Envelope.ofNode(Envelope.CAUSAL_PAST, scratch.bytes()));
+            return;
+        }
         if (to.isClient()
                 && outcome instanceof Outcome.Done done
                 && RowExpiries.occurIn(done.result())) {

@@ -36,9 +36,8 @@ public final class OutgoingFrames {
                     - 2 * FrameCodec.ENVELOPE_BYTES
                     - FrameOrigin.MAX_BYTES;
 
-    /// Leaves room for the [FrameOrigin], or for the expiry times that belong to a client's last
-    /// outcome.
-    private static final int MAX_MESSAGES = FrameCodec.MAX_ENVELOPES - 1;
+    /// Leaves room for the [FrameOrigin], or for what completes a client's last outcome.
+    private static final int MAX_MESSAGES = FrameCodec.MAX_ENVELOPES - 2;
 
     /// The most peers whose empty buffers are kept for the next turn.
     private static final int MAX_IDLE_BATCHES = 1_024;
@@ -131,7 +130,7 @@ public final class OutgoingFrames {
             Bytes body = batch.envelopes.get(i).body();
             long grown = bytes + body.length() + FrameCodec.ENVELOPE_BYTES;
             boolean full = i > from && (grown > TARGET_BYTES || i - from >= MAX_MESSAGES);
-            if (full && batch.envelopes.get(i).kind() != Envelope.ROW_EXPIRIES) {
+            if (full && !batch.envelopes.get(i).completesOutcome()) {
                 sendFrame(to, priority, batch.envelopes.subList(from, i), hybrid);
                 from = i;
                 grown = (long) body.length() + FrameCodec.ENVELOPE_BYTES;
