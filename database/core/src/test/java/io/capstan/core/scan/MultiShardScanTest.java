@@ -52,7 +52,8 @@ class MultiShardScanTest {
                     new Outcome.Done(
                             new Result.Rows(List.of(row), Bytes.EMPTY),
                             here.shard(),
-                            new ReadPosition(positionOf.apply(here.shard()), HybridTime.ofMillis(1)),
+                            new ReadPosition(
+                                    positionOf.apply(here.shard()), HybridTime.ofMillis(1)),
                             HybridTime.ofMillis(1));
             Optional<Outcome> whole = scan.addPage(done, (Result.Rows) done.result(), here);
             if (whole.isPresent()) return (Outcome.Done) whole.get();

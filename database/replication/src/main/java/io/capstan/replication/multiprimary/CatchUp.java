@@ -3,6 +3,7 @@ package io.capstan.replication.multiprimary;
 import io.capstan.core.shard.Member;
 import io.capstan.core.time.LatestWrites;
 import io.capstan.replication.multiprimary.MultiPrimaryMessage.Pull;
+import io.capstan.replication.multiprimary.MultiPrimaryMessage.Writes;
 
 /// Gets the writes that a member has reported and that have not arrived by themselves: from its
 /// log, or by a [RowComparison] if they are no longer there. It asks one member at a time, in turn.
@@ -53,11 +54,15 @@ final class CatchUp {
         state.send(member, new Pull(state.epoch(), log.appended().held()));
     }
 
-    /// The answer to a pull has been passed on for delivery.
-    void pulled() {
+    /// Delivers the answer to a pull, and goes on until the members' newest writes are here: with
+    /// pauses, a replica might never overtake a steady stream of writes.
+    void pulled(Writes batch) {
         state.mark(MultiPrimaryMark.WRITES_PULLED);
-        nextPullNanos = Long.MIN_VALUE;
-        pullIfBehind(false);
+        long before = log.last();
+        delivery.received(batch);
+        // A disk that is nearly full takes nothing, and the same answer would come again at once.
+        nextPullNanos = state.nanos() + (log.last() > before ? 0 : state.heartbeatNanos());
+        pullIfBehind(true);
     }
 
     void forgottenAt(Member member) {

@@ -64,8 +64,8 @@ final class CausalDelivery {
         for (Delivery write : batch.writes()) {
             VersionVector.Latest latest = log.appended().held().latest(write.name().origin());
             if (!write.name().time().isAfter(latest.time())) continue;
-            // The origin made an announcement in between.
-            if (write.name().number() > latest.number() + 1) break;
+            // The origin made an announcement in between, or runs on an old copy of its disk.
+            if (write.name().number() != latest.number() + 1) break;
             if (log.isFull() || !state.diskLevel.takes(write.merge())) return false;
             log.append(write);
         }

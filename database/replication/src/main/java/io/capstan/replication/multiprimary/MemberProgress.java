@@ -17,6 +17,9 @@ final class MemberProgress {
     private static final Progress NOTHING =
             new Progress(VersionVector.EMPTY, HybridTime.ZERO, 0, false);
 
+    /// [#completeUntil] is stored for a restart without the others, once it has advanced so far.
+    private static final long STORE_AFTER_MILLIS = 1_000;
+
     private static final class OfMember {
         Progress newest = NOTHING;
         Progress covered = NOTHING;
@@ -72,6 +75,9 @@ final class MemberProgress {
         }
         completeUntil = HybridTime.max(completeUntil, closed);
         stable = stable.merge(everywhere);
+        long unstoredMillis = completeUntil.millis() - log.hardState().completeUntil().millis();
+        if (unstoredMillis >= STORE_AFTER_MILLIS && !state.otherMembers.isEmpty())
+            log.store(log.hardState().withCompleteUntil(completeUntil));
     }
 
     private void cover(OfMember of) {
@@ -111,11 +117,10 @@ final class MemberProgress {
     /// Whether the member has had writes for this long that have not arrived here.
     boolean isAheadFor(Member member, long nanos) {
         OfMember of = reports.get(member.replica());
-        Progress oldest = of == null ? null : of.oldestWaiting;
-        return of != null
-                && oldest != null
-                && state.nanos() - of.waitingSinceNanos >= nanos
-                && !log.appended().held().covers(oldest.held());
+        if (of == null || of.oldestWaiting == null) return false;
+        Progress awaited = nanos == 0 ? of.newest : of.oldestWaiting;
+        return state.nanos() - of.waitingSinceNanos >= nanos
+                && !log.appended().held().covers(awaited.held());
     }
 
     /// This replica holds every write of another replica up to this time that any member has or
@@ -129,11 +134,5 @@ final class MemberProgress {
     /// before they had these.
     VersionVector stable() {
         return stable;
-    }
-
-    /// Keeps [#completeUntil] for a restart without the others.
-    void store() {
-        if (completeUntil.isAfter(log.hardState().completeUntil()) && !state.otherMembers.isEmpty())
-            log.store(log.hardState().withCompleteUntil(completeUntil));
     }
 }

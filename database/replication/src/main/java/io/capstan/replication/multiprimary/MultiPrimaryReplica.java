@@ -216,10 +216,10 @@ final class MultiPrimaryReplica implements Replica<MultiPrimaryMessage> {
                 catchUp.pullIfBehind(reads.isWaiting() || state.isCatchingUp());
             }
             case Writes batch -> {
-                delivery.received(batch);
                 members.received(member, batch.progress());
+                if (batch.pulled()) catchUp.pulled(batch);
+                else delivery.received(batch);
                 progressed();
-                if (batch.pulled()) catchUp.pulled();
             }
             case Pull pull -> source.pullReceived(member, pull);
             case Forgotten _ -> catchUp.forgottenAt(member);
@@ -271,7 +271,6 @@ final class MultiPrimaryReplica implements Replica<MultiPrimaryMessage> {
     private void fired(Timer timer) {
         if (timer.equals(Reports.ROUND)) {
             reports.timerFired(needsReports(), reconfiguration.toSeal());
-            members.store();
             catchUp.pullIfBehind(reads.isWaiting());
         } else if (timer.equals(RowComparison.COMPARE)) {
             comparison.timerFired();

@@ -56,10 +56,12 @@ record MultiPrimaryRules() implements ProtocolRules {
         SortedMap<String, String> options = new TreeMap<>();
         options.put("conflict", merging.conflict().optionValue());
         if (!merging.ttl().isZero()) options.put("ttl", Durations.format(merging.ttl()));
+        // With `causal`, a session that also uses other tables could not read while a replica is
+        // down. Nearly every application does, and SQL always.
         return new ProtocolSettings(
                 EnumSet.of(Trait.REQUEST_QUORUMS),
                 options,
-                Consistency.CAUSAL,
+                Consistency.READ_YOUR_WRITES,
                 Optional.of(merging));
     }
 
@@ -105,7 +107,7 @@ record MultiPrimaryRules() implements ProtocolRules {
                         CardText.NO_TRANSACTIONS)
                 .with(
                         "causal",
-                        "answered on every side, unless the session depends on writes beyond it or has used tables of other protocols")
+                        "answered on every side that has the session's causes; needs all replicas once the session has used other protocols")
                 .with(
                         "loses",
                         "acknowledged writes that a replica has not passed on when its disk is lost");

@@ -2,6 +2,7 @@ package io.capstan.replication.multiprimary;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.ReadPosition;
 import io.capstan.core.consistency.SessionToken;
 import io.capstan.core.id.ReplicaId;
@@ -46,6 +47,36 @@ class MultiPrimaryTest {
         group.cut.clear();
         group.pass(1_000);
         assertThat(group.keys(3)).containsExactly("a", "b");
+    }
+
+    @Test
+    void aReplicaAloneAnswersASessionOfManyOtherTablesAtTheDefaultLevel() {
+        group.isolate(1);
+        group.put(1, "a");
+        SessionToken session = group.token(1);
+        for (int shard = 10; shard < 100; shard++) {
+            ReadPosition reached = ReadPosition.atIndex(1, group.tick());
+            session = session.advance(new ShardId(shard), reached, reached.time());
+        }
+        assertThat(group.get(1, "a", session, group.policy.consistency()))
+                .isInstanceOf(Outcome.Done.class);
+        assertThat(codeOf(group.get(1, "a", session))).isEqualTo(ErrorCode.LEVEL_UNPROVEN);
+    }
+
+    @Test
+    void anOlderClientReadsItsWritesByTheirTime() {
+        group.isolate(1);
+        group.put(1, "a");
+        ReadPosition standIn =
+                new ReadPosition(Position.CausalPast.STAND_IN, group.token(1).seen());
+        SessionToken older = SessionToken.NONE.advance(new ShardId(5), standIn, standIn.time());
+        assertThat(codeOf(group.get(2, "a", older, Consistency.READ_YOUR_WRITES)))
+                .isEqualTo(ErrorCode.LEVEL_UNPROVEN);
+
+        group.cut.clear();
+        assertThat(group.get(2, "a", older, Consistency.READ_YOUR_WRITES))
+                .isInstanceOf(Outcome.Done.class);
+        assertThat(group.keys(2)).containsExactly("a");
     }
 
     @Test

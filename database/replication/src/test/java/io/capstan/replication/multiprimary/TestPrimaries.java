@@ -181,8 +181,12 @@ final class TestPrimaries {
 
     /// Waits for the answer.
     Outcome get(long number, String key, SessionToken token) {
+        return get(number, key, token, Consistency.CAUSAL);
+    }
+
+    Outcome get(long number, String key, SessionToken token, Consistency level) {
         at(number).replies.clear();
-        request(number, Consistency.CAUSAL, token, _ -> new Query.Get(List.of(Bytes.utf8(key))));
+        request(number, level, token, _ -> new Query.Get(List.of(Bytes.utf8(key))));
         for (int i = 0; i < 100 && at(number).replies.isEmpty(); i++) pass(10);
         return at(number).replies.getFirst();
     }
