@@ -91,6 +91,7 @@ create_tables() {
     pgbench -i -q -I g "${urls[1]}"
     keyspace=$(on 1 shard list --json | grep -o 'sql\.capstan\.range_[0-9]*' | head -n 1)
     [ -n "$keyspace" ] || fail "the tables with $policy have no key-value table of their own"
+    said "$(on 1 table list | grep -F "$keyspace")"
 }
 
 begin_cluster --disk held

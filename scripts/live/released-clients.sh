@@ -2,7 +2,8 @@
 # The clients of both releases write, read their own writes and scan while their tables are split, merged and moved and
 # a node is killed, and while partitions of a directory table move. Then the commands of those releases list the
 # cluster and export the tables, commit a transaction over two shards, back up and restore a split table, and alter and
-# restore a directory table without touching its directory.
+# restore a directory table without touching its directory. All the time, the cluster also has a table of every kind
+# that those releases do not know.
 # Builds the releases on first use, which takes some minutes.
 # The last line is `N passed, N failed[, N skipped]`.
 set -eu
@@ -12,6 +13,37 @@ set -eu
 require_jdk25
 releases=("$first_release" "$second_release")
 declare -A program=() client=()
+declare -A new_kinds=(
+    [paxos]='paxos --replicas 4 --phase-two-quorum 2'
+    [synchronous]='primary_backup --ack sync'
+    [asynchronous]='primary_backup --ack async'
+    [multi_primary]='multi_primary --conflict lww'
+    [pbft]='pbft'
+    [quorum_crdts]='quorum --conflict crdt'
+    [multi_primary_crdts]='multi_primary --conflict crdt'
+)
+
+create_new_kinds() {
+    local table
+    for table in "${!new_kinds[@]}"; do
+        # shellcheck disable=SC2086
+        on 1 table create "$table" --shards 1 --replication ${new_kinds[$table]} >/dev/null
+        case $table in
+            *_crdts) on 1 crdt increment row 7 --table "$table" ;;
+            *) on 1 kv put row 7 --table "$table" ;;
+        esac >/dev/null
+    done
+    said "created ${!new_kinds[*]}"
+}
+
+must_keep_new_kinds() {
+    local table
+    for table in "${!new_kinds[@]}"; do
+        on 1 shard verify "$table" --wait 60 >"$work/verify" || fail "$(<"$work/verify")"
+        [ "$(on 1 kv get row --table "$table")" = 7 ] || fail "$table has lost its row"
+    done
+    said "the tables of the new kinds have kept their rows"
+}
 
 start_client() { # RELEASE
     local state=${program[$1]%/*}/.capstan classpath
@@ -64,7 +96,8 @@ must_export_all() { # RELEASE TABLE
 for release in "${releases[@]}"; do
     program[$release]=$(released_capstan "$release") || skip "the history does not reach back to $release"
 done
-begin_cluster
+founders=4 begin_cluster
+create_new_kinds
 for release in "${releases[@]}"; do start_client "$release"; done
 await_rounds
 change_all split --at row20
@@ -77,12 +110,12 @@ change_all split --at row30
 start_node 2
 await_readiness
 change_all merge --at row20
-add_node 4
+add_node 5
 await_readiness
-change_directories move row25 --to n1,n2,n4
+change_directories move row25 --to n1,n2,n5
 change_directories reset row15
 on 1 node drain n3 >/dev/null
-said "drained n3 to n4"
+said "drained n3"
 await_rounds
 touch "$work/enough"
 
@@ -116,5 +149,6 @@ on 1 kv delete row25/n --table "$table" >/dev/null
 on 1 backup restore "$work/backups" --table "$table" --replace >/dev/null
 must_export_all "$second_release" "$table"
 capstan=$present
-on 1 directory list "$table" | grep -q '^row25 .* n1,n2,n4 .* placed$' || fail "$(on 1 directory list "$table")"
+on 1 directory list "$table" | grep -q '^row25 .* n1,n2,n5 .* placed$' || fail "$(on 1 directory list "$table")"
 said "$second_release altered a directory table and restored its rows, and it kept its entry"
+must_keep_new_kinds

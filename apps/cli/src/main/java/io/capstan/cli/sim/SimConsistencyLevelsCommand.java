@@ -7,6 +7,8 @@ import io.capstan.sim.level.GuaranteesPage;
 import io.capstan.sim.level.LevelLatencies;
 import io.capstan.sim.level.LevelSeparation;
 import io.capstan.sim.level.LevelSeparations;
+import io.capstan.sim.run.NegativeControl;
+import io.capstan.sim.swarm.SimulatedProtocol;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -20,7 +22,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /// `capstan sim levels`: for each consistency level, shows a short history that it allows and the
-/// next stronger level forbids, and then the cost of reads at each level.
+/// next stronger level forbids, then the negative controls, and the cost of reads at each level.
 @Command(
         name = "levels",
         description =
@@ -54,8 +56,19 @@ final class SimConsistencyLevelsCommand implements Callable<Integer> {
             out.println();
             out.flush();
         }
+        for (SimulatedProtocol protocol : choice.protocols())
+            for (NegativeControl control : NegativeControl.of(protocol))
+                if (!show(control.run(), out)) wrong++;
         LevelLatencies.lines(choice.protocols()).forEach(out::println);
         out.flush();
         return wrong == 0 ? ExitCode.OK : ExitCode.FAILED;
+    }
+
+    private static boolean show(NegativeControl.Finding finding, PrintWriter out) {
+        finding.summary().forEach(out::println);
+        finding.explanation().forEach(out::println);
+        out.println();
+        out.flush();
+        return finding.isAsExpected();
     }
 }

@@ -27,6 +27,7 @@ import picocli.CommandLine.Spec;
         footer = {
             "",
             "A cell shows how many reads were answered, and how many by the leader alone.",
+            "A negative control goes beyond the guarantees, and must be violated.",
             "Exit codes: 0 every cell matches the guarantees, 1 not, 64 wrong usage."
         })
 final class SimMatrixCommand implements Callable<Integer> {

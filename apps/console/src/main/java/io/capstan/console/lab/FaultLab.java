@@ -37,14 +37,14 @@ public final class FaultLab implements EventFeed.Source {
     private static final long RETRY_NANOS = 100_000_000;
 
     /// `obstacle`: why the lab cannot run; empty if it can. `faults`: those of the lanes' time.
-    /// `protocols`: those of which a table can be added.
+    /// `protocols`: those of which the lab has no table yet.
     record Event(
             String obstacle,
             boolean lacksTables,
+            List<String> protocols,
             List<TableExperiment.View> tables,
             long timeMillis,
-            List<FaultTimeline.Phase> faults,
-            List<String> protocols) {}
+            List<FaultTimeline.Phase> faults) {}
 
     /// Names the protocol of a table to add.
     public record NewTable(String protocol) {}
@@ -113,10 +113,10 @@ public final class FaultLab implements EventFeed.Source {
                 return node.name()
                         + " does not allow faults; start every node with --faults-allowed";
         for (TableEntry table : sampleTables(sample))
-            if (TableGuarantees.keepsSiblings(table))
+            if (TableGuarantees.keepsConcurrentWrites(table))
                 return "the table "
                         + table.name()
-                        + " keeps siblings, so its reads cannot be judged at a level; drop it to"
+                        + " keeps concurrent writes, so its reads cannot be judged at a level; drop it to"
                         + " use the fault lab";
         return "";
     }
@@ -159,7 +159,7 @@ public final class FaultLab implements EventFeed.Source {
                             + protocol.name()
                             + " table needs "
                             + needed
-                            + " nodes; start the demo with --nodes "
+                            + " nodes; add more, or start the demo with --nodes "
                             + needed);
         try (CapstanClient client =
                 access.connectAsNode(access.address(), CapstanClient.DEFAULT_DEADLINE)) {
@@ -215,9 +215,9 @@ public final class FaultLab implements EventFeed.Source {
         ClusterSample sample = sampler.current();
         requireNoObstacle(sample);
         observe(sample);
-        if (!SampleTables.names().contains(table) && !tableNames().contains(table))
+        if (!tableNames().contains(table))
             throw RequestRefusedException.invalid(
-                    "the tables of the fault lab are " + SampleTables.names());
+                    "the tables of the fault lab are " + tableNames());
         return new ScenarioWriter(
                         sample.table(table),
                         nodes.stream().map(NodeEntry::name).toList(),
@@ -242,13 +242,15 @@ public final class FaultLab implements EventFeed.Source {
         return new Event(
                 obstacle,
                 !tableNames().containsAll(SampleTables.names()),
+                missingProtocols(),
                 experiments.stream().map(TableExperiment::view).toList(),
                 now,
-                phases.stream().skip(Math.max(0, earlier - 1)).toList(),
-                Protocols.ALL.stream()
-                        .filter(protocol -> !tableNames().contains(SampleTables.nameFor(protocol)))
-                        .map(ReplicationProtocol::name)
-                        .toList());
+                phases.stream().skip(Math.max(0, earlier - 1)).toList());
+    }
+
+    private List<String> missingProtocols() {
+        List<String> shown = tables.stream().map(table -> table.policy().replication()).toList();
+        return Protocols.names().stream().filter(name -> !shown.contains(name)).toList();
     }
 
     @Override

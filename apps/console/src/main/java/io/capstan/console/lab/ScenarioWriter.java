@@ -9,7 +9,9 @@ import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
+import io.capstan.core.policy.PolicyCheck;
 import io.capstan.core.policy.PolicyOptions;
+import io.capstan.node.Protocols;
 import io.capstan.placement.ring.HashRing;
 import io.capstan.recording.scenario.TranscriptStep;
 import io.capstan.server.RestartableNode.State;
@@ -67,11 +69,15 @@ public final class ScenarioWriter {
         return TranscriptStep.print(steps);
     }
 
-    /// Real nodes replay only tables with a replica on each node.
+    /// Real nodes replay only tables with a replica on each node. Where the protocol allows no such
+    /// number, the table keeps its own, and only the simulator replays it.
     private TranscriptStep cluster() {
         Map<String, String> options = new TreeMap<>(PolicyOptions.toOptions(table.policy()));
         options.remove("shards");
         options.put("replicas", Integer.toString(nodes.size()));
+        boolean isOnEachNode = Protocols.REGISTRY.parse(options) instanceof PolicyCheck.Accepted;
+        int replicas = isOnEachNode ? nodes.size() : table.policy().replicas();
+        options.put("replicas", Integer.toString(replicas));
         List<String> command =
                 List.of(
                         "cluster "
@@ -81,25 +87,29 @@ public final class ScenarioWriter {
                                         .map(Map.Entry::toString)
                                         .collect(Collectors.joining(" ")));
         List<String> comments =
-                List.of(
-                        "# Faults from the lab, on a table like "
-                                + table.name()
-                                + " with one shard and a replica on each node.",
-                        "# The nodes were "
-                                + String.join(", ", nodes)
-                                + ". Replay this file with one of:",
-                        "#   capstan sim --scenario FILE",
-                        "#   capstan verify --scenario FILE");
-        return new TranscriptStep(comments, command, clusterOutput(nodes.size()));
+                new ArrayList<>(
+                        List.of(
+                                "# Faults from the lab, on a table like "
+                                        + table.name()
+                                        + " with one shard and "
+                                        + (isOnEachNode
+                                                ? "a replica on each node."
+                                                : replicas + " replicas."),
+                                "# The nodes were "
+                                        + String.join(", ", nodes)
+                                        + ". Replay this file with one of:",
+                                "#   capstan sim --scenario FILE"));
+        if (isOnEachNode) comments.add("#   capstan verify --scenario FILE");
+        return new TranscriptStep(comments, command, clusterOutput(nodes.size(), replicas));
     }
 
     /// What the command `cluster` prints, such as `3 nodes, table kv on n1 n3 n2`: it lists the
     /// replicas in the order in which the ring chooses them.
-    private static String clusterOutput(int count) {
+    private static String clusterOutput(int count, int replicas) {
         List<NodeId> ring = IntStream.rangeClosed(1, count).mapToObj(NodeId::new).toList();
         return (count == 1 ? "1 node" : count + " nodes")
                 + ", table kv on "
-                + HashRing.of(ring).owners(FIRST_TABLE_SHARD, count).stream()
+                + HashRing.of(ring).owners(FIRST_TABLE_SHARD, replicas).stream()
                         .map(NodeId::toString)
                         .collect(Collectors.joining(" "));
     }

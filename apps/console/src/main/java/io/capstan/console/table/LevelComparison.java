@@ -28,7 +28,7 @@ import java.util.function.Supplier;
 ///
 /// One session keeps writing a new row through this node, and deletes it at the end. Meanwhile one
 /// session for each level reads the row through another node. Tables that must not get such a row
-/// are only read: those of SQL and the catalog, and those that would keep every value as a sibling.
+/// are only read: those of SQL and the catalog, and those that keep siblings or CRDTs.
 public final class LevelComparison {
     private static final long DURATION_NANOS = 2_000_000_000L;
     private static final long MAX_PAUSE_NANOS = 30_000_000;
@@ -75,8 +75,8 @@ public final class LevelComparison {
                 CompletableFuture.supplyAsync(
                         () -> ClusterAccess.allAtOnce(levels, level -> read(readers, level)),
                         Thread::startVirtualThread);
-        if (!RowRequests.isInternal(table.entry()) && !TableGuarantees.keepsSiblings(table.entry()))
-            writeDuring(reading);
+        if (!RowRequests.isInternal(table.entry())
+                && !TableGuarantees.keepsConcurrentWrites(table.entry())) writeDuring(reading);
         return new Report(writes, writeError, reading.join());
     }
 

@@ -83,10 +83,11 @@ public record TableGuarantees(String card, List<Level> levels) {
         return RequestRefusedException.unlessValid(Protocols.REGISTRY.guarantees(table.policy()));
     }
 
-    public static boolean keepsSiblings(TableEntry table) {
+    /// Whether a row keeps concurrent writes, as siblings or merged, and so has no single version.
+    public static boolean keepsConcurrentWrites(TableEntry table) {
         return table.policy()
                 .quorum()
-                .filter(quorum -> quorum.conflict() == ConflictRule.SIBLINGS)
+                .filter(quorum -> quorum.conflict() != ConflictRule.LWW)
                 .isPresent();
     }
 

@@ -150,6 +150,20 @@ abstract class BrowserCases {
     }
 
     @Test
+    void theLabAddsATableOfAnotherProtocol() throws IOException {
+        browser.enter("Fault lab");
+        browser.press("Protocol", "ArrowDown");
+        browser.enter("Add table");
+        try {
+            browser.awaitText("lab_paxos, linearizable: holds");
+            browser.screenshot("lab-protocol");
+            browser.enter("Overview");
+        } finally {
+            cluster.client.dropTable("lab_paxos");
+        }
+    }
+
+    @Test
     void theOverviewHasTheSummaryOfTheStatusCommand() throws IOException {
         browser.awaitText("Any node may fail next");
         browser.awaitText("3 of 3");

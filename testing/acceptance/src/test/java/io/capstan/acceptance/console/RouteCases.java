@@ -97,6 +97,9 @@ abstract class RouteCases {
         assertThat(cluster.post(1, "lab/protocol", "{`protocol`:`gossip`}"))
                 .startsWith("400")
                 .contains("no protocol 'gossip'", "raft");
+        assertThat(cluster.post(1, "lab/protocol", "{`protocol`:`pbft`}"))
+                .startsWith("400")
+                .contains("needs 4 nodes");
         assertThat(cluster.post(1, "card", "{}")).startsWith("400").contains("table must be given");
         assertThat(cluster.post(1, "card", "{`table`:"))
                 .startsWith("400")

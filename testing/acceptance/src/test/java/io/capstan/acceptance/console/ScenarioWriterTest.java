@@ -86,6 +86,19 @@ class ScenarioWriterTest {
     }
 
     @Test
+    void aTableThatCannotBeOnEachNodeKeepsItsReplicas() {
+        TableEntry table =
+                new TableEntry(
+                        new TableId(2),
+                        "t",
+                        new CommandArguments("replication=pbft").policy(Protocols.REGISTRY, 5));
+        List<Phase> healthy = List.of(new Phase(0, Map.of(), List.of()));
+        assertThat(new ScenarioWriter(table, List.of("a", "b", "c", "d", "e"), healthy, 1).text())
+                .contains("cluster 5 ", "replicas=4")
+                .doesNotContain("capstan verify");
+    }
+
+    @Test
     void theReplayedFaultsCauseTheStaleReads() {
         assertThat(judgedWithABound(List.of())).contains("\nholds");
         assertThat(judgedWithABound(ISOLATED)).contains("violated");

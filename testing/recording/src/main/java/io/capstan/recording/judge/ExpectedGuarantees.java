@@ -24,7 +24,8 @@ import java.util.stream.Collectors;
 /// Clients read at the table's own level. At that level a violation is a defect; a stronger level
 /// shows what the table does not guarantee. A table that keeps siblings is checked only by its
 /// final values, because its reads have no single version. One that may lose writes at a failover
-/// is checked only session by session, and a session ends when it is told of a loss.
+/// is checked only session by session, and a session ends when it is told of a loss; a level that
+/// it does not promise is checked in full.
 public record ExpectedGuarantees(Guarantees table, Consistency level) {
     /// The guarantees at this level, or at the table's own level if no name is given. A level
     /// weaker than the table's own is an error, because it would check less than possible.
@@ -113,7 +114,12 @@ public record ExpectedGuarantees(Guarantees table, Consistency level) {
     }
 
     private boolean allowsLostWrites() {
-        return table.policy().has(Trait.LOSSY_FAILOVER) && !isLinearizable();
+        return table.policy().has(Trait.LOSSY_FAILOVER) && isPromised();
+    }
+
+    /// Whether the level follows from the one at which clients read.
+    public boolean isPromised() {
+        return table.policy().consistency().isAtLeast(level);
     }
 
     private boolean isLinearizable() {

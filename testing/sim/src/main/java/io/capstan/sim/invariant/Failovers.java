@@ -19,7 +19,8 @@ import java.util.TreeSet;
 /// have lost, and which it certainly has.
 ///
 /// Example: the leader of term 1 applies writes at the indexes 7 and 8. Once term 2 has a leader,
-/// both may be lost. Once that leader applies a new write at index 8, the old one there is lost.
+/// both may be lost. Once that leader applies index 7 and then a new write, at index 8 or later,
+/// the old one at index 8 is lost.
 ///
 /// Law: a table without [Trait#LOSSY_FAILOVER] loses no acknowledged write in this way.
 public final class Failovers implements OperationObserver {
@@ -29,7 +30,10 @@ public final class Failovers implements OperationObserver {
         final Map<ReplicaId, Long> knownTerms = new TreeMap<>();
         final TreeMap<Long, Entry> entriesByStamp = new TreeMap<>();
 
-        /// The lowest index at which each term has applied a new entry.
+        /// The index that each replica applied last, unless it has installed a snapshot since.
+        final Map<ReplicaId, Long> lastIndexes = new TreeMap<>();
+
+        /// The lowest index from which on each term has applied none of the earlier terms' writes.
         final TreeMap<Long, Long> firstIndexes = new TreeMap<>();
 
         final List<ClientOperation> durableWrites = new ArrayList<>();
@@ -74,10 +78,16 @@ public final class Failovers implements OperationObserver {
     public void applied(ActorAddress replica, long index, HybridTime stamp) {
         ShardHistory shard = of(replica.shard());
         long term = shard.knownTerms.getOrDefault(replica.replica(), 0L);
+        Long last = shard.lastIndexes.put(replica.replica(), index);
         if (shard.entriesByStamp.putIfAbsent(stamp.value(), new Entry(term, index)) != null) return;
-        if (index >= shard.firstIndexes.getOrDefault(term, Long.MAX_VALUE)) return;
-        shard.firstIndexes.put(term, index);
+        long first = last == null ? index : Math.min(last + 1, index);
+        if (first >= shard.firstIndexes.getOrDefault(term, Long.MAX_VALUE)) return;
+        shard.firstIndexes.put(term, first);
         shard.durableWrites.forEach(this::requireKept);
+    }
+
+    public void snapshotInstalled(ActorAddress replica) {
+        of(replica.shard()).lastIndexes.remove(replica.replica());
     }
 
     @Override

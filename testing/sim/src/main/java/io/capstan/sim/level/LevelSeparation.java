@@ -10,11 +10,12 @@ import java.util.Locale;
 /// A short history that one level allows and the next stronger one forbids: a scenario whose reads
 /// use the weaker level, and the verdicts of the checkers of both levels.
 ///
-/// - `table`: the name of the scenario's table on the page. `options`: its policy and size.
+/// - `table`: the name of the scenario's table on the page. `cluster`: the number of nodes, then
+///   the table's options.
 /// - `steps`: the scenario's commands; `LEVEL` stands for the weaker level.
 public record LevelSeparation(
         String table,
-        String options,
+        String cluster,
         Consistency allowedBy,
         Consistency forbiddenBy,
         List<String> steps) {
@@ -37,7 +38,7 @@ public record LevelSeparation(
 
     private PlayedHistory playAt(Consistency asked) {
         List<String> commands = new ArrayList<>();
-        commands.add(("cluster 3 " + options).strip());
+        commands.add(("cluster " + cluster).strip());
         for (String command : steps) commands.add(command.replace("LEVEL", asked.toString()));
         commands.add("judge " + allowedBy);
         commands.add("judge " + forbiddenBy);

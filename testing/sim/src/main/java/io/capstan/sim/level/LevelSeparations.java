@@ -43,26 +43,47 @@ public final class LevelSeparations {
                     "get reply LEVEL as B at n1",
                     "get post LEVEL as B at n3");
 
+    /// Where a read needs two equal answers, two replicas must lag. `n4` misses the write. `n3`
+    /// helps to commit it, but loses the last round from `n2`, and so cannot carry it out.
+    private static final List<String> TWO_STALE_REPLICAS =
+            List.of(
+                    "elect n1",
+                    "put x 1 as A at n1",
+                    "pass 1s",
+                    "partition {n1 n2} | {n4}",
+                    "slow n2 n3 40ms",
+                    "begin W put x 2 as A at n1",
+                    "pass 30ms",
+                    "one-way {n2} {n3}",
+                    "await W",
+                    "partition {n1} | {n3}");
+
     private LevelSeparations() {}
 
-    /// The histories of these protocols, weaker levels first. Where a single replica's answer does
-    /// not count, an isolated one cannot show them.
+    /// The histories of these protocols, weaker levels first.
     public static List<LevelSeparation> of(List<SimulatedProtocol> protocols) {
         List<LevelSeparation> all = new ArrayList<>();
         for (SimulatedProtocol protocol : protocols) {
-            if (protocol.has(Trait.BYZANTINE)) continue;
             String policy = protocol.policies().getFirst();
             Guarantees promised = protocol.table(policy).guarantees();
-            of(
-                            protocol.title(policy),
-                            SampleOptions.format(SampleOptions.of(protocol.declared()), " "))
-                    .stream()
+            String options = SampleOptions.format(SampleOptions.of(protocol.declared()), " ");
+            List<LevelSeparation> histories =
+                    protocol.has(Trait.BYZANTINE)
+                            ? withEqualAnswers(protocol.title(policy), options)
+                            : of(protocol.title(policy), options);
+            histories.stream()
                     .filter(history -> promised.supports(history.allowedBy()))
                     .forEach(all::add);
         }
-        if (protocols.stream().anyMatch(protocol -> protocol.has(Trait.REQUEST_QUORUMS)))
+        if (protocols.stream().anyMatch(LevelSeparations::hasOverlappingQuorums))
             all.add(withSkewedClocks());
         return all;
+    }
+
+    private static boolean hasOverlappingQuorums(SimulatedProtocol protocol) {
+        return protocol.has(Trait.REQUEST_QUORUMS)
+                && protocol.policies().stream()
+                        .anyMatch(policy -> protocol.table(policy).guarantees().readsMeetWrites());
     }
 
     /// One history per level, and one for what linearizability adds when every read quorum overlaps
@@ -79,8 +100,9 @@ public final class LevelSeparations {
         return page;
     }
 
-    private static List<LevelSeparation> of(String table, String options) {
-        String two = "shards=2 " + options;
+    private static List<LevelSeparation> of(String table, String policy) {
+        String options = "3 " + policy;
+        String two = "3 shards=2 " + policy;
         return List.of(
                 new LevelSeparation(
                         table,
@@ -122,12 +144,38 @@ public final class LevelSeparations {
                         after(STALE_REPLICA, "get x LEVEL as B at n3")));
     }
 
+    private static List<LevelSeparation> withEqualAnswers(String table, String policy) {
+        String options = "4 " + policy;
+        return List.of(
+                new LevelSeparation(
+                        table,
+                        options,
+                        Consistency.EVENTUAL,
+                        Consistency.MONOTONIC_READS,
+                        after(
+                                TWO_STALE_REPLICAS,
+                                "get x LEVEL as B at n1",
+                                "get x LEVEL as B at n4")),
+                new LevelSeparation(
+                        table,
+                        options,
+                        Consistency.EVENTUAL,
+                        Consistency.READ_YOUR_WRITES,
+                        after(TWO_STALE_REPLICAS, "get x LEVEL as A at n4")),
+                new LevelSeparation(
+                        table,
+                        options,
+                        Consistency.CAUSAL,
+                        Consistency.LINEARIZABLE,
+                        after(TWO_STALE_REPLICAS, "get x LEVEL as B at n4")));
+    }
+
     /// If every read quorum overlaps every acknowledged write, only the writers' clocks can cause a
     /// difference.
     private static LevelSeparation withSkewedClocks() {
         return new LevelSeparation(
                 MAJORITY,
-                "replication=quorum conflict=lww",
+                "3 replication=quorum conflict=lww",
                 Consistency.CAUSAL,
                 Consistency.LINEARIZABLE,
                 List.of(

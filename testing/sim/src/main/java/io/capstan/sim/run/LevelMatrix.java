@@ -1,6 +1,7 @@
 package io.capstan.sim.run;
 
 import io.capstan.core.consistency.Consistency;
+import io.capstan.core.consistency.Trait;
 import io.capstan.recording.operation.ClientOperation;
 import io.capstan.sim.fault.FaultKind;
 import io.capstan.sim.invariant.InvariantViolation;
@@ -23,7 +24,7 @@ import java.util.stream.LongStream;
 
 /// Tests every level on every kind of table under every group of faults. Each cell of the matrix
 /// stands for runs whose reads all use that level. The table's guarantees determine the expected
-/// result of a cell; any other result is a failure.
+/// result of a cell; any other result is a failure. Each protocol ends with its [NegativeControl]s.
 public final class LevelMatrix {
     /// Operations per run.
     private static final int OPERATIONS = 150;
@@ -40,14 +41,13 @@ public final class LevelMatrix {
     private static final List<String> FAULTS =
             List.of("none", "network", "process", "disk", "clock");
 
-    private record TableCase(String name, String protocol, String policy) {}
-
-    private static List<TableCase> tables(List<SimulatedProtocol> protocols) {
-        List<TableCase> tables = new ArrayList<>();
-        for (SimulatedProtocol protocol : protocols)
-            for (String policy : protocol.policiesWithDistinctGuarantees())
-                tables.add(new TableCase(protocol.title(policy), protocol.name(), policy));
-        return tables;
+    /// `faults`: the groups of faults, one for each column.
+    private record TableCase(String name, String protocol, String policy, List<String> faults) {
+        static TableCase of(SimulatedProtocol protocol, String policy) {
+            List<String> faults = new ArrayList<>(FAULTS);
+            if (protocol.table(policy).has(Trait.BYZANTINE)) faults.add("byzantine");
+            return new TableCase(protocol.title(policy), protocol.name(), policy, faults);
+        }
     }
 
     /// One level on one table under one group of faults.
@@ -115,18 +115,30 @@ public final class LevelMatrix {
             List<SimulatedProtocol> protocols, int seeds, int threads, Consumer<String> out) {
         List<String> wrong = new ArrayList<>();
         try (ExecutorService pool = Executors.newFixedThreadPool(threads)) {
-            for (TableCase table : tables(protocols)) {
-                out.accept(table.name);
-                out.accept(line("", FAULTS));
-                for (Consistency level : LEVELS) {
-                    List<MatrixCell> cells = row(pool, table, level, seeds);
-                    out.accept(
-                            line("  " + level, cells.stream().map(MatrixCell::toString).toList()));
-                    for (int i = 0; i < cells.size(); i++)
-                        if (!cells.get(i).isAsExpected())
-                            wrong.add(explain(table, level, FAULTS.get(i), cells.get(i)));
+            for (SimulatedProtocol protocol : protocols) {
+                for (String policy : protocol.policiesWithDistinctGuarantees())
+                    wrong.addAll(runTable(pool, TableCase.of(protocol, policy), seeds, out));
+                for (NegativeControl control : NegativeControl.of(protocol)) {
+                    NegativeControl.Finding finding = control.run();
+                    finding.summary().forEach(out);
+                    if (!finding.isAsExpected()) wrong.add(finding.summary().getFirst());
                 }
             }
+        }
+        return wrong;
+    }
+
+    private static List<String> runTable(
+            ExecutorService pool, TableCase table, int seeds, Consumer<String> out) {
+        List<String> wrong = new ArrayList<>();
+        out.accept(table.name);
+        out.accept(line("", table.faults));
+        for (Consistency level : LEVELS) {
+            List<MatrixCell> cells = row(pool, table, level, seeds);
+            out.accept(line("  " + level, cells.stream().map(MatrixCell::toString).toList()));
+            for (int i = 0; i < cells.size(); i++)
+                if (!cells.get(i).isAsExpected())
+                    wrong.add(explain(table, level, table.faults.get(i), cells.get(i)));
         }
         return wrong;
     }
@@ -158,7 +170,7 @@ public final class LevelMatrix {
     private static List<MatrixCell> row(
             ExecutorService pool, TableCase table, Consistency level, int seeds) {
         List<Future<MatrixCell>> pending = new ArrayList<>();
-        for (String faults : FAULTS)
+        for (String faults : table.faults)
             pending.add(pool.submit(() -> cell(table, level, faults, seeds)));
         return pending.stream().map(LevelMatrix::await).toList();
     }

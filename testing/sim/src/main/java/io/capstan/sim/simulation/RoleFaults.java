@@ -42,6 +42,8 @@ final class RoleFaults {
                     List<Integer> side = new ArrayList<>(List.of(view.leader().place()));
                     if (random.chance(0.7)) side.addAll(view.learners());
                     actions.partition(side.stream().distinct().sorted().toList(), nanos);
+                    // Only the writes that it takes before it notices can be lost.
+                    if (ShardLeaders.leadsLossyShard(view.leader())) actions.burstNow(random);
                     burstOnceLeaderElected(view, nanos, random);
                     if (random.chance(0.4)) pauseLeader(view.leader(), nanos, random);
                     else if (random.chance(0.6)) pauseUntilNextLeader(view, nanos, random);

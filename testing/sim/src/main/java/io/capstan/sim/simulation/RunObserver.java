@@ -212,6 +212,7 @@ final class RunObserver implements WorldObserver, OperationObserver {
         @Override
         public void snapshotInstalled(ActorAddress replica, long index) {
             counters.snapshotsInstalled++;
+            if (failovers.isPresent()) failovers.get().snapshotInstalled(replica);
             if (triggeredFaults.isPresent()) triggeredFaults.get().snapshotInstalled(replica);
             writeLine(replica, "snapshot installed up to " + index);
         }

@@ -2,6 +2,7 @@ package io.capstan.sim.simulation;
 
 import io.capstan.core.actor.ActorAddress;
 import io.capstan.core.actor.ReplicaRole;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.shard.Member;
@@ -33,6 +34,14 @@ final class ShardLeaders {
 
     static boolean leadsAnyShard(SimNode node) {
         return replicas(node).stream().anyMatch(ShardLeaders::isLeader);
+    }
+
+    /// Whether the node leads a shard whose failover may lose acknowledged writes.
+    static boolean leadsLossyShard(SimNode node) {
+        return replicas(node).stream()
+                .filter(ShardLeaders::isLeader)
+                .flatMap(replica -> replica.policy().stream())
+                .anyMatch(policy -> policy.has(Trait.LOSSY_FAILOVER));
     }
 
     private static List<ReplicaStatus> replicas(SimNode node) {

@@ -71,6 +71,23 @@ class FailoversTest {
     }
 
     @Test
+    void aDurableTableMustNotSkipAnAcknowledgedWrite() {
+        writeTwice("durable");
+        failovers.applied(leaderOf(2), 1, HybridTime.ofMillis(1));
+        failOverAndApplyAt(3);
+        assertThat(harness.explanation()).contains("v2", "went on without it");
+    }
+
+    @Test
+    void aSnapshotMayBringAnAcknowledgedWrite() {
+        writeTwice("durable");
+        failovers.applied(leaderOf(2), 1, HybridTime.ofMillis(1));
+        failovers.snapshotInstalled(leaderOf(2));
+        failOverAndApplyAt(3);
+        assertThat(harness.explanation()).isEmpty();
+    }
+
+    @Test
     void aLossyTableMayMissAWriteAfterAFailover() {
         writeTwice("lossy");
         failOverAndApplyAt(2);

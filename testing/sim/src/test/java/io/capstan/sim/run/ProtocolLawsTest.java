@@ -26,16 +26,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
-/// The laws of every registered protocol, for each policy that it declares. A new protocol gets
-/// them by its registration.
+/// The laws of every registered protocol, for the policies that it declares. A new protocol gets
+/// them by its registration. Each runs few simulations; the campaigns have the many.
 @Tag("slow")
 class ProtocolLawsTest {
-    private static final int OPERATIONS = 100;
+    private static final int OPERATIONS = 60;
     private static final List<Consistency> LEVELS =
             List.of(
                     Consistency.LINEARIZABLE,
@@ -46,9 +47,14 @@ class ProtocolLawsTest {
                     Consistency.EVENTUAL);
 
     private static Stream<DynamicTest> forEachPolicy(Consumer<TableSpec> law) {
+        return forEach(SimulatedProtocol::policies, law);
+    }
+
+    private static Stream<DynamicTest> forEach(
+            Function<SimulatedProtocol, List<String>> policies, Consumer<TableSpec> law) {
         return SimulatedProtocol.all().stream()
                 .flatMap(protocol ->
-                        protocol.policies().stream()
+                        policies.apply(protocol).stream()
                                 .map(policy ->
                                         DynamicTest.dynamicTest(
                                                 protocol.title(policy),
@@ -84,28 +90,31 @@ class ProtocolLawsTest {
         });
     }
 
-    /// One story per policy, because starting a cluster costs more than all its requests.
+    /// One story for each kind of guarantees, because starting a cluster costs more than all its
+    /// requests.
     @TestFactory
     Stream<DynamicTest> aWriteIsReadAtEveryLevelAndSurvivesTheFailuresOnTheCard() {
-        return forEachPolicy(table -> {
-            Story story = new Story(table);
-            story.expect("put x 1 as A at n1 for 10s", "ok");
-            story.run("pass 1s");
-            for (Consistency level : LEVELS)
-                story.expect(
-                        "get x " + level + " as A at n2",
-                        table.guarantees().supports(level)
-                                ? "1"
-                                : "refused " + ErrorCode.LEVEL_UNAVAILABLE);
-            for (int node = 1; node <= story.nodes; node++) story.run("crash n" + node);
-            for (int node = 1; node <= story.nodes; node++) story.run("restart n" + node);
-            story.expect("get x causal as A at n2 for 30s", "1");
-            if (table.guarantees().writeFaultTolerance() > 0) {
-                story.run("crash n1");
-                story.expect("put y 2 as B at n2 for 30s", "ok");
-            }
-            story.check();
-        });
+        return forEach(
+                SimulatedProtocol::policiesWithDistinctGuarantees,
+                table -> {
+                    Story story = new Story(table);
+                    story.expect("put x 1 as A at n1 for 10s", "ok");
+                    story.run("pass 1s");
+                    for (Consistency level : LEVELS)
+                        story.expect(
+                                "get x " + level + " as A at n2",
+                                table.guarantees().supports(level)
+                                        ? "1"
+                                        : "refused " + ErrorCode.LEVEL_UNAVAILABLE);
+                    for (int node = 1; node <= story.nodes; node++) story.run("crash n" + node);
+                    for (int node = 1; node <= story.nodes; node++) story.run("restart n" + node);
+                    story.expect("get x causal as A at n2 for 30s", "1");
+                    if (table.guarantees().writeFaultTolerance() > 0) {
+                        story.run("crash n1");
+                        story.expect("put y 2 as B at n2 for 30s", "ok");
+                    }
+                    story.check();
+                });
     }
 
     @TestFactory
@@ -131,6 +140,21 @@ class ProtocolLawsTest {
                                     assertThat(result.unknown()).isEmpty();
                                     assertThat(result.operationCounts().writeSuccess())
                                             .isPositive();
+                                }));
+    }
+
+    @TestFactory
+    Stream<DynamicTest> whatTheCardExcludesIsReportedAsAViolation() {
+        return SimulatedProtocol.all().stream()
+                .flatMap(protocol -> NegativeControl.of(protocol).stream())
+                .map(control ->
+                        DynamicTest.dynamicTest(
+                                control.title(),
+                                () -> {
+                                    NegativeControl.Finding finding = control.run();
+                                    assertThat(finding.isAsExpected())
+                                            .as("%s %s", finding.summary(), finding.explanation())
+                                            .isTrue();
                                 }));
     }
 

@@ -50,6 +50,15 @@ final class ClientSessions implements AutoCloseable {
                             .build());
     }
 
+    /// A client checks the answers of replicas that may lie only for tables that it has opened.
+    void open(String table) {
+        try {
+            for (CapstanClient client : clients) client.table(table);
+        } catch (CapstanException e) {
+            throw new LiveRunException("cannot open the table: " + e.getMessage(), e);
+        }
+    }
+
     /// The connection for the next operation.
     CapstanClient next() {
         if (clients.size() > 1) switchNode();

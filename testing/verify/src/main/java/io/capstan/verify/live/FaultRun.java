@@ -91,16 +91,29 @@ final class FaultRun {
                 ordered(),
                 recovery.healedNanos(),
                 recovery.servedNanos(),
-                finding(unserved, recovery.healedNanos()),
-                notes());
+                finding(workload, unserved, recovery.healedNanos()),
+                notes(unserved, recovery.healedNanos()));
     }
 
-    private List<String> notes() {
-        return settings.faults().contains(FaultKind.DISK)
-                ? List.of(
-                        "disk: all nodes lost power and their unsynced bytes; a full disk was not"
-                                + " tested, since a node has no disk limit to reach")
-                : List.of();
+    /// The violation of a claim must not hide one of the table's own level, so that is judged too.
+    private List<String> notes(Optional<RunVerdict> unserved, long healedNanos) {
+        List<String> notes = new ArrayList<>();
+        workload.withoutClaim()
+                .ifPresent(own -> {
+                    RunVerdict verdict = finding(own, unserved, healedNanos);
+                    notes.add(
+                            "at the table's own level, "
+                                    + own.claim()
+                                    + ", the run is "
+                                    + verdict.label()
+                                    + ": "
+                                    + verdict.sentence());
+                });
+        if (settings.faults().contains(FaultKind.DISK))
+            notes.add(
+                    "disk: all nodes lost power and their unsynced bytes; a full disk was not"
+                            + " tested, since a node has no disk limit to reach");
+        return notes;
     }
 
     private List<FaultInterval> ordered() {
@@ -185,15 +198,16 @@ final class FaultRun {
         }
     }
 
-    private RunVerdict finding(Optional<RunVerdict> unserved, long healedNanos) {
+    private RunVerdict finding(
+            LiveWorkload judge, Optional<RunVerdict> unserved, long healedNanos) {
         long deadline = System.nanoTime() + JUDGE_PATIENCE.toNanos();
         CheckLimits limits =
                 new CheckLimits(
                         CheckLimits.STEPS_PER_KEY, JUDGE_BYTES, () -> System.nanoTime() > deadline);
         RunVerdict seen =
                 RunEvaluator.requireSuccesses(
-                        workload.check(recorder.chronicle(), limits),
-                        workload.requiredSuccesses(settings.duration()),
+                        judge.check(recorder.chronicle(), limits),
+                        judge.requiredSuccesses(settings.duration()),
                         recorder.chronicle(),
                         healedNanos);
         return RunEvaluator.evaluate(

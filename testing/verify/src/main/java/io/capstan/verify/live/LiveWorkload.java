@@ -7,6 +7,7 @@ import io.capstan.client.net.Table;
 import io.capstan.recording.judge.RunVerdict;
 import io.capstan.recording.operation.RunHistory;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 
@@ -21,6 +22,11 @@ public abstract sealed class LiveWorkload permits SingleKeyLoad, TransactionLoad
     abstract WorkloadClient client(int number, ClientSessions sessions, RunContext run);
 
     abstract RunVerdict check(RunHistory history, CheckLimits limits);
+
+    /// The same workload, judged by what the table guarantees; empty if it is judged so already.
+    Optional<LiveWorkload> withoutClaim() {
+        return Optional.empty();
+    }
 
     /// With fewer successful reads or writes during the faults, the run has tested too little.
     abstract long requiredSuccesses(Duration duration);

@@ -3,6 +3,7 @@ package io.capstan.verify.live;
 import io.capstan.checker.history.HistoryEvent;
 import io.capstan.checker.linearizability.CheckLimits;
 import io.capstan.core.consistency.Trait;
+import io.capstan.core.policy.Guarantees;
 import io.capstan.recording.judge.ExpectedGuarantees;
 import io.capstan.recording.judge.RunVerdict;
 import io.capstan.recording.operation.HistorySlice;
@@ -10,6 +11,7 @@ import io.capstan.recording.operation.RunHistory;
 import io.capstan.verify.record.OperationGenerator;
 import io.capstan.verify.record.OperationMix;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /// Reads and writes of single keys, judged by the table's consistency level.
@@ -24,6 +26,7 @@ public final class SingleKeyLoad extends LiveWorkload {
 
     @Override
     WorkloadClient client(int number, ClientSessions sessions, RunContext run) {
+        if (expected.table().policy().has(Trait.BYZANTINE)) sessions.open(run.table().name());
         OperationGenerator script =
                 new OperationGenerator(number, mix, expected.table(), run.seed());
         return new ClientLoop(sessions, script, run.recorder(), run.table().id(), run.stop());
@@ -32,6 +35,15 @@ public final class SingleKeyLoad extends LiveWorkload {
     @Override
     RunVerdict check(RunHistory history, CheckLimits limits) {
         return expected.check(history, limits);
+    }
+
+    @Override
+    Optional<LiveWorkload> withoutClaim() {
+        if (expected.isPromised()) return Optional.empty();
+        Guarantees table = expected.table();
+        return Optional.of(
+                new SingleKeyLoad(
+                        mix, new ExpectedGuarantees(table, table.policy().consistency())));
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.capstan.verify.plan;
 
 import io.capstan.core.consistency.QuorumPolicy;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.version.ConflictRule;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -62,6 +63,10 @@ public record RunSettings(
 
     private static void checkJudgeable(QuorumPolicy quorum) {
         require(quorum.ttl().isZero(), "expired values would look like lost ones; omit ttl");
+        require(
+                quorum.conflict() != ConflictRule.CRDT,
+                "the clients write plain values, which conflict=crdt refuses; use lww or siblings,"
+                        + " or 'capstan sim quorum --policy conflict=crdt'");
     }
 
     private static void require(boolean holds, String problem) {
