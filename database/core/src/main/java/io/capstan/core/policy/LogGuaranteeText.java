@@ -33,7 +33,8 @@ record LogGuaranteeText(Guarantees guarantees) {
         String weaker =
                 floor.map(least -> "; a request may ask for another level, never below " + least)
                         .orElse("; a request may ask for any level");
-        return usual + weaker;
+        if (guarantees.supports(Consistency.LINEARIZABLE)) return usual + weaker;
+        return usual + weaker + (floor.isEmpty() ? " but linearizable" : ", nor linearizable");
     }
 
     private String survivesLine() {
