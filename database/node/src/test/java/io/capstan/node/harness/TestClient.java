@@ -69,6 +69,7 @@ public final class TestClient {
 
     void receive(Bytes frame) {
         for (Envelope envelope : FrameCodec.decode(frame).envelopes()) {
+            if (envelope.completesOutcome()) continue;
             WireReader in = new WireReader(envelope.body());
             RequestId answered = RequestIdCodec.INSTANCE.read(in);
             answers.put(answered, OutcomeCodec.INSTANCE.read(in));
