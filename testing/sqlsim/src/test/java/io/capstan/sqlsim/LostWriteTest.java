@@ -37,7 +37,8 @@ class LostWriteTest extends SimulatedSqlCases {
 
     private boolean isPrimary(int place) {
         return world.node(place).status().orElseThrow().replicas().stream()
-                .filter(replica -> replica.policy().filter(its -> its.has(Trait.EPOCHS)).isPresent())
+                .filter(replica ->
+                        replica.policy().filter(its -> its.has(Trait.EPOCHS)).isPresent())
                 .anyMatch(replica -> replica.status().isLeader());
     }
 }

@@ -49,12 +49,8 @@ record Advice(Function<Map<String, String>, PolicyCheck> check, Map<String, Stri
     PolicyCheck result(List<? extends Map<String, String>> otherwise) {
         PolicyCheck first = check.apply(asked);
         if (!(first instanceof PolicyCheck.Refused refused)) return first;
-        List<String> offered = choices(refused.nearest());
-        List<String> choices =
-                offered.stream()
-                        .flatMap(choice -> completed(choice, offered.size() > 1).stream())
-                        .distinct()
-                        .toList();
+        List<String> choices = completed(choices(refused.nearest()), true);
+        if (choices.isEmpty()) choices = completed(choices(refused.nearest()), false);
         if (!choices.isEmpty())
             return new PolicyCheck.Refused(refused.reason(), String.join(OR, choices));
         for (Map<String, String> options : otherwise)
@@ -64,16 +60,23 @@ record Advice(Function<Map<String, String>, PolicyCheck> check, Map<String, Stri
         return refused;
     }
 
-    /// Searches breadth first, so it finds the valid options that take the fewest steps. A choice
-    /// that has alternatives is never taken back: that would only repeat one of them.
-    private Optional<String> completed(String choice, boolean hasAlternatives) {
+    private List<String> completed(List<String> choices, boolean keepsChoice) {
+        return choices.stream()
+                .flatMap(choice -> completed(choice, keepsChoice).stream())
+                .distinct()
+                .toList();
+    }
+
+    /// Searches breadth first, so it finds the valid options that take the fewest steps. Taking a
+    /// choice back is the last resort, because that often only repeats another choice.
+    private Optional<String> completed(String choice, boolean keepsChoice) {
         Map<String, String> start = follow(asked, choice);
         List<Map<String, String>> seen = new ArrayList<>(List.of(asked));
         Deque<Map<String, String>> open = new ArrayDeque<>(List.of(start));
         while (!open.isEmpty() && seen.size() <= MAX_CHECKS) {
             Map<String, String> options = open.remove();
             if (seen.contains(options)) continue;
-            if (hasAlternatives && !follow(options, choice).equals(options)) continue;
+            if (keepsChoice && !follow(options, choice).equals(options)) continue;
             seen.add(options);
             if (!(check.apply(options) instanceof PolicyCheck.Refused refused))
                 return Optional.of(options.equals(start) ? choice : describe(options, choice));

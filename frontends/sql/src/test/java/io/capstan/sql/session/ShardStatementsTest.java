@@ -98,7 +98,8 @@ class ShardStatementsTest {
                         + " create table q (id int primary key) with (replication = 'quorum',"
                         + " conflict = 'lww'); create view v as select 1");
         assertThat(db.error("alter table h split at values (1)").detail()).contains("hashes");
-        assertThat(db.error("alter table q split at values (1)").detail()).contains("keeps the shards");
+        assertThat(db.error("alter table q split at values (1)").detail())
+                .contains("keeps the shards");
         assertThat(db.outcome("alter table heap split at values (1)")).isEqualTo("55000");
         assertThat(db.outcome("alter table v split at values (1)")).isEqualTo("42809");
         assertThat(db.outcome("alter index t split at values (1)")).isEqualTo("42809");
