@@ -112,6 +112,7 @@ public final class LeadershipTransfer {
         for (Progress peer : leader.peers) {
             if (!state.configurations.configuration().isVoter(peer.member.replica())) continue;
             if (state.nanos() - peer.heardNanos >= state.electionTimeoutNanos) continue;
+            if (!replica.mayHandOverTo(peer.member.replica())) continue;
             if (best == null || peer.match() > best.match()) best = peer;
         }
         if (best == null || !replica.canBeSucceeded(leader)) return false;

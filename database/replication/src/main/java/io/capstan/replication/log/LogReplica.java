@@ -138,6 +138,11 @@ public abstract class LogReplica<M extends Message> implements Replica<M> {
         return true;
     }
 
+    /// Whether a leader that must give up its role may hand it to this voter now.
+    protected boolean mayHandOverTo(ReplicaId voter) {
+        return true;
+    }
+
     /// Whether an idle leader may stop its timer.
     protected boolean mayQuiesce(Leader leader) {
         return true;
