@@ -9,7 +9,22 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// The quorum that needs every one of its members.
-record AllOf(SortedSet<ReplicaId> members) implements Quorum {
+final class AllOf implements Quorum {
+    private final SortedSet<ReplicaId> members;
+
+    /// The same members, because [#reached] runs at every acknowledgement.
+    private final ReplicaId[] array;
+
+    AllOf(SortedSet<ReplicaId> members) {
+        this.members = members;
+        array = members.toArray(ReplicaId[]::new);
+    }
+
+    @Override
+    public SortedSet<ReplicaId> members() {
+        return members;
+    }
+
     @Override
     public VoteResult voteResult(Function<ReplicaId, @Nullable Boolean> answers) {
         VoteResult result = VoteResult.WON;
@@ -24,7 +39,7 @@ record AllOf(SortedSet<ReplicaId> members) implements Quorum {
     @Override
     public long reached(ToLongFunction<ReplicaId> acknowledged) {
         long least = Long.MAX_VALUE;
-        for (ReplicaId member : members) least = Math.min(least, acknowledged.applyAsLong(member));
+        for (ReplicaId member : array) least = Math.min(least, acknowledged.applyAsLong(member));
         return least;
     }
 }

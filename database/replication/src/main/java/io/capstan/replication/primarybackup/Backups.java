@@ -23,7 +23,6 @@ final class Backups {
     private final Leader leader;
     private final ReplicaId deposed;
     private final SortedMap<ReplicaId, Target> targets = new TreeMap<>();
-    private final SortedMap<ReplicaId, Long> leavingNanos = new TreeMap<>();
 
     /// `deposed`: the former primary, which counts as silent until it answers.
     Backups(PrimaryBackupState state, Leader leader, ReplicaId deposed) {
@@ -34,7 +33,6 @@ final class Backups {
 
     void observe() {
         targets.keySet().removeIf(member -> leader.peer(member) == null);
-        leavingNanos.values().removeIf(since -> state.nanos() - since > state.electionTimeoutNanos);
         for (Progress peer : leader.peers) {
             Target target = targets.get(peer.member.replica());
             if (target == null || peer.match() >= target.index())
@@ -43,17 +41,10 @@ final class Backups {
         }
     }
 
-    void leaving(ReplicaId member) {
-        if (leader.peer(member) != null) leavingNanos.put(member, state.nanos());
-    }
-
     boolean keepsUp(ReplicaId member) {
         if (member.equals(state.self)) return true;
         Progress peer = leader.peer(member);
-        return peer != null
-                && !isSilent(peer)
-                && !lags(member)
-                && !leavingNanos.containsKey(member);
+        return peer != null && !isSilent(peer) && !lags(member) && !state.isLeaving(member);
     }
 
     /// Whether it is so close that writes would hardly notice waiting for it.
@@ -69,6 +60,17 @@ final class Backups {
         int count = 1;
         for (Progress peer : leader.peers) if (!isSilent(peer)) count++;
         return count;
+    }
+
+    /// Whether there are backups in sync, and none of them answers.
+    boolean areAllSilent() {
+        boolean any = false;
+        for (Progress peer : leader.peers) {
+            if (!state.row.inSync().contains(peer.member.replica())) continue;
+            if (!isSilent(peer)) return false;
+            any = true;
+        }
+        return any;
     }
 
     private boolean isSilent(Progress peer) {

@@ -20,12 +20,18 @@ final class CommitRule {
     private final PrimaryBackupReplica replica;
     private final PrimaryBackupState state;
     private final Leader leader;
+    private final InSyncSet inSync;
     private long stable;
 
-    CommitRule(PrimaryBackupReplica replica, PrimaryBackupState state, Leader leader) {
+    CommitRule(
+            PrimaryBackupReplica replica,
+            PrimaryBackupState state,
+            Leader leader,
+            InSyncSet inSync) {
         this.replica = replica;
         this.state = state;
         this.leader = leader;
+        this.inSync = inSync;
     }
 
     /// 0 until an entry of this epoch is stable.
@@ -36,7 +42,7 @@ final class CommitRule {
     long committable() {
         long held = replica.replication.heldByQuorum();
         // Its node deletes a removed primary's rows, which must not be the only ones in sync.
-        if (!state.isVoter() && state.row.inSync().stream().noneMatch(state::isVoter))
+        if (!state.isVoter() && !inSync.keepsVoter())
             held = Math.min(held, state.configurations.index() - 1);
         if (held >= leader.firstIndex) stable = Math.max(stable, held);
         if (!mayCommitAhead()) return stable;

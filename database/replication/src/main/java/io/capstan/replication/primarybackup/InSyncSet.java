@@ -23,8 +23,12 @@ import org.jspecify.annotations.Nullable;
 /// 2. A replica is proposed only once it holds all that is committed, and has answered the round on
 ///    which the lease rests.
 /// 3. A silent replica stays if fewer than `min_in_sync` voters would be left. Nothing is committed
-///    then, so it can still be promoted if the primary fails next. It is dropped all the same if it
-///    can never catch up: it is being removed, or has diverged.
+///    then, so it can still be promoted if the primary fails next. It is dropped all the same if
+///    the shard cannot get back to `min_in_sync` without a commit: it is being removed, or a member
+///    has diverged.
+/// 4. A primary that hears none of its backups may be the one that receives nothing. If it dropped
+///    them, nobody could take over. So it first writes the row unchanged, and steps down unless it
+///    sees that write.
 final class InSyncSet {
     /// A primary steps down if the system group leaves a change open for so many election timeouts
     /// while writes wait for it.
@@ -45,6 +49,9 @@ final class InSyncSet {
     private long reviewedConfiguration = -1;
     private long configurationNanos;
     private int available;
+
+    /// The primary has asked for the row since its backups fell silent; its appointment counts.
+    private boolean hasCheckedLink = true;
 
     InSyncSet(
             PrimaryBackupReplica replica,
@@ -89,9 +96,13 @@ final class InSyncSet {
                         + " replicas in sync that min_in_sync asks for; retry, or start or replace the nodes that are down");
     }
 
-    void leaving(ReplicaId member) {
-        backups.leaving(member);
-        review();
+    /// Whether the set has a voter, and still will after the open proposal.
+    boolean keepsVoter() {
+        return hasVoter(state.row) && (proposed == null || hasVoter(proposed));
+    }
+
+    private boolean hasVoter(EpochRow row) {
+        return row.inSync().stream().anyMatch(state::isVoter);
     }
 
     /// Unless the member keeps up, it may be dropped below the minimum.
@@ -128,7 +139,10 @@ final class InSyncSet {
             configurationNanos = state.nanos();
         reviewedConfiguration = state.configurations.index();
         backups.observe();
+        if (!replica.reconfiguration.isPending()) givenUp.removeIf(backups::keepsUp);
         updateJoining();
+        if (!backups.areAllSilent()) hasCheckedLink = false;
+        else if (proposed == null && !hasCheckedLink) checkLink();
         if (proposed == null) proposeChange();
         available = Math.min(state.row.inSync().size(), backups.answering());
         updateQuorum();
@@ -143,6 +157,12 @@ final class InSyncSet {
                     && backups.hasCaughtUp(peer))
                 joining.putIfAbsent(member, Math.max(state.commit, leader.firstIndex));
         }
+    }
+
+    private void checkLink() {
+        state.mark(PrimaryBackupMark.LINK_CHECKED);
+        hasCheckedLink = true;
+        propose(state.row.inSync());
     }
 
     private void proposeChange() {
@@ -160,8 +180,11 @@ final class InSyncSet {
                             : PrimaryBackupMark.BACKUP_KEPT_FOR_MINIMUM);
             if (drops) next.remove(member);
         }
-        if (next.equals(state.row.inSync())) return;
-        proposed = state.row.withInSync(next);
+        if (!next.equals(state.row.inSync())) propose(next);
+    }
+
+    private void propose(SortedSet<ReplicaId> set) {
+        proposed = state.row.withInSync(set);
         proposedNanos = state.nanos();
         state.propose(proposed);
     }

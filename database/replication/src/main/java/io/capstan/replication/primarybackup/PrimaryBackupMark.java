@@ -14,6 +14,7 @@ enum PrimaryBackupMark implements CoverageMark {
     FENCED_BY_ROW,
 
     // The in-sync set.
+    LINK_CHECKED,
     BACKUP_DROPPED,
     BACKUP_KEPT_FOR_MINIMUM,
     BACKUP_REJOINED,

@@ -7,7 +7,6 @@ import io.capstan.core.actor.ActorInput;
 import io.capstan.core.actor.ActorStatus;
 import io.capstan.core.actor.Outbox;
 import io.capstan.core.actor.ReplicaRole;
-import io.capstan.core.actor.ResourcePressure;
 import io.capstan.core.actor.Timer;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.log.RecoveredState;
@@ -20,12 +19,12 @@ import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Request;
+import io.capstan.core.shard.Member;
 import io.capstan.core.time.CurrentTime;
 import io.capstan.replication.log.Leader;
 import io.capstan.replication.log.LogMessage;
 import io.capstan.replication.log.LogReplica;
 import io.capstan.replication.log.LogState;
-import io.capstan.replication.log.Role;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -44,9 +43,7 @@ final class PrimaryBackupReplica extends LogReplica<PrimaryBackupMessage> {
     private final SessionReads sessionReads;
     private @Nullable Primary primary;
     private ReplicaId deposed = ReplicaId.NONE;
-
-    /// The news that the node is stopping, until all that the primary has acknowledged is stable.
-    private @Nullable ActorInput<PrimaryBackupMessage> heldStop;
+    private boolean hasAnnouncedLeaving;
 
     PrimaryBackupReplica(ReplicaContext context, RecoveredState recovered) {
         this(new PrimaryBackupState(context, recovered), recovered);
@@ -72,40 +69,21 @@ final class PrimaryBackupReplica extends LogReplica<PrimaryBackupMessage> {
             own.livenessChanged(peer.node(), peer.liveness());
         if (input instanceof ActorInput.PolicyChanged<?>(PolicyChange change))
             own.table = PrimaryBackupOptions.of(change.replicaPolicy());
-        if (isStop(input)) heldStop = input;
-        else super.on(now, input, out);
-        if (heldStop != null && !hasUnstableCommits()) stop(now, heldStop, out);
-        if (!isStop(input) && state.role instanceof Leader leader)
+        super.on(now, input, out);
+        if (state.role instanceof Leader leader) {
             primary(leader).inSync().stepped();
+            if (mustHandOver()) transfer.transferLeadership(leader, "its node cannot go on");
+        }
+        if (state.stopping && !hasAnnouncedLeaving && !(state.role instanceof Leader))
+            announceLeaving();
     }
 
-    private static boolean isStop(ActorInput<?> input) {
-        return input instanceof ActorInput.PressureChanged<?>(ResourcePressure pressure)
-                && pressure.resource() == ResourcePressure.Resource.NODE
-                && pressure.level() != ResourcePressure.Level.NORMAL;
-    }
-
-    private boolean hasUnstableCommits() {
-        return state.role instanceof Leader leader
-                && state.commit >= leader.firstIndex
-                && stable() < state.commit;
-    }
-
-    private void stop(
-            CurrentTime now,
-            ActorInput<PrimaryBackupMessage> news,
-            Outbox<PrimaryBackupMessage> out) {
-        heldStop = null;
-        super.on(now, news, out);
-        announceLeaving();
-    }
-
+    /// To every member, because the node may have stopped when the next primary begins.
     private void announceLeaving() {
-        if (state.stopping && state.role instanceof Role.Follower && !state.leaderNode().isNone())
-            state.respond(
-                    0,
-                    state.addressOf(state.leader()),
-                    new PrimaryBackupMessage.Leaving(state.term()));
+        hasAnnouncedLeaving = true;
+        for (Member member : state.configurations.descriptor().members())
+            if (!member.replica().equals(state.self))
+                own.tell(member.replica(), new PrimaryBackupMessage.Leaving(state.term()));
     }
 
     /// Epochs come only from the system group, so any message may tell of a newer one.
@@ -133,23 +111,27 @@ final class PrimaryBackupReplica extends LogReplica<PrimaryBackupMessage> {
                     diverged(leader, from.replica(), m.commit());
             }
             case PrimaryBackupMessage.Leaving _ -> {
-                if (current && state.role instanceof Leader leader)
-                    primary(leader).inSync().leaving(from.replica());
+                own.leaving(from.replica());
+                if (state.role instanceof Leader leader) primary(leader).inSync().review();
             }
             case LogMessage shared -> {
                 if (current && own.table.canLoseWrites() && !divergence.admits(from, shared))
                     return;
                 receivedShared(from, shared);
-                if (shared instanceof LogMessage.Heartbeat) announceLeaving();
+                if (state.stopping && shared instanceof LogMessage.Heartbeat)
+                    state.respond(0, from, new PrimaryBackupMessage.Leaving(state.term()));
             }
         }
     }
 
+    /// The backup's repair needs a commit, which must wait neither for it nor for a silent member.
     private void diverged(Leader leader, ReplicaId backup, long commit) {
         if (leader.peer(backup) == null) return;
         divergence.pad(leader, commit);
-        primary(leader).inSync().giveUp(backup);
-        primary(leader).inSync().leaving(backup);
+        own.leaving(backup);
+        InSyncSet inSync = primary(leader).inSync();
+        own.row.inSync().forEach(inSync::giveUp);
+        inSync.review();
     }
 
     private void follow(long epoch) {
@@ -249,18 +231,29 @@ final class PrimaryBackupReplica extends LogReplica<PrimaryBackupMessage> {
     /// Created on demand, because the shared parts ask for the quorum while they make the leader.
     @SuppressWarnings("ReferenceEquality") // each epoch has its own object
     private Primary primary(Leader leader) {
-        if (primary == null || primary.leader() != leader)
-            primary =
-                    new Primary(
-                            leader,
-                            new InSyncSet(this, own, leader, deposed),
-                            new CommitRule(this, own, leader));
+        if (primary == null || primary.leader() != leader) {
+            InSyncSet inSync = new InSyncSet(this, own, leader, deposed);
+            primary = new Primary(leader, inSync, new CommitRule(this, own, leader, inSync));
+        }
         return primary;
+    }
+
+    private boolean mustHandOver() {
+        return state.stopping || state.isDiskStalled();
     }
 
     /// Whether the primary is about to give up its role, and should lose nothing by it.
     boolean isHandingOver() {
-        return heldStop != null || transfer.isPending();
+        return mustHandOver() || transfer.isPending() || !state.isVoter();
+    }
+
+    /// Not before all that this primary has acknowledged is stable.
+    @Override
+    protected boolean mayHandOverTo(ReplicaId voter) {
+        return own.row.inSync().contains(voter)
+                && !own.isLeaving(voter)
+                && state.role instanceof Leader leader
+                && (state.commit < leader.firstIndex || state.commit <= stable());
     }
 
     /// The last entry that the primary knows the whole in-sync set to hold; 0 at a backup.

@@ -21,6 +21,9 @@ final class PrimaryBackupState extends LogState {
 
     private final SortedMap<NodeId, Liveness> silentNodes = new TreeMap<>();
 
+    /// When members last said that writes should not wait for them.
+    private final SortedMap<ReplicaId, Long> leavingNanos = new TreeMap<>();
+
     PrimaryBackupState(ReplicaContext context, RecoveredState recovered) {
         super(context, recovered, PrimaryBackupMessages.INSTANCE);
         table = PrimaryBackupOptions.of(context.policy());
@@ -46,6 +49,22 @@ final class PrimaryBackupState extends LogState {
 
     void propose(EpochRow next) {
         out.publish(new ActorEvent.EpochProposed(row.encode(), next.encode()));
+    }
+
+    /// Does nothing if the replica is no member.
+    void tell(ReplicaId replica, PrimaryBackupMessage message) {
+        if (!nodeOf(replica).isNone()) respond(0, addressOf(replica), message);
+    }
+
+    /// It counts as leaving for one election timeout.
+    void leaving(ReplicaId member) {
+        leavingNanos.put(member, nanos());
+        leavingNanos.keySet().removeIf(replica -> nodeOf(replica).isNone());
+    }
+
+    boolean isLeaving(ReplicaId member) {
+        Long since = leavingNanos.get(member);
+        return since != null && nanos() - since <= electionTimeoutNanos;
     }
 
     void livenessChanged(NodeId peer, Liveness liveness) {

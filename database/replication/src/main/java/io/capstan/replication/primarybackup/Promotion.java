@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// 3. If the table can lose writes, it first asks the others in the set for the ends of their logs.
 ///    They answer in the new epoch, and so take nothing more from the old primary. If one has more,
 ///    that one is appointed instead. Otherwise the row records what is lost before anything is
-///    appended.
+///    appended. After a hand-over it has all that was acknowledged, and asks nobody.
 final class Promotion {
     static final Timer TIMER = new Timer("promotion");
 
@@ -83,7 +83,7 @@ final class Promotion {
         long ticket = state.persist(state.hard.withVote(row.epoch(), state.self));
         Appointment begun = new Appointment(row.epoch(), ticket, state.nanos());
         appointment = begun;
-        if (!state.table.canLoseWrites()) return;
+        if (!state.table.canLoseWrites() || replica.takeover.followsRelease(row.epoch())) return;
         begun.unanswered.addAll(row.inSync());
         begun.unanswered.remove(state.self);
         askForLogEnds(begun);
@@ -91,11 +91,7 @@ final class Promotion {
 
     private void askForLogEnds(Appointment pending) {
         for (ReplicaId other : pending.unanswered)
-            if (!state.nodeOf(other).isNone())
-                state.respond(
-                        0,
-                        state.addressOf(other),
-                        new PrimaryBackupMessage.LogEndRequest(state.term()));
+            state.tell(other, new PrimaryBackupMessage.LogEndRequest(state.term()));
     }
 
     void tellLogEnd(ActorAddress from) {
@@ -159,10 +155,8 @@ final class Promotion {
     }
 
     private void settleLog(Appointment pending, long waited) {
-        boolean awaitsAnswers =
-                pending.unanswered.stream()
-                        .anyMatch(other -> state.livenessOf(other) == Liveness.ALIVE);
-        if (awaitsAnswers && waited < state.electionTimeoutNanos / 2) return;
+        if (waited < state.electionTimeoutNanos
+                && pending.unanswered.stream().anyMatch(this::isWorthWaitingFor)) return;
         pending.unanswered.clear();
         if (pending.ahead.isNone()) {
             state.propose(state.row.withEnds(endsOfLog()));
@@ -171,6 +165,12 @@ final class Promotion {
             state.propose(
                     state.row.withPrimary(pending.ahead, pending.epoch + 1, state.row.inSync()));
         }
+    }
+
+    /// With `semi_sync`, a backup that is merely slow may have the only other copy of a write.
+    private boolean isWorthWaitingFor(ReplicaId other) {
+        Liveness liveness = state.livenessOf(other);
+        return other.equals(deposed) ? liveness == Liveness.ALIVE : liveness != Liveness.DEAD;
     }
 
     /// The row may describe the log of a primary that never committed anything, so it counts only

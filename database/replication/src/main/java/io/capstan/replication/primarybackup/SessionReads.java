@@ -15,8 +15,9 @@ import org.jspecify.annotations.Nullable;
 /// Serves the reads that rest on a session token, in a table that can lose writes. The token has
 /// the last index that the session has seen in each epoch ([EpochPositions]).
 ///
-/// Invariant: a session that has seen a lost entry gets no answer from a state without it. No read
-/// waits here, because the log could lose its end meanwhile; the router asks again.
+/// Invariant: a session that has seen a lost entry gets no answer from a state without it. So a
+/// read may wait only if all that its session has seen is stable. Any other one is answered or
+/// refused at once, because the log could lose its end meanwhile; the router asks again.
 final class SessionReads {
     private enum Verdict {
         INCLUDED,
@@ -54,18 +55,25 @@ final class SessionReads {
                         && leader.lease.holds(state.now);
         long index = newest ? state.commit : state.submitted;
         ReadPosition seen = request.token().positions().get(state.shard());
-        Verdict verdict = seen == null ? Verdict.INCLUDED : verdict(seen, index);
+        Verdict verdict = verdict(seen, state.log.termAt(index), index);
         if (verdict == Verdict.LOST || (verdict == Verdict.UNKNOWN && newest))
             refuseAsLost(request);
         else if (verdict == Verdict.INCLUDED && (newest || isProven(request, seen)))
             replica.reads.serve(request.id(), index, evidence(newest));
+        else if (isStable(seen)) replica.reads.query(request);
         else if (state.role instanceof Leader || state.leader().isNone()) refuseAsUnproven(request);
         else state.redirect(request.id());
     }
 
-    /// Whether the log up to `index` has all the entries that were seen.
-    private Verdict verdict(ReadPosition seen, long index) {
-        long here = state.log.termAt(index);
+    /// A primary has no lease when it wakes up, nor ever again after a transfer that has failed.
+    private boolean isStable(@Nullable ReadPosition seen) {
+        return replica.stable() > 0
+                && verdict(seen, state.term(), replica.stable()) == Verdict.INCLUDED;
+    }
+
+    /// Whether the log up to `index`, which is of the epoch `here`, has all that was seen.
+    private Verdict verdict(@Nullable ReadPosition seen, long here, long index) {
+        if (seen == null) return Verdict.INCLUDED;
         Verdict verdict = Verdict.INCLUDED;
         for (Map.Entry<Long, Long> entry :
                 EpochPositions.indexByEpoch(seen.position()).entrySet()) {

@@ -60,10 +60,7 @@ final class Takeover {
         for (Member member : state.configurations.descriptor().members()) {
             ReplicaId other = member.replica();
             if (other.equals(state.self)) continue;
-            state.respond(
-                    0,
-                    state.addressOf(other),
-                    new PrimaryBackupMessage.LogEndRequest(state.term()));
+            state.tell(other, new PrimaryBackupMessage.LogEndRequest(state.term()));
             if (state.livenessOf(other) == Liveness.ALIVE) unanswered.add(other);
         }
     }

@@ -36,8 +36,10 @@
 /// | backup | TimeoutNow | in sync | the same, and will not wait for the lease |
 /// | backup | row names it | epoch durable, promise ended | becomes primary |
 /// | primary | backup is silent, lags or stops | `min_in_sync` voters are left | proposes to drop it |
+/// | primary | all backups are silent | | first writes the row unchanged |
 /// | primary | voter has caught up | | waits for it, then proposes to add it |
 /// | primary | heartbeat timer | a needed change stays open | steps down |
+/// | primary | node stops, disk stalls | all that is committed is stable | hands over to a backup in sync |
 @NullMarked
 package io.capstan.replication.primarybackup;
 

@@ -94,7 +94,6 @@ public final class EpochKeeper implements CatalogActor {
             Bytes row = rows.of(shard).orElse(null);
             if (row == null) continue;
             changed.accept(shard, row);
-            waiting.computeIfPresent(shard, (_, its) -> its.expected().equals(row) ? its : null);
             if (rows.isOrphan(shard) && isInSystemGroup()) orphans.add(shard);
         }
     }
@@ -124,7 +123,9 @@ public final class EpochKeeper implements CatalogActor {
     }
 
     /// The proposal of a shard that was just split off waits until the catalog has the shard.
+    /// Outdated ones are left out, because each would fail a whole call.
     private void addProposals(List<Condition> conditions, List<Mutation> mutations) {
+        waiting.entrySet().removeIf(each -> !isCurrent(each.getKey(), each.getValue()));
         waiting.forEach((shard, proposal) -> {
             if (sent.size() == MAX_SHARDS || catalog.shard(shard).isEmpty()) return;
             sent.put(shard, proposal);
@@ -137,6 +138,10 @@ public final class EpochKeeper implements CatalogActor {
             mutations.add(new Mutation.Put(key, proposal.next()));
         });
         waiting.keySet().removeAll(sent.keySet());
+    }
+
+    private boolean isCurrent(ShardId shard, EpochProposed proposal) {
+        return proposal.expected().equals(rows.of(shard).orElse(Bytes.EMPTY));
     }
 
     private void addDeletions(List<Condition> conditions, List<Mutation> mutations) {

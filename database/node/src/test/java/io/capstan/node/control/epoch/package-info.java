@@ -1,0 +1,4 @@
+@NullMarked
+package io.capstan.node.control.epoch;
+
+import org.jspecify.annotations.NullMarked;
