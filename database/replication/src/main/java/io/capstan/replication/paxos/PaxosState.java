@@ -31,7 +31,10 @@ import java.util.TreeMap;
 /// 1. Every detached slot lies after the end of the log.
 /// 2. If the log ends with ballot b, all of it has the values that the leader of b had.
 /// 3. The ballot of a chosen slot in the log is at least that in which it was committed.
-/// 4. The records of one step are durable together or not at all, since the node writes a turn as
+/// 4. Only the slots of the log's last ballot can be open: a new ballot overwrites the log from the
+///    commit index on. This tells a restarted replica what is chosen. If it took such a slot for
+///    open, the next phase one would drop its value as older than the established ballot.
+/// 5. The records of one step are durable together or not at all, since the node writes a turn as
 ///    one batch. So a slot that moves between the log and the detached ones is never in neither.
 final class PaxosState extends LogState {
     /// The commit index is stored whenever the log has grown by this many bytes. After a restart
@@ -48,7 +51,7 @@ final class PaxosState extends LogState {
     /// A change of the policy can alter the size of phase one, and nothing else.
     QuorumSystem quorums;
 
-    /// The commit index that was stored before the restart.
+    /// The commit index, as far as the hard state and the log show it after a restart.
     final long recoveredCommit;
 
     /// The highest ballot whose leader's first free slot has reached this log. The replica then has
@@ -76,13 +79,18 @@ final class PaxosState extends LogState {
         super(context, recovered, messages, stored.shared());
         accepts = messages;
         quorums = PaxosRules.quorumsOf(context.policy());
-        recoveredCommit = Math.max(commit, Math.min(stored.commit(), log.lastIndex()));
+        long chosen = Math.max(stored.commit(), endOfOlderBallots());
+        recoveredCommit = Math.max(commit, Math.min(chosen, log.lastIndex()));
         established = stored.established();
         for (Entry slot : stored.detached()) detached.put(slot.index(), slot);
         forgetDetachedInLog();
         countedIndex = log.lastIndex();
         lastDescriptor = configurations.descriptor();
         verified = log.lastTerm() == term() ? log.lastIndex() : recoveredCommit;
+    }
+
+    private long endOfOlderBallots() {
+        return log.backOff(log.lastIndex(), log.lastTerm() - 1);
     }
 
     /// Forgets the detached slots that the log or a snapshot has reached; returns whether any were.
@@ -158,6 +166,7 @@ final class PaxosState extends LogState {
                 "detached slots %s within %s",
                 detached.keySet(),
                 log);
+        Invariant.check(endOfOlderBallots() <= commit, "open slots of two ballots in %s", log);
         Invariant.check(established <= term(), "established %s, promised %s", established, term());
     }
 }

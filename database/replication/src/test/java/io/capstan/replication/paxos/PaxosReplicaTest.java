@@ -93,6 +93,28 @@ final class PaxosReplicaTest {
     }
 
     @Test
+    void aRestartDoesNotLetANewerBallotOutdateAChosenSlot() {
+        Acceptors group = ledByOne("replicas=3");
+        group.isolate(3);
+        group.put(1, "a");
+        group.isolate(1);
+        // The leader of ballot 2 sends a slot that it has recovered, and then its first free one.
+        for (long slot = 3; slot <= 4; slot++) {
+            HybridTime stamp = HybridTime.ofMillis(group.millis + 1_000 * slot);
+            var value = List.of(new Entry(slot, 2, stamp, Entry.Kind.NOOP, Bytes.EMPTY));
+            group.deliver(
+                    1,
+                    2,
+                    new PaxosMessage.Accept(
+                            2, slot - 1, slot - 2, value, 2, HybridTime.ZERO, 0, 4));
+            group.get(2).restart();
+        }
+
+        group.campaign(2);
+        assertThat(group.get(2).applied).containsExactly("-", "a", "-", "-", "-");
+    }
+
+    @Test
     void aPromiseMayTakeLongerThanAnElectionTimeout() {
         Acceptors group = ledByOne("replicas=3");
         group.isolate(3);
