@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Counters, sets and maps on a quorum and a multi-primary table: updates and refusals, a repeated id, a node that misses a
-# removal, grants, export and import, and a backup that is restored in place.
+# removal, an increment that two separated nodes accept, grants, export and import, and a backup that is restored in place.
 # The last line is `N passed, N failed`.
 set -eu
 . "$(dirname "${BASH_SOURCE[0]}")/cluster.sh"
@@ -21,18 +21,29 @@ use_certificates
 begin_cluster
 on 1 table create q --replication quorum --conflict crdt --shards 1
 on 1 table create m --replication multi_primary --conflict crdt --shards 1
-for table in q m; do on 1 crdt add ann java sql --field tags --table $table; done
+for table in q m; do on 1 crdt add ann java sql --field tags --table $table --replies all; done
 on 1 crdt increment ann -2 --field n --id once --table q
 on 2 crdt increment ann -2 --field n --id once --table q
 must_refuse CAP-1409 crdt increment ann --table q
 must_refuse CAP-1405 kv put other hello --table m
 
 kill_node 3
-for table in q m; do on 1 crdt remove ann sql --field tags --table $table; done
+on 1 crdt remove ann sql --field tags --table q
+on 1 crdt remove ann sql --field tags --table m
+kill_node 2
+on 1 crdt increment likes 5 --id both --table m
+kill_node 1
+launch_node 2
 start_node 3
+await_node 2
+on 3 crdt increment likes 5 --id both --table m
+on 3 crdt increment likes 2 --table m
+start_node 1
 await_readiness
 ann='{"n":-2,"tags":["java"]}'
 must_show 3 q ann "$ann"
+must_show 3 m likes 7
+said "the removals and increments have merged"
 
 on 1 kv export "$work/rows.jsonl" --table q
 on 1 kv put bob "$ann" --table q

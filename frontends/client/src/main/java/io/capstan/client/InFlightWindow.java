@@ -3,6 +3,7 @@ package io.capstan.client;
 import io.capstan.core.Bytes;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.SessionToken;
+import io.capstan.core.crdt.UpdateRetries;
 import io.capstan.core.id.ClientId;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.RequestId;
@@ -13,6 +14,7 @@ import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.RequestTag;
+import io.capstan.core.request.Result;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.trace.TraceContext;
 import io.capstan.core.wire.RequestCodec;
@@ -50,6 +52,9 @@ final class InFlightWindow {
     private final Map<Long, PendingRequest> inFlightOutside = new LinkedHashMap<>();
     private long lastNumber;
 
+    /// The last update of a CRDT that is over and may have reached two coordinators.
+    private long lastRetriedUpdate;
+
     InFlightWindow(NodeId endpoint, ClientId id, ClientOptions options) {
         this.endpoint = endpoint;
         this.id = id;
@@ -80,6 +85,21 @@ final class InFlightWindow {
     void remove(PendingRequest pending) {
         if (pending.number == 0) queueOf(pending).remove(pending);
         else sentLike(pending).remove(pending.number);
+    }
+
+    /// The request is over. Returns the outcome that its program gets.
+    Outcome ended(PendingRequest pending, Outcome outcome) {
+        if (!UpdateRetries.hasUpdate(pending.operation())) return outcome;
+        boolean wasSentOnce =
+                !pending.hasUncertainAttempt()
+                        && (outcome instanceof Outcome.Refused
+                                || (outcome instanceof Outcome.Done done
+                                        && done.result() instanceof Result.Written));
+        if (!wasSentOnce) lastRetriedUpdate = Math.max(lastRetriedUpdate, pending.number);
+        return outcome instanceof Outcome.Done done
+                        && done.result() instanceof Result.WrittenByRetry
+                ? done.withResult(Result.WRITTEN)
+                : outcome;
     }
 
     private ArrayDeque<PendingRequest> queueOf(PendingRequest pending) {
@@ -159,7 +179,10 @@ final class InFlightWindow {
                         pending.request.replicaCount(),
                         seen,
                         pending.request.trace(),
-                        Requests.withTag(pending.operation(), tag));
+                        Requests.withTag(
+                                UpdateRetries.withLastRetried(
+                                        pending.operation(), lastRetriedUpdate),
+                                tag));
         return encode(request);
     }
 

@@ -242,6 +242,11 @@ final class PendingRequest {
         return !asksTime && (mayHaveWritten || awaiting || isRefusalInDoubt);
     }
 
+    /// The same, but for the open attempt.
+    boolean hasUncertainAttempt() {
+        return mayHaveWritten;
+    }
+
     boolean hasFallback() {
         return levelIndex + 1 < levels.levels().size();
     }

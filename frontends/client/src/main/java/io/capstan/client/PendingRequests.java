@@ -410,7 +410,7 @@ final class PendingRequests {
         results.add(
                 new RequestResult(
                         pending.ticket,
-                        outcome,
+                        window.ended(pending, outcome),
                         pending.attempts,
                         pending.level(),
                         contact,

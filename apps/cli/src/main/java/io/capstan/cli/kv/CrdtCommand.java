@@ -155,7 +155,8 @@ public final class CrdtCommand implements Runnable {
             name = "remove",
             description = {
                 "Removes elements from a set.",
-                "Without --context it reads the key first. An addition that the read has not seen stays."
+                "Without --context it reads the key first.",
+                "An addition that the read has not seen stays."
             },
             mixinStandardHelpOptions = true)
     int remove(
@@ -183,7 +184,8 @@ public final class CrdtCommand implements Runnable {
             name = "delete",
             description = {
                 "Deletes a key, or with --field a field.",
-                "Without --context it reads the key first. Updates that the read has not seen stay."
+                "Without --context it reads the key first.",
+                "Updates that the read has not seen stay."
             },
             mixinStandardHelpOptions = true)
     int delete(

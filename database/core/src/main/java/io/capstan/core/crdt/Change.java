@@ -1,5 +1,6 @@
 package io.capstan.core.crdt;
 
+import io.capstan.core.wire.MalformedDataException;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -8,16 +9,27 @@ import java.util.List;
 /// @param path the fields that lead to what it changes; empty for the key itself
 /// @param text the element, the register's text, or the JSON of a whole value
 record Change(Kind kind, List<String> path, String text, long amount) {
-    /// The order is part of the format of requests.
     enum Kind {
-        INCREMENT,
-        ASSIGN,
-        ADD,
-        REMOVE,
-        DELETE,
+        INCREMENT(0),
+        ASSIGN(1),
+        ADD(2),
+        REMOVE(3),
+        DELETE(4),
 
         /// Deletes the key and gives it a whole value. It is the only step of its update.
-        REPLACE
+        REPLACE(5);
+
+        /// In requests.
+        final int number;
+
+        Kind(int number) {
+            this.number = number;
+        }
+
+        static Kind of(int number) {
+            for (Kind each : values()) if (each.number == number) return each;
+            throw new MalformedDataException("unknown kind of change: " + number);
+        }
     }
 
     Change {
@@ -39,6 +51,8 @@ record Change(Kind kind, List<String> path, String text, long amount) {
         if (text.chars().anyMatch(each -> each < ' ' && "\t\n\r".indexOf(each) < 0))
             throw new IllegalArgumentException(
                     "a text may contain no control characters but tabs and line breaks");
+        if (text.codePoints().anyMatch(each -> Character.getType(each) == Character.SURROGATE))
+            throw new IllegalArgumentException("a text must be valid Unicode");
     }
 
     boolean removes() {

@@ -12,6 +12,7 @@ import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.zip.CRC32C;
 
@@ -39,7 +40,8 @@ final class CrdtContext {
                     if (!(each instanceof Increments increments) || increments.isRemoved()) return;
                     Place.writePath(place.path(), out);
                     DotCodec.INSTANCE.write(first, out);
-                    increments.added().write(out.varint(increments.last()));
+                    DotCodec.INSTANCE.write(increments.last(), out);
+                    increments.added().write(out);
                 }));
         return out.i32(checksum(table, key, out.view(0))).bytes();
     }
@@ -61,7 +63,7 @@ final class CrdtContext {
             seen.put(
                     place,
                     DotCodec.INSTANCE.read(in),
-                    new Increments(in.varint(), Tally.read(in), 0, Tally.ZERO, 0));
+                    new Increments(DotCodec.INSTANCE.read(in), Tally.read(in), Optional.empty()));
         }
         return new CrdtContext(seen);
     }

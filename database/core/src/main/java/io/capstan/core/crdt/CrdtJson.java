@@ -1,6 +1,5 @@
 package io.capstan.core.crdt;
 
-import io.capstan.core.Bytes;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -120,9 +119,7 @@ final class CrdtJson {
         StringBuilder out = new StringBuilder();
         for (char each = next(); each != '"'; each = next())
             out.append(each == '\\' ? escaped() : each);
-        String string = out.toString();
-        if (!Bytes.utf8(string).utf8().equals(string)) throw expected("valid Unicode");
-        return string;
+        return out.toString();
     }
 
     private char escaped() {

@@ -6,21 +6,20 @@ final class CrdtLimits {
     /// refused with `CAP-1410`. Replicas that were separated may together have more.
     static final int MAX_BYTES = 256 << 10;
 
-    /// The same for a put of a whole value, so that such a merged value can be restored.
+    /// The same for a put of a whole value, so that such a merged value can be restored. A state
+    /// that is stored in more bytes, with all that it remembers, accepts only removals.
     static final int MAX_WHOLE_BYTES = 4 * MAX_BYTES;
 
     /// The most maps within each other; deeper fields are refused with `CAP-1405`.
     static final int MAX_DEPTH = 8;
 
-    /// The most updates that a row remembers. Beyond that it forgets some, and would count a
-    /// concurrent copy of those twice.
-    static final int MAX_REMEMBERED = 1_024;
+    /// The most updates of a row of which another copy may still arrive. A further one is refused
+    /// with `CAP-1103`.
+    static final int MAX_OPEN_UPDATES = 4_096;
 
-    /// The same, in bytes by [UpdateRecord#weight].
-    static final int MAX_REMEMBERED_BYTES = 128 << 10;
-
-    /// The same, for updates in the midst of a quick series from one client to one coordinator.
-    static final int MAX_REMEMBERED_OF_SERIES = 128;
+    /// So many updates that their clients have sent only once stay all the same, in case the
+    /// network repeats a frame. Older ones are forgotten.
+    static final int MAX_CONFIRMED_UPDATES = 16;
 
     private CrdtLimits() {}
 }

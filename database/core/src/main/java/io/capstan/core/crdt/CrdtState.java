@@ -8,9 +8,11 @@ import io.capstan.core.version.VersionedRow;
 import java.util.Collections;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /// All that is known of one row: the events seen, the contributions that are not removed, and the
 /// recent updates. [#join] is commutative, associative and idempotent.
@@ -91,8 +93,7 @@ final class CrdtState {
         places.forEach((place, contributions) -> {
             for (Contribution each : contributions.values())
                 if (each instanceof Increments increments && !increments.isRemoved())
-                    counters.merge(
-                            place, increments.added().minus(increments.removed()), Tally::plus);
+                    counters.merge(place, increments.remaining(), Tally::plus);
         });
         for (UpdateRecord record : updates.records.values())
             if (record.isDuplicated())
@@ -118,32 +119,71 @@ final class CrdtState {
         return wanted - counted;
     }
 
+    private boolean isCountedRight(UpdateRecord record) {
+        return record.increments().entrySet().stream()
+                .allMatch(each -> correction(record, each.getKey(), each.getValue()) == 0);
+    }
+
     private boolean isCounted(Place place, Dot dot) {
         Map.Entry<Dot, Contribution> begun = at(place).floorEntry(dot);
         return begun != null
-                && begun.getKey().writer().equals(dot.writer())
                 && begun.getValue() instanceof Increments increments
-                && dot.number() > increments.removedUntil()
-                && dot.number() <= increments.last();
+                && increments.isBy(dot)
+                && dot.compareTo(increments.last()) <= 0
+                && !increments.hasRemoved(dot);
     }
 
-    /// Counts `more` in event `dot`. A writer continues its increments unless all were deleted.
+    /// Counts `more` in event `dot`. A replica continues its increments unless all were deleted.
     void count(Place place, Dot dot, Tally more) {
         Map.Entry<Dot, Contribution> own = at(place).floorEntry(dot);
         if (own != null
-                && own.getKey().writer().equals(dot.writer())
                 && own.getValue() instanceof Increments increments
+                && increments.isBy(dot)
                 && !increments.isRemoved()) put(place, own.getKey(), increments.plus(dot, more));
-        else put(place, dot, Increments.NONE.plus(dot, more));
+        else put(place, dot, new Increments(dot, more, Optional.empty()));
+    }
+
+    /// Drops what no concurrent state and no retry needs any more. The value stays as it is.
+    void forget(Horizon horizon) {
+        updates.forget(horizon, this::isCountedRight);
+        TreeSet<Dot> remembered = new TreeSet<>();
+        updates.records.values().forEach(record -> remembered.addAll(record.copies()));
+        for (Map<Dot, Contribution> contributions : places.values()) {
+            Predicate<Dot> isFinal =
+                    dot -> contributions.containsKey(dot) && !remembered.contains(dot);
+            contributions.entrySet().stream()
+                    .filter(each -> isObsolete(each.getValue(), isFinal, horizon))
+                    .map(Map.Entry::getKey)
+                    .toList()
+                    .forEach(contributions::remove);
+        }
+        completeRemovals();
+    }
+
+    private static boolean isObsolete(Contribution each, Predicate<Dot> isFinal, Horizon horizon) {
+        return switch (each) {
+            case Contribution.Addition addition ->
+                    addition.replacedBy().filter(isFinal).isPresent();
+            case Increments increments ->
+                    increments.isRemoved()
+                            && horizon.isSettled(increments.removed().orElseThrow().millis());
+            case Contribution.Assignment unused -> false;
+        };
+    }
+
+    /// The bytes that the contributions to a place count for the limits.
+    long weightAt(Place place) {
+        long weight = 0;
+        for (Contribution each : at(place).values()) weight += each.weight();
+        return weight;
     }
 
     /// The size of the value: roughly its stored bytes, and at least those of its JSON.
     long weight() {
         long weight = 0;
-        for (Map.Entry<Place, NavigableMap<Dot, Contribution>> each : places.entrySet()) {
-            weight += each.getKey().weight();
-            for (Contribution contribution : each.getValue().values())
-                weight += contribution.weight();
+        for (Place place : places.keySet()) {
+            long contributed = weightAt(place);
+            if (contributed > 0) weight += place.weight() + contributed;
         }
         return weight;
     }

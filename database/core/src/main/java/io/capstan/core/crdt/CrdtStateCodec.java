@@ -11,6 +11,7 @@ import io.capstan.core.version.RowVersion;
 import io.capstan.core.wire.DotCodec;
 import io.capstan.core.wire.MalformedDataException;
 import io.capstan.core.wire.RequestIdCodec;
+import io.capstan.core.wire.VectorClockCodec;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
 import java.util.Optional;
@@ -36,7 +37,8 @@ final class CrdtStateCodec {
                 write(each, out);
             });
         });
-        out.varint(state.updates.forgottenUntilMillis).varint(state.updates.records.size());
+        VectorClockCodec.INSTANCE.write(state.updates.forgottenCopies, out);
+        out.varint(state.updates.records.size());
         state.updates.records.forEach((id, record) -> {
             RequestIdCodec.INSTANCE.write(id, out);
             write(record, out);
@@ -54,7 +56,7 @@ final class CrdtStateCodec {
             for (int i = in.count(); i > 0; i--)
                 state.put(place, DotCodec.INSTANCE.read(in), readContribution(place.type(), in));
         }
-        state.updates.forgottenUntilMillis = in.varint();
+        state.updates.forgottenCopies = VectorClockCodec.INSTANCE.read(in);
         for (int i = in.count(); i > 0; i--) {
             RequestId id = RequestIdCodec.INSTANCE.read(in);
             state.updates.records.put(id, readRecord(in));
@@ -75,9 +77,16 @@ final class CrdtStateCodec {
                 out.text(assignment.text());
             }
             case Increments increments -> {
-                increments.added().write(out.varint(increments.last()));
-                increments.removed().write(out.varint(increments.removedUntil()));
-                out.varint(increments.removedMillis());
+                DotCodec.INSTANCE.write(increments.last(), out);
+                increments.added().write(out);
+                out.bool(increments.removed().isPresent());
+                increments
+                        .removed()
+                        .ifPresent(removed -> {
+                            DotCodec.INSTANCE.write(removed.until(), out);
+                            removed.tally().write(out);
+                            out.varint(removed.millis());
+                        });
             }
         }
     }
@@ -92,9 +101,15 @@ final class CrdtStateCodec {
                             new HybridTime(in.i64()), RequestIdCodec.INSTANCE.read(in), in.text());
             case COUNTER ->
                     new Increments(
-                            in.varint(), Tally.read(in), in.varint(), Tally.read(in), in.varint());
+                            DotCodec.INSTANCE.read(in),
+                            Tally.read(in),
+                            in.bool() ? Optional.of(readRemoved(in)) : Optional.empty());
             case MAP -> throw new MalformedDataException("a map has contributions");
         };
+    }
+
+    private static Increments.Removed readRemoved(WireReader in) {
+        return new Increments.Removed(DotCodec.INSTANCE.read(in), Tally.read(in), in.varint());
     }
 
     private static void write(UpdateRecord record, WireWriter out) {
@@ -112,8 +127,7 @@ final class CrdtStateCodec {
                                 out.i64(times);
                             });
                 });
-        out.varint(record.steps()).varint(record.millis()).varint(record.keepUntilMillis());
-        out.varint(record.pauseBefore()).varint(record.pauseAfter());
+        out.varint(record.keepUntilMillis()).varint(record.lastRetried());
     }
 
     private static UpdateRecord readRecord(WireReader in) {
@@ -128,13 +142,6 @@ final class CrdtStateCodec {
                 corrections.put(DotCodec.INSTANCE.read(in), in.i64());
             increments.put(place, new UpdateRecord.Increment(amount, corrections));
         }
-        return new UpdateRecord(
-                copies,
-                increments,
-                in.varintAsInt(),
-                in.varint(),
-                in.varint(),
-                in.varintAsInt(),
-                in.varintAsInt());
+        return new UpdateRecord(copies, increments, in.varint(), in.varint());
     }
 }

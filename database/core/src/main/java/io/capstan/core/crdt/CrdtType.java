@@ -2,13 +2,19 @@ package io.capstan.core.crdt;
 
 import java.util.Locale;
 
-/// The type of a key or of a field. The order is part of the stored format, and [Place] needs `MAP`
-/// to be the last.
+/// The type of a key or of a field. [Place] needs `MAP` to be the last.
 enum CrdtType {
-    COUNTER,
-    REGISTER,
-    SET,
-    MAP;
+    COUNTER(0),
+    REGISTER(1),
+    SET(2),
+    MAP(3);
+
+    /// In the store.
+    final int number;
+
+    CrdtType(int number) {
+        this.number = number;
+    }
 
     @Override
     public String toString() {

@@ -92,10 +92,11 @@ public final class CrdtUpdate {
         return context.isEmpty() && changes.stream().anyMatch(Change::removes);
     }
 
-    /// The put that carries this update. Only a table with `conflict=crdt` understands it.
+    /// The put that carries this update. Only a table with `conflict=crdt` accepts it.
     @Internal
     public Mutation.Put toPut(Bytes key) {
-        return new Mutation.Put(key, CrdtUpdateCodec.encode(this));
+        return new Mutation.Put(
+                key, CrdtUpdateCodec.encode(this), UpdateRetries.context(UpdateRetries.UNKNOWN));
     }
 
     @Override

@@ -13,23 +13,22 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Encodes a [CrdtUpdate] as the value of a put. Its first byte occurs in no UTF-8 text, so it
-/// cannot be taken for the JSON of a whole value.
+/// Encodes a [CrdtUpdate] as the value of a put, whose context marks it ([UpdateRetries]). Any
+/// other put holds the JSON of a whole value.
 final class CrdtUpdateCodec {
-    private static final int MARKER = 0xC1;
     private static final int VERSION = 1;
 
     private CrdtUpdateCodec() {}
 
     static Bytes encode(CrdtUpdate update) {
-        WireWriter out = new WireWriter().u8(MARKER).u8(VERSION);
+        WireWriter out = new WireWriter().u8(VERSION);
         return writeIdAndChanges(update, out).bytes(update.context.orElse(Bytes.EMPTY)).take();
     }
 
     private static WireWriter writeIdAndChanges(CrdtUpdate update, WireWriter out) {
         out.text(update.id).varint(update.changes.size());
         for (Change change : update.changes) {
-            Place.writePath(change.path(), out.u8(change.kind().ordinal()));
+            Place.writePath(change.path(), out.u8(change.kind().number));
             if (change.kind() == Change.Kind.INCREMENT) out.i64(change.amount());
             else out.text(change.text());
         }
@@ -41,13 +40,13 @@ final class CrdtUpdateCodec {
     static CrdtUpdate decode(Mutation write) {
         if (!(write instanceof Mutation.Put put))
             return CrdtUpdate.delete().withContext(write.context());
-        if (put.value().isEmpty() || (put.value().at(0) & 0xff) != MARKER) {
+        if (!UpdateRetries.isUpdate(put)) {
             String json = put.value().utf8();
             if (!Bytes.utf8(json).equals(put.value()))
                 throw new MalformedDataException("it is not UTF-8");
             return CrdtUpdate.replace(json).withContext(put.context());
         }
-        WireReader in = new WireReader(put.value().slice(1, put.value().length()));
+        WireReader in = new WireReader(put.value());
         if (in.u8() != VERSION) throw new MalformedDataException("its version is not " + VERSION);
         String id = in.text();
         List<Change> changes = new ArrayList<>();
@@ -58,10 +57,7 @@ final class CrdtUpdateCodec {
     }
 
     private static Change readChange(WireReader in) {
-        int number = in.u8();
-        if (number >= Change.Kind.values().length)
-            throw new MalformedDataException("unknown kind of change: " + number);
-        Change.Kind kind = Change.Kind.values()[number];
+        Change.Kind kind = Change.Kind.of(in.u8());
         List<String> path = Place.readPath(in);
         return kind == Change.Kind.INCREMENT
                 ? new Change(kind, path, "", in.i64())

@@ -9,6 +9,7 @@ import io.capstan.core.request.Outcome;
 import io.capstan.core.request.RequestTag;
 import io.capstan.core.time.Dot;
 import io.capstan.core.time.HybridTime;
+import io.capstan.core.time.VectorClock;
 import io.capstan.core.version.RowVersion;
 import io.capstan.core.version.VersionedRow;
 import io.capstan.core.wire.MalformedDataException;
@@ -20,10 +21,9 @@ import org.jspecify.annotations.Nullable;
 /// One write to one row at its coordinator: first the decision, which uses no event, and then the
 /// new row. The coordinator's copy of the row must include all its own earlier writes.
 public final class CrdtWrite {
-    /// @param completeUntil the copy of the row includes every write that another replica has
-    ///   coordinated until then
+    /// The replica that applies the write, at the time when it has read the row.
     public record Coordinator(
-            TableId table, HybridTime now, HybridTime completeUntil, long versionAgeMillis) {}
+            TableId table, HybridTime now, Horizon horizon, long versionAgeMillis) {}
 
     private final Coordinator coordinator;
     private final RequestTag tag;
@@ -32,6 +32,7 @@ public final class CrdtWrite {
     private final Optional<Outcome.Refused> refusal;
     private HybridTime newestStamp = HybridTime.ZERO;
     private RequestId name;
+    private long lastRetried;
     private long weightAfter;
 
     /// What remains to do after the removals; null if the update was applied before.
@@ -47,11 +48,14 @@ public final class CrdtWrite {
         this.tag = tag;
         key = write.key();
         name = tag.id();
+        lastRetried = UpdateRetries.lastRetried(write);
         state = before == null ? new CrdtState() : CrdtState.of(before);
+        state.forget(coordinator.horizon);
         if (before != null)
             for (RowVersion each : before.versions())
                 newestStamp = HybridTime.max(newestStamp, each.stamp());
-        refusal = checkTime().or(() -> parseAndDecide(write));
+        boolean mayBeFull = before != null && before.weight() > CrdtLimits.MAX_WHOLE_BYTES;
+        refusal = checkTime().or(() -> parseAndDecide(write)).or(() -> checkMemory(mayBeFull));
     }
 
     /// Why the writes of a request are refused whatever their rows hold.
@@ -139,21 +143,57 @@ public final class CrdtWrite {
                     ErrorCode.CONTEXT_REFUSED,
                     "the context is not valid: " + e.getMessage() + readAgain());
         }
-        if (!update.id.isEmpty()) name = CrdtUpdateCodec.nameOf(update);
+        if (!update.id.isEmpty()) {
+            name = CrdtUpdateCodec.nameOf(update);
+            lastRetried = UpdateRetries.UNKNOWN;
+        }
         if (state.updates.records.containsKey(name)) return Optional.empty();
-        if (state.updates.mayHaveForgotten(name, startTime().millis()))
+        if (state.updates.hasSuccessor(name))
             return refused(
                     ErrorCode.FORGOTTEN,
                     "key "
                             + key
-                            + " had so many updates since this one began that it may have forgotten it; read the key before you repeat the update");
-        if (!state.clock.covers(context.clock()))
-            return refused(
-                    ErrorCode.CONTEXT_AHEAD,
-                    "the context names writes that this replica does not have" + readAgain());
+                            + " has a later update of this client, and may have forgotten this one; read the key before you repeat it");
+        Optional<Outcome.Refused> unfit = checkContext(context.clock());
+        if (unfit.isPresent()) return unfit;
         return whole.isPresent()
                 ? decideReplacement(update, whole.get(), building, context)
                 : decide(update, context);
+    }
+
+    /// After this code the router asks the other replicas.
+    private Optional<Outcome.Refused> checkContext(VectorClock seen) {
+        if (!state.clock.covers(seen))
+            return refused(
+                    ErrorCode.CONTEXT_AHEAD,
+                    "the context names writes that this replica does not have" + readAgain());
+        if (!seen.counts().isEmpty() && !seen.covers(state.updates.forgottenCopies))
+            return refused(
+                    ErrorCode.CONTEXT_AHEAD,
+                    "the context is older than the table's version_age" + readAgain());
+        return Optional.empty();
+    }
+
+    /// A second copy of a removal removes nothing more, unless its program has read again.
+    private boolean needsRecord() {
+        return steps != null && !(steps.isEmpty() && name.equals(tag.id()));
+    }
+
+    private Optional<Outcome.Refused> checkMemory(boolean mayBeFull) {
+        if (!needsRecord()) return Optional.empty();
+        if (state.updates.hasRoomFor(name, lastRetried, coordinator.horizon)
+                && !(mayBeFull
+                        && CrdtStateCodec.encode(state).length() > CrdtLimits.MAX_WHOLE_BYTES))
+            return Optional.empty();
+        if (state.weight() > CrdtLimits.MAX_WHOLE_BYTES)
+            return tooLarge(ErrorCode.TOO_MANY_SIBLINGS, CrdtLimits.MAX_WHOLE_BYTES);
+        return refused(
+                ErrorCode.OVERLOADED,
+                "key "
+                        + key
+                        + " remembers "
+                        + state.updates.records.size()
+                        + " updates that may still be repeated, and has no room for more. It forgets them only while all replicas are in contact; retry later, or spread the updates over several keys");
     }
 
     private static Optional<CrdtValue> wholeValue(CrdtUpdate update) {
@@ -207,6 +247,8 @@ public final class CrdtWrite {
         for (Change step : update.changes)
             if (step.removes()) context.remove(step, state, coordinator.now.millis());
         state.completeRemovals();
+        if (!context.clock().counts().isEmpty())
+            state.updates.keepForRemoval(context.clock(), coordinator.now.millis());
     }
 
     private Optional<Outcome.Refused> tooLarge(ErrorCode code, int limit) {
@@ -233,15 +275,17 @@ public final class CrdtWrite {
     /// repeated update changes nothing, but writes the state again so that enough replicas hold it.
     public VersionedRow toRow(Dot dot, HybridTime coordinatorTime) {
         StateChange change = new StateChange(state, dot, coordinator);
-        if (steps != null) {
-            long keepUntil = tag.expiry().millis();
-            if (!name.equals(tag.id()))
-                keepUntil =
-                        Math.max(
-                                keepUntil, coordinator.now.millis() + coordinator.versionAgeMillis);
-            change.apply(steps, name, startTime(), keepUntil);
+        if (steps != null && needsRecord()) {
+            long repeatMillis = name.equals(tag.id()) ? 0 : coordinator.versionAgeMillis;
+            state.updates.add(
+                    name,
+                    new UpdateRecord(
+                            new TreeSet<>(List.of(dot)),
+                            change.apply(steps, name, startTime()),
+                            tag.expiry().millis() + repeatMillis,
+                            lastRetried));
         }
-        change.compact(name);
+        change.finish();
         Bytes encoded = CrdtStateCodec.encode(state);
         boolean hasValue = !new CrdtRows(state).visible.isEmpty();
         // A session that has read the row must assign later than all registers in it.

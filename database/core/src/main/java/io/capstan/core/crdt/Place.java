@@ -40,15 +40,16 @@ record Place(List<String> path, CrdtType type, String element) implements Compar
 
     void write(WireWriter out) {
         writePath(path, out);
-        out.u8(type.ordinal()).text(element);
+        out.u8(type.number).text(element);
     }
 
     static Place read(WireReader in) {
         List<String> path = readPath(in);
-        int type = in.u8();
-        if (type >= CrdtType.MAP.ordinal())
-            throw new MalformedDataException("unknown type: " + type);
-        return new Place(path, CrdtType.values()[type], in.text());
+        int number = in.u8();
+        for (CrdtType type : CrdtType.values())
+            if (type.number == number && type != CrdtType.MAP)
+                return new Place(path, type, in.text());
+        throw new MalformedDataException("unknown type: " + number);
     }
 
     static void writePath(List<String> path, WireWriter out) {

@@ -1,107 +1,118 @@
 package io.capstan.core.crdt;
 
 import io.capstan.core.id.RequestId;
-import io.capstan.core.time.Dot;
+import io.capstan.core.time.VectorClock;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /// The updates that a row remembers, so that a retry takes effect once.
 ///
-/// A coordinator that has seen an update does not apply it again: it finds the record, or knows
-/// that it may have forgotten it. Coordinators that have not heard of each other both apply it.
-/// When their states meet, the record has two copies, and [CrdtState] counts one.
+/// A coordinator that has seen an update does not apply it again. Coordinators that have not heard
+/// of each other both apply it. When their states meet, the record has two copies, and [CrdtState]
+/// counts one.
 ///
-/// A record goes when all its copies must have arrived. If a replica is away, that is never known,
-/// so beyond the limits the records go that are least likely to have another copy.
+/// Invariant: a record stays while another copy can exist. It goes when all copies must have
+/// arrived, or when it is *confirmed*: a later update of its client says that it was sent once.
+///
+/// Example: a client sends updates 1 to 900 while a replica is away, and must retry number 400.
+/// Number 400 says "none retried", number 900 "none after 400". The row needs only these two.
 final class RecentUpdates {
-    /// A client that waits longer between two updates may have tried another coordinator.
-    private static final int SERIES_PAUSE_MILLIS = 100;
-
     final NavigableMap<RequestId, UpdateRecord> records = new TreeMap<>();
 
-    /// Of updates that began until then, some were forgotten although a retry could still come.
-    long forgottenUntilMillis;
+    /// The events of duplicated updates that are forgotten. A removal must have seen them: if it
+    /// had seen one copy only, nothing would tell it to remove the other.
+    VectorClock forgottenCopies = VectorClock.EMPTY;
 
     void join(RecentUpdates other) {
         other.records.forEach((id, record) -> records.merge(id, record, UpdateRecord::join));
-        forgottenUntilMillis = Math.max(forgottenUntilMillis, other.forgottenUntilMillis);
+        forgottenCopies = forgottenCopies.merge(other.forgottenCopies);
     }
 
     /// Whether an update without a record may have been applied all the same. A client sends its
     /// updates of a row one after the other, so it no longer waits for one that has a successor.
-    boolean mayHaveForgotten(RequestId id, long startMillis) {
+    boolean hasSuccessor(RequestId id) {
         RequestId later = records.higherKey(id);
-        return startMillis <= forgottenUntilMillis
-                || (later != null && later.client().equals(id.client()));
+        return later != null && later.client().equals(id.client());
     }
 
     /// A client's newest record stands for its earlier ones, so it stays as long as any of them.
-    void add(
-            RequestId id,
-            Dot dot,
-            SortedMap<Place, UpdateRecord.Increment> increments,
-            int steps,
-            long millis,
-            long keepUntilMillis) {
-        int pause = UpdateRecord.NO_NEIGHBOUR;
-        long keepUntil = keepUntilMillis;
+    void add(RequestId id, UpdateRecord record) {
         Map.Entry<RequestId, UpdateRecord> previous = records.lowerEntry(id);
-        if (previous != null && previous.getKey().client().equals(id.client())) {
-            UpdateRecord before = previous.getValue();
-            keepUntil = Math.max(keepUntil, before.keepUntilMillis());
-            if (before.copies().first().writer().equals(dot.writer())) {
-                pause = Math.clamp(millis - before.millis(), 0, UpdateRecord.NO_NEIGHBOUR - 1);
-                records.put(previous.getKey(), before.followedAfter(pause));
+        if (previous != null && previous.getKey().client().equals(id.client()))
+            records.put(id, record.keptUntil(previous.getValue().keepUntilMillis()));
+        else records.put(id, record);
+    }
+
+    /// Whether this update may be added. One that confirms its predecessor takes its place.
+    boolean hasRoomFor(RequestId id, long lastRetried, Horizon horizon) {
+        if (records.size() < CrdtLimits.MAX_OPEN_UPDATES) return true;
+        Map.Entry<RequestId, UpdateRecord> previous = records.lowerEntry(id);
+        if (previous != null
+                && previous.getKey().client().equals(id.client())
+                && isConfirmed(previous, lastRetried)) return true;
+        long open =
+                records.values().stream()
+                        .filter(record -> !horizon.isComplete(record.keepUntilMillis()))
+                        .count();
+        return open - confirmed().size() < CrdtLimits.MAX_OPEN_UPDATES;
+    }
+
+    /// A duplicated update stays until its correction is settled: another coordinator may be
+    /// correcting it too, and only the record shows that.
+    void forget(Horizon horizon, Predicate<UpdateRecord> isCountedRight) {
+        for (Iterator<UpdateRecord> all = records.values().iterator(); all.hasNext(); ) {
+            UpdateRecord record = all.next();
+            if (!horizon.isComplete(record.keepUntilMillis())) continue;
+            if (record.isDuplicated()) {
+                if (!horizon.isSettled(record.keepUntilMillis()) || !isCountedRight.test(record))
+                    continue;
+                forgottenCopies = forgottenCopies.merge(record.events());
             }
+            all.remove();
         }
-        records.put(
-                id,
-                new UpdateRecord(
-                        new TreeSet<>(List.of(dot)),
-                        increments,
-                        steps,
-                        millis,
-                        keepUntil,
-                        pause,
-                        UpdateRecord.NO_NEIGHBOUR));
+        confirmed().reversed().stream()
+                .skip(CrdtLimits.MAX_CONFIRMED_UPDATES)
+                .forEach(each -> records.remove(each.getKey()));
     }
 
-    /// Forgets records until the limits hold, but not that of `newest`.
-    void trim(RequestId newest) {
-        List<Map.Entry<RequestId, UpdateRecord>> series = new ArrayList<>();
-        List<Map.Entry<RequestId, UpdateRecord>> others = new ArrayList<>();
-        long bytes = 0;
-        for (Map.Entry<RequestId, UpdateRecord> each : records.entrySet()) {
-            bytes += each.getValue().weight();
-            if (!each.getKey().equals(newest))
-                (each.getValue().suspicion() < SERIES_PAUSE_MILLIS ? series : others)
-                        .add(Map.entry(each.getKey(), each.getValue()));
+    /// The oldest come first.
+    private List<Map.Entry<RequestId, UpdateRecord>> confirmed() {
+        List<Map.Entry<RequestId, UpdateRecord>> confirmed = new ArrayList<>();
+        RequestId later = null;
+        long lastRetried = UpdateRetries.UNKNOWN;
+        for (Map.Entry<RequestId, UpdateRecord> each : records.descendingMap().entrySet()) {
+            if (later == null || !later.client().equals(each.getKey().client()))
+                lastRetried = UpdateRetries.UNKNOWN;
+            if (isConfirmed(each, lastRetried))
+                confirmed.add(Map.entry(each.getKey(), each.getValue()));
+            later = each.getKey();
+            lastRetried = Math.min(lastRetried, each.getValue().lastRetried());
         }
-        int surplus = series.size() - CrdtLimits.MAX_REMEMBERED_OF_SERIES;
-        if (surplus <= 0 && fits(bytes)) return;
-        Comparator<UpdateRecord> byAge = Comparator.comparingLong(UpdateRecord::millis);
-        series.sort(Map.Entry.comparingByValue(byAge));
-        others.sort(
-                Map.Entry.comparingByValue(
-                        Comparator.comparingInt(UpdateRecord::suspicion).thenComparing(byAge)));
-        series.addAll(others);
-        for (Map.Entry<RequestId, UpdateRecord> each : series) {
-            if (surplus-- <= 0 && fits(bytes)) return;
-            bytes -= each.getValue().weight();
-            records.remove(each.getKey());
-            if (each.getValue().pauseAfter() == UpdateRecord.NO_NEIGHBOUR)
-                forgottenUntilMillis = Math.max(forgottenUntilMillis, each.getValue().millis());
-        }
+        confirmed.sort(
+                Map.Entry.<RequestId, UpdateRecord>comparingByValue(
+                                Comparator.comparingLong(UpdateRecord::keepUntilMillis))
+                        .thenComparing(Map.Entry.comparingByKey()));
+        return confirmed;
     }
 
-    private boolean fits(long bytes) {
-        return records.size() <= CrdtLimits.MAX_REMEMBERED
-                && bytes <= CrdtLimits.MAX_REMEMBERED_BYTES;
+    /// Clients do not follow the retries of plain puts, so those are never confirmed.
+    private static boolean isConfirmed(Map.Entry<RequestId, UpdateRecord> each, long lastRetried) {
+        return each.getKey().number() > lastRetried
+                && each.getValue().lastRetried() != UpdateRetries.UNKNOWN
+                && !each.getValue().isDuplicated();
+    }
+
+    /// A removal that has seen a part of a duplicated update needs its record until it is settled.
+    void keepForRemoval(VectorClock seen, long nowMillis) {
+        records.replaceAll((id, record) ->
+                record.isDuplicated() && !seen.covers(record.events())
+                        ? record.keptUntil(nowMillis)
+                        : record);
     }
 }

@@ -13,9 +13,6 @@ import java.util.stream.Collectors;
 /// counters, and the size. Another replica may know another state and accept the update, so none of
 /// these refusals has a code that claims to hold for every attempt.
 final class UpdateChecks {
-    private static final int ADDITION_BYTES = 16;
-    private static final int ASSIGNMENT_BYTES = 32;
-
     private final Bytes key;
     private final CrdtState state;
 
@@ -64,11 +61,9 @@ final class UpdateChecks {
             return CrdtWrite.refused(
                     ErrorCode.VALUE_FULL,
                     describe(counter.path())
-                            + " is "
-                            + before
-                            + ", and adding "
+                            + " would exceed 64 bits with "
                             + amount
-                            + " would exceed 64 bits; use another counter");
+                            + " more; use another counter");
         view.counters.merge(counter, Tally.of(1, amount), Tally::plus);
         return Optional.empty();
     }
@@ -79,14 +74,12 @@ final class UpdateChecks {
         long weight = state.weight();
         for (Change step : steps) {
             Place place = step.place();
-            if (step.kind() == Change.Kind.ASSIGN) {
-                weight += ASSIGNMENT_BYTES + Place.weight(step.text());
-                for (Contribution each : state.at(place).values())
-                    if (each instanceof Assignment) weight -= each.weight();
-            }
-            if (!state.at(place).isEmpty()) continue;
+            long present = state.weightAt(place);
+            if (step.kind() == Change.Kind.ASSIGN)
+                weight += Assignment.weightOf(step.text()) - present;
+            if (present > 0) continue;
             weight += place.weight();
-            if (step.kind() == Change.Kind.ADD) weight += ADDITION_BYTES;
+            if (step.kind() == Change.Kind.ADD) weight += Contribution.Addition.WEIGHT;
             if (step.kind() == Change.Kind.INCREMENT) weight += Increments.WEIGHT;
         }
         return weight;

@@ -1,6 +1,7 @@
 package io.capstan.core.crdt;
 
 import io.capstan.core.time.Dot;
+import io.capstan.core.time.VectorClock;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -10,22 +11,13 @@ import java.util.TreeSet;
 ///
 /// @param copies the events in which coordinators applied it
 /// @param increments what each copy added to counters
-/// @param steps how many places it changed
-/// @param millis when it was applied; never before it began
-/// @param keepUntilMillis the time after which no coordinator accepts it
-/// @param pauseBefore milliseconds since the same coordinator applied the client's previous update
-///   of the row; [#NO_NEIGHBOUR] if it did not
-/// @param pauseAfter the same, until the client's next update
+/// @param keepUntilMillis no coordinator accepts it later, and no later event depends on the record
+/// @param lastRetried what its client has told with it ([UpdateRetries])
 record UpdateRecord(
         SortedSet<Dot> copies,
         SortedMap<Place, Increment> increments,
-        int steps,
-        long millis,
         long keepUntilMillis,
-        int pauseBefore,
-        int pauseAfter) {
-    static final int NO_NEIGHBOUR = 1 << 20;
-
+        long lastRetried) {
     /// @param corrections events that counted the amount so many more times (mostly -1), to make up
     ///   for copies
     record Increment(long amount, SortedMap<Dot, Long> corrections) {
@@ -46,42 +38,32 @@ record UpdateRecord(
         return new UpdateRecord(
                 allCopies,
                 allIncrements,
-                Math.max(steps, other.steps),
-                Math.max(millis, other.millis),
                 Math.max(keepUntilMillis, other.keepUntilMillis),
-                Math.max(pauseBefore, other.pauseBefore),
-                Math.min(pauseAfter, other.pauseAfter));
+                Math.max(lastRetried, other.lastRetried));
     }
 
     boolean isDuplicated() {
         return copies.size() > 1;
     }
 
-    /// A retry follows a timeout or a change of the coordinator. So the longer the pauses around an
-    /// update, the likelier it has another copy.
-    int suspicion() {
-        return isDuplicated() ? Integer.MAX_VALUE : Math.max(pauseBefore, pauseAfter);
+    /// Its copies and their corrections.
+    VectorClock events() {
+        VectorClock events = VectorClock.EMPTY;
+        for (Dot copy : copies) events = events.with(copy);
+        for (Increment increment : increments.values())
+            for (Dot correction : increment.corrections.keySet()) events = events.with(correction);
+        return events;
     }
 
-    UpdateRecord followedAfter(int pause) {
-        return new UpdateRecord(
-                copies, increments, steps, millis, keepUntilMillis, pauseBefore, pause);
+    UpdateRecord keptUntil(long millis) {
+        return new UpdateRecord(copies, increments, Math.max(keepUntilMillis, millis), lastRetried);
     }
 
-    UpdateRecord withCorrection(Place place, Dot dot, long times, long keepUntil) {
+    UpdateRecord withCorrection(Place place, Dot dot, long times) {
         TreeMap<Dot, Long> correction = new TreeMap<>();
         correction.put(dot, times);
         TreeMap<Place, Increment> corrected = new TreeMap<>(increments);
         corrected.merge(place, new Increment(0, correction), Increment::join);
-        return new UpdateRecord(
-                copies, corrected, steps, millis, keepUntil, pauseBefore, pauseAfter);
-    }
-
-    /// Its bytes, with those of the additions that it has replaced.
-    int weight() {
-        int weight = 48 + 32 * steps;
-        for (Place place : increments.keySet())
-            if (!place.path().isEmpty()) weight += place.weight();
-        return weight;
+        return new UpdateRecord(copies, corrected, keepUntilMillis, lastRetried);
     }
 }

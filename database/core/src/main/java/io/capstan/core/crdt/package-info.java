@@ -6,11 +6,11 @@
 /// a reader gets their join ([CrdtRows]). So states may arrive twice, late and in any order.
 ///
 /// Invariants
-/// 1. A state that includes an event of a writer includes all earlier events of that writer on the
-///    same row. So its clock says what it has seen, and what it has seen but lacks was removed.
+/// 1. A state that includes an event of a replica includes all earlier events of that replica on
+///    the same row. So its clock says what it has seen, and what it has seen but lacks was removed.
 /// 2. A removal removes exactly what its reader had seen ([CrdtContext]).
-/// 3. An update that several coordinators applied has the effect of one, as long as the row
-///    remembers it ([RecentUpdates]).
+/// 3. An update that several coordinators applied has the effect of one ([RecentUpdates]). A row
+///    that cannot remember a further update refuses it.
 ///
 /// Shapiro et al., "Conflict-free Replicated Data Types" (2011); Bieniusa et al., "An Optimized
 /// Conflict-free Replicated Set" (2012).

@@ -1,6 +1,7 @@
 package io.capstan.core.request;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.Internal;
 import io.capstan.core.consistency.ReadPosition;
 import io.capstan.core.id.ShardId;
 import java.util.Collections;
@@ -12,6 +13,7 @@ import java.util.TreeMap;
 @SuppressWarnings("deprecation") // first names are interfaces of some
 public sealed interface Result
         permits Result.Written,
+                Result.WrittenByRetry,
                 Result.NewestTimestamp,
                 Result.ConditionFailed,
                 Result.Rows,
@@ -20,6 +22,11 @@ public sealed interface Result
                 TransactionResult {
     /// The command took effect.
     record Written() implements Result {}
+
+    /// An update of a CRDT took effect, and the router may have given it to two coordinators. The
+    /// client notes that, and reports [Written].
+    @Internal
+    record WrittenByRetry() implements Result {}
 
     /// Nothing was written yet. The stamp of the outcome is that of the newest version of the
     /// command's rows. The client must send the command again as a new request, with `begun` after

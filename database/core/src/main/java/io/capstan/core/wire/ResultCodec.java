@@ -18,6 +18,8 @@ public enum ResultCodec implements Codec<Result> {
     /// Another result, followed by its [RowExpiries].
     private static final int EXPIRING = 8;
 
+    private static final int WRITTEN_BY_RETRY = 9;
+
     @Override
     public void write(Result value, WireWriter out) {
         boolean expires = RowExpiries.occurIn(value);
@@ -26,6 +28,7 @@ public enum ResultCodec implements Codec<Result> {
             case TransactionResult result ->
                     TransactionResultCodec.INSTANCE.write(result, out.u8(TRANSACTION));
             case Result.Written() -> out.u8(WRITTEN);
+            case Result.WrittenByRetry() -> out.u8(WRITTEN_BY_RETRY);
             case Result.NewestTimestamp() -> out.u8(PRECEDED);
             case Result.ConditionFailed failed -> {
                 out.u8(CONDITION_FAILED).bytes(failed.key());
@@ -56,6 +59,7 @@ public enum ResultCodec implements Codec<Result> {
     private static Result read(int kind, WireReader in) {
         return switch (kind) {
             case WRITTEN -> Result.WRITTEN;
+            case WRITTEN_BY_RETRY -> new Result.WrittenByRetry();
             case PRECEDED -> Result.NEWEST_TIMESTAMP;
             case CONDITION_FAILED ->
                     new Result.ConditionFailed(in.bytes(), ListCodec.read(in, RowCodec.INSTANCE));

@@ -9,6 +9,7 @@ import io.capstan.core.policy.PolicyOptions;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.wire.TablePolicyCodec;
 import io.capstan.core.wire.WireReader;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -42,7 +43,7 @@ class CrdtPolicyRowsTest {
                 new PolicyChange(
                         new TableId(2),
                         3,
-                        PolicyChange.Stage.values()[0],
+                        List.of(PolicyChange.Stage.values()).getFirst(),
                         policy("crdt", "local_majority"),
                         policy("crdt", "all"),
                         HybridTime.ZERO);

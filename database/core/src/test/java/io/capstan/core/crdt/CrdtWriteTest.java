@@ -13,8 +13,11 @@ import io.capstan.core.Bytes;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Result;
+import io.capstan.core.wire.ResultCodec;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class CrdtWriteTest {
@@ -34,45 +37,98 @@ class CrdtWriteTest {
         assertThat(a.json()).isEqualTo("7");
     }
 
+    /// An increment by 1 as its client sends it.
+    private static Optional<ErrorCode> count(Replica at, long client, long number, long retried) {
+        Bytes update = increment(1).toPut(KEY).value();
+        return at.write(
+                tag(client, number, at.millis),
+                new Mutation.Put(KEY, update, UpdateRetries.context(retried)));
+    }
+
     @Test
-    void itStillCountsOnceAfterTwoReplicasCorrectedItAndForgotIt() {
+    void itStillCountsOnceAfterTwoReplicasCorrectedItHoweverLateTheyMeet() {
         applyOnBoth(increment(5));
-        for (long passed : List.of(60_000L, 4_000_000L, 4_000_000L)) {
+        a.exchange(b);
+        for (Replica each : List.of(a, a, b)) {
+            each.completeAfter(86_400_000);
+            each.update(increment(0));
+        }
+        for (int i = 0; i < 2; i++) {
             a.exchange(b);
-            a.settleAfter(passed);
-            b.settleAfter(passed);
+            a.settleAfter(60_000);
             a.update(increment(0));
-            if (passed == 60_000) b.update(increment(0));
+            assertThat(a.json()).isEqualTo("5");
         }
         assertThat(a.state().updates.records).hasSize(1);
-        assertThat(a.json()).isEqualTo("5");
     }
 
     @Test
-    void aRetryIsRecognisedHoweverLongItsClientWentOnElsewhere() {
-        applyOnBoth(increment(1));
-        int more = 2 * CrdtLimits.MAX_REMEMBERED_OF_SERIES;
-        for (int i = 0; i < more; i++) b.write(tag(1, 2 + i, ++b.millis), increment(1).toPut(KEY));
-        assertThat(b.state().updates.records.size()).isLessThan(more);
+    void aRowRemembersLittleMoreThanTheRetriedUpdatesAndEachClientsLast() {
+        for (int i = 1; i <= 60; i++) count(a, 1, i, i > 20 ? 20 : 0);
+        assertThat(a.state().updates.records).hasSize(CrdtLimits.MAX_CONFIRMED_UPDATES + 3);
+        count(b, 1, 20, 0);
         a.exchange(b);
-        assertThat(a.json()).isEqualTo("" + (1 + more));
+        assertThat(a.json()).isEqualTo("60");
     }
 
     @Test
-    void aLateCopyOfAForgottenUpdateIsRefused() {
-        for (int i = 1; i <= CrdtLimits.MAX_REMEMBERED_OF_SERIES + 9; i++)
-            a.write(tag(1, i, 1_000), increment(1).toPut(KEY));
-        assertThat(a.write(tag(1, 2, 1_000), increment(1).toPut(KEY)))
-                .contains(ErrorCode.FORGOTTEN);
+    void aLateCopyOfAForgottenUpdateIsNotApplied() {
+        for (int i = 1; i <= 30; i++) count(a, 1, i, 0);
+        assertThat(count(a, 1, 2, 0)).contains(ErrorCode.FORGOTTEN);
     }
 
     @Test
-    void soIsOneWhoseClientWasForgottenAltogether() {
-        String longField = "f".repeat(CrdtLimits.MAX_REMEMBERED_BYTES / 2);
-        for (int client = 1; client <= 2; client++)
-            a.write(tag(client, 1, 1_000), increment(1).in(longField).toPut(KEY));
-        assertThat(a.write(tag(1, 1, 1_000), increment(1).in(longField).toPut(KEY)))
-                .contains(ErrorCode.FORGOTTEN);
+    void aRowThatCannotRememberMoreRefusesNewClientsUntilAllCopiesHaveArrived() {
+        count(a, 1, 1, 0);
+        CrdtState full = a.state();
+        UpdateRecord record = full.updates.records.firstEntry().getValue();
+        for (int client = 2; client <= CrdtLimits.MAX_OPEN_UPDATES; client++)
+            full.updates.add(tag(client, 1, 0).id(), record);
+        a.hold(full);
+        assertThat(count(a, 0, 1, 0)).contains(ErrorCode.OVERLOADED);
+        assertThat(count(a, 1, 2, 0)).isEmpty();
+        assertThat(a.update(delete())).isEmpty();
+        a.completeAfter(60_000);
+        assertThat(count(a, 0, 1, 0)).isEmpty();
+    }
+
+    @Test
+    void aContextThatHasSeenOneCopyIsRefusedOnceTheCopiesAreForgotten() {
+        applyOnBoth(add("x"));
+        Bytes old = a.context();
+        a.exchange(b);
+        a.settleAfter(60_000);
+        assertThat(a.update(remove("x").withContext(old))).contains(ErrorCode.CONTEXT_AHEAD);
+        assertThat(a.update(remove("x"))).isEmpty();
+        assertThat(a.json()).isEmpty();
+    }
+
+    @Test
+    void aDeletedCopyLeavesNothingThatTheRemovalOfTheRowCouldBringBack() {
+        applyOnBoth(increment(5));
+        a.update(delete());
+        for (int i = 0; i < 2; i++) {
+            a.exchange(b);
+            a.settleAfter(60_000);
+            a.update(delete());
+        }
+        a.exchange(b);
+        a.row = null;
+        a.update(increment(1));
+        a.exchange(b);
+        assertThat(a.json()).isEqualTo("1");
+    }
+
+    @Test
+    void restartsDoNotEnlargeACounter() {
+        a.update(increment(5));
+        a.exchange(b);
+        a.restart();
+        a.update(increment(2));
+        assertThat(a.state().weight()).isEqualTo(b.state().weight());
+        b.update(delete());
+        a.exchange(b);
+        assertThat(a.json()).isEqualTo("2");
     }
 
     @Test
@@ -214,9 +270,12 @@ class CrdtWriteTest {
                         "{\"a\":".repeat(9_999),
                         "{\"$mixed\":[".repeat(9_999)))
             assertThat(a.put(bad, Bytes.EMPTY)).as(bad).contains(ErrorCode.MALFORMED);
-        Bytes update = add("x").in("s").toPut(KEY).value();
-        for (int end = 1; end < update.length(); end++)
-            assertThat(a.write(new Mutation.Put(KEY, update.slice(0, end))))
+        Mutation.Put update = add("x").in("s").toPut(KEY);
+        for (int end = 0; end < update.value().length(); end++)
+            assertThat(
+                            a.write(
+                                    new Mutation.Put(
+                                            KEY, update.value().slice(0, end), update.context())))
                     .contains(ErrorCode.MALFORMED);
         assertThat(
                         CrdtWrite.refusal(List.of(increment(1).toPut(KEY), increment(1).toPut(KEY)))
@@ -238,38 +297,40 @@ class CrdtWriteTest {
         CrdtUpdate update = increment(5).in("n").and(add("x").in("s")).and(assign("t").in("r"));
         applyOnBoth(update);
         a.exchange(b);
-        a.settleAfter(60_000);
+        a.completeAfter(60_000);
         a.update(add("x").in("s"));
         Bytes state = Objects.requireNonNull(a.row).versions().getFirst().value().orElseThrow();
         CrdtUpdate all =
                 update.and(remove("y")).and(delete()).withId("i").withContext(Bytes.utf8("c"));
+        assertThat(UpdateRetries.context(7).hex()).isEqualTo("c10000000000000007");
+        assertThat(ResultCodec.INSTANCE.encode(new Result.WrittenByRetry()).hex()).isEqualTo("09");
         assertThat(all.toPut(KEY).value().hex())
                 .isEqualTo(
 """
-c1010169050001016e0000000000000005020101730178010101720174030001\
+010169050001016e0000000000000005020101730178010101720174030001\
 790400000163\
 """);
         assertThat(a.context().hex())
                 .isEqualTo(
 """
 0202000000000000000101020000000000000002010101016e00000000000000\
-010101020000000000000000000000000000000001016e000000000000000201\
-010100000000000000010000000000000005d4de561b\
+010101000000000000000101020000000000000000000000000000000001016e\
+0000000000000002010100000000000000020101000000000000000100000000\
+00000005da769684\
 """);
         assertThat(state.hex())
                 .isEqualTo(
 """
-010301016e000002000000000000000101010200000000000000000000000000\
-0000000000000000000000000000000000000000000000000000000002010101\
-0000000000000001000000000000000500000000000000000000000000000000\
-0000010172010002000000000000000101010000000003e80000000000000000\
-0001010174000000000000000201010000000003e80000000000000000000101\
-0174010173020178030000000000000001010101000000000000000101020000\
-0000000000010102000000000000000002010101000000000000000101020002\
-0000000000000001010200000000000000010101000000000000000201010101\
-016e00000000000000050100000000000000010102ffffffffffffffff03e807\
-c9b9df0180804080804000000000000000650101000000000000000101020001\
-c9dc03d9aa04808040808040\
+010301016e00000200000000000000010101000000000000000101020000000\
+000000000000000000000000000000000000000000201010000000000000002\
+010100000000000000010000000000000005000101720100020000000000000\
+00101010000000003e800000000000000000001010174000000000000000201\
+010000000003e80000000000000000000101017401017302017803000000000\
+000000101010100000000000000010102000000000000000101020000000000\
+000000020101010000000000000001010200020000000000000001010200000\
+000000000010101000000000000000201010101016e00000000000000050100\
+000000000000010102ffffffffffffffffc9dc03ffffffffffffffff7f00000\
+0000000006501010000000000000001010200d9aa04ffffffffffffffff7f\
 """);
     }
 }

@@ -11,6 +11,7 @@ import io.capstan.core.version.VersionedRow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.Test;
 /// late. A model that forgets nothing says what each replica must show.
 class MergeLawsTest {
     private static final int SEEDS = Integer.getInteger("crdt.seeds", 25);
-    private static final int STEPS = 60;
+    private static final int STEPS = 72;
 
     /// An increment of field `n` or an addition to field `s`; or the removal of those at `removes`.
     private record Step(
@@ -46,7 +47,8 @@ class MergeLawsTest {
             for (int i = 0; i < STEPS; i++) {
                 int at = random.below(3);
                 replicas.get(at).millis = ++millis;
-                if (i == STEPS / 2) settle();
+                if (random.chance(0.1)) replicas.get(at).restart();
+                if (i % (STEPS / 4) == STEPS / 4 - 1) settle();
                 else if (steps.isEmpty() || random.chance(0.4)) apply(at, newStep(at));
                 else if (random.chance(0.4))
                     apply(at, Math.max(0, steps.size() - 1 - random.below(4)));
@@ -60,8 +62,14 @@ class MergeLawsTest {
         /// Every replica gets everything, and then enough time passes to forget the updates.
         private void settle() {
             for (int at = 0; at < 3; at++) for (Snapshot each : snapshots) receive(at, each);
+            // No older state is on its way any more.
+            snapshots.clear();
+            VersionedRow row = replicas.getFirst().row;
+            if (row != null) snapshots.add(new Snapshot(row, new TreeSet<>(known.getFirst())));
             millis += 60_000;
-            for (Replica each : replicas) each.settleAfter(millis - each.millis);
+            for (Replica each : replicas)
+                if (random.nextBoolean()) each.settleAfter(millis - each.millis);
+                else each.completeAfter(millis - each.millis);
         }
 
         private int newStep(int at) {
@@ -127,7 +135,7 @@ class MergeLawsTest {
             known.get(at).addAll(snapshot.steps);
         }
 
-        private TreeSet<Integer> live(int at) {
+        private Set<Integer> live(int at) {
             TreeSet<Integer> live = new TreeSet<>(known.get(at));
             for (int each : known.get(at)) steps.get(each).removes.forEach(live::remove);
             live.removeIf(each -> steps.get(each).amount == 0 && steps.get(each).element.isEmpty());

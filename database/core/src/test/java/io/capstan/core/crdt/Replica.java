@@ -14,8 +14,10 @@ import io.capstan.core.time.Dot;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.time.WriterIncarnation;
 import io.capstan.core.version.ConflictRule;
+import io.capstan.core.version.RowVersion;
 import io.capstan.core.version.VersionedRow;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -25,12 +27,12 @@ final class Replica {
     static final Bytes KEY = Bytes.utf8("k");
     static final long DEADLINE_MILLIS = 10_000;
 
-    private final WriterIncarnation writer;
+    private WriterIncarnation writer;
     private long events;
     private long requests;
     @Nullable VersionedRow row;
     long millis = 1_000;
-    HybridTime completeUntil = HybridTime.ZERO;
+    Horizon horizon = Horizon.NONE;
 
     Replica(int number) {
         writer = new WriterIncarnation(new ReplicaId(number), 1);
@@ -46,8 +48,7 @@ final class Replica {
 
     Optional<ErrorCode> write(RequestTag tag, Mutation mutation) {
         var coordinator =
-                new CrdtWrite.Coordinator(
-                        TABLE, HybridTime.ofMillis(millis), completeUntil, 600_000);
+                new CrdtWrite.Coordinator(TABLE, HybridTime.ofMillis(millis), horizon, 600_000);
         CrdtWrite write = new CrdtWrite(coordinator, tag, mutation, row);
         Optional<Outcome.Refused> refusal =
                 CrdtWrite.refusal(List.of(mutation))
@@ -79,10 +80,37 @@ final class Replica {
         other.merge(row);
     }
 
+    /// Puts this state into its one version.
+    void hold(CrdtState state) {
+        RowVersion old = Objects.requireNonNull(row).versions().getFirst();
+        row =
+                new VersionedRow(
+                        KEY,
+                        new RowVersion(
+                                old.dot(),
+                                old.stamp(),
+                                old.requestId(),
+                                old.coordinatorTime(),
+                                old.past(),
+                                Optional.of(CrdtStateCodec.encode(state)),
+                                old.expiry()));
+    }
+
+    void restart() {
+        writer = new WriterIncarnation(writer.replica(), writer.epoch() + 1);
+        events = 0;
+    }
+
     /// This much time passes, and the replica holds everything that others have written until then.
+    void completeAfter(long passedMillis) {
+        millis += passedMillis;
+        horizon = new Horizon(HybridTime.ofMillis(millis), horizon.settledUntil());
+    }
+
+    /// The same, and the others hold everything too.
     void settleAfter(long passedMillis) {
         millis += passedMillis;
-        completeUntil = HybridTime.ofMillis(millis);
+        horizon = new Horizon(HybridTime.ofMillis(millis), HybridTime.ofMillis(millis));
     }
 
     private Optional<Row> read() {

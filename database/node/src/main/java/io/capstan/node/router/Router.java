@@ -2,6 +2,7 @@ package io.capstan.node.router;
 
 import io.capstan.core.consistency.BoundsVersion;
 import io.capstan.core.consistency.Trait;
+import io.capstan.core.crdt.UpdateRetries;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.id.ShardId;
@@ -290,6 +291,8 @@ public final class Router implements HostPart {
     private void done(CurrentTime now, RoutedRequest asked, NodeId from, Outcome.Done answer) {
         Outcome.Done done = answer.withEvidence(answer.evidence().withAsked(asked.askedNodes));
         if (asked.changesState() && asked.tally == null) leaders.put(done.shard(), from);
+        if (asked.mayHaveWritten && UpdateRetries.hasUpdate(asked.request.operation()))
+            done = done.withResult(new Result.WrittenByRetry());
         ShardDescriptor shard = asked.shard;
         if (shard != null) context.served(asked.request, asked.hintTag, shard, from);
         if (shard == null

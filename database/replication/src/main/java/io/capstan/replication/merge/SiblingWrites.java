@@ -1,7 +1,7 @@
 package io.capstan.replication.merge;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.crdt.CrdtWrite;
+import io.capstan.core.crdt.Horizon;
 import io.capstan.core.log.FetchRequest;
 import io.capstan.core.log.FetchResult;
 import io.capstan.core.request.Command;
@@ -10,7 +10,6 @@ import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Request;
-import io.capstan.core.time.HybridTime;
 import io.capstan.core.version.ConflictRule;
 import io.capstan.core.version.VersionedRow;
 import java.util.ArrayList;
@@ -22,7 +21,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Writes to rows that keep concurrent values, or merge them ([CrdtWrite]). The coordinator first
+/// Writes to rows that keep concurrent values, or merge them ([CrdtWrites]). The coordinator first
 /// reads its own copy of the rows, and then sends the complete rows that result from the write.
 ///
 /// Invariant: a replica that has a version also has every earlier version that the same coordinator
@@ -57,11 +56,11 @@ public final class SiblingWrites {
         /// The size of what it writes and of the rows that were read.
         long bytes;
 
-        /// The rows include what other replicas have coordinated until then.
-        final HybridTime completeUntil;
+        /// What was known before the rows were read.
+        final Horizon horizon;
 
-        RowLookup(Request request, Command.ConditionalWrite operation, HybridTime completeUntil) {
-            this.completeUntil = completeUntil;
+        RowLookup(Request request, Command.ConditionalWrite operation, Horizon horizon) {
+            this.horizon = horizon;
             this.request = request;
             this.operation = operation;
             for (Mutation each : operation.mutations()) changes.put(each.key(), each);
@@ -87,10 +86,12 @@ public final class SiblingWrites {
     private final ReplicaState<?> state;
     private final LocalLog log;
     private final SiblingReplacement replacement;
+    private final CrdtWrites crdts;
     private final Map<Long, RowLookup> lookups = new LinkedHashMap<>();
     private final Map<Bytes, UnappliedRow> unappliedRows = new TreeMap<>();
 
-    public SiblingWrites(ReplicaState<?> state, LocalLog log) {
+    public SiblingWrites(ReplicaState<?> state, LocalLog log, ReplicaProgress progress) {
+        crdts = new CrdtWrites(state, progress);
         this.state = state;
         this.log = log;
         replacement = new SiblingReplacement(state, log);
@@ -106,10 +107,8 @@ public final class SiblingWrites {
         return replacement.maxValues();
     }
 
-    /// `completeUntil`: this replica holds all that others have coordinated until then.
-    public void readRows(
-            Request request, Command.ConditionalWrite operation, HybridTime completeUntil) {
-        RowLookup each = new RowLookup(request, operation, completeUntil);
+    public void readRows(Request request, Command.ConditionalWrite operation) {
+        RowLookup each = new RowLookup(request, operation, crdts.horizon());
         fetch(each, List.copyOf(each.changes.keySet()));
     }
 
@@ -145,30 +144,12 @@ public final class SiblingWrites {
     }
 
     private void decideUpdates(RowLookup each, PreparedWriteHandler ready) {
-        var coordinator =
-                new CrdtWrite.Coordinator(
-                        state.descriptor.table(),
-                        state.now.hybrid(),
-                        each.completeUntil,
-                        state.versionAgeMillis);
-        List<CrdtWrite> updates = new ArrayList<>();
-        for (Mutation change : each.changes.values())
-            updates.add(
-                    new CrdtWrite(
-                            coordinator, each.operation.tag(), change, newest(each, change.key())));
-        Optional<Outcome.Refused> refused = CrdtWrite.refusalOfAll(updates);
-        if (refused.isPresent()) state.out.reply(each.request.id(), refused.get());
-        else
-            ready.write(
-                    each.request,
-                    each.operation,
-                    name ->
-                            updates.stream()
-                                    .map(update ->
-                                            unapplied(
-                                                    update.toRow(
-                                                            name.dot(), name.coordinatorTime())))
-                                    .toList());
+        crdts.decide(each.request, each.operation, each.horizon, key -> newest(each, key))
+                .ifPresent(rows ->
+                        ready.write(
+                                each.request,
+                                each.operation,
+                                name -> rows.build(name).stream().map(this::unapplied).toList()));
     }
 
     private VersionedRow unapplied(VersionedRow row) {

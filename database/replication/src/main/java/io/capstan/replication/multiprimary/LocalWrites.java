@@ -39,7 +39,6 @@ final class LocalWrites {
 
     private final PrimaryState state;
     private final DeliveryLog log;
-    private final MemberProgress members;
     private final Reports reports;
     private final CountedAnswers answers;
     private final WriteChecks checks;
@@ -52,13 +51,12 @@ final class LocalWrites {
             MemberProgress members,
             Reports reports,
             CountedAnswers answers) {
-        this.members = members;
         this.state = state;
         this.log = log;
         this.reports = reports;
         this.answers = answers;
         checks = new WriteChecks(state, log);
-        siblingWrites = new SiblingWrites(state, log);
+        siblingWrites = new SiblingWrites(state, log, new PrimaryProgress(log, members, reports));
     }
 
     int pending() {
@@ -74,7 +72,7 @@ final class LocalWrites {
         if (refused.isPresent()) state.out.reply(request.id(), refused.get());
         else if (state.policy.conflict() == ConflictRule.LWW)
             accept(request, operation, header -> header.rows(operation));
-        else siblingWrites.readRows(request, operation, members.completeUntil());
+        else siblingWrites.readRows(request, operation);
     }
 
     private static Optional<Outcome.Refused> checkConditions(Command.ConditionalWrite operation) {

@@ -90,7 +90,18 @@ final class QuorumReplica implements Replica<QuorumMessage> {
         acceptor = new Acceptor(state, log, promises);
         registers =
                 new RegisterCoordinator(state, log, closedTimestamps, hints, promises, acceptor);
-        siblingWrites = new SiblingWrites(state, log);
+        stabilityTracker = new StabilityTracker(state, log);
+        localReader = new LocalReader(state, log, closedTimestamps, stabilityTracker);
+        scheduledComparison = new ScheduledComparison(state);
+        merkleSync = new MerkleSync(state, log, stabilityTracker, scheduledComparison);
+        merkleResponder = new MerkleResponder(state, log);
+        antiEntropy = new AntiEntropy(state, log, closedTimestamps, merkleSync);
+        siblingWrites =
+                new SiblingWrites(
+                        state,
+                        log,
+                        new QuorumProgress(
+                                state, log, closedTimestamps, stabilityTracker, antiEntropy));
         writes =
                 new WriteCoordinator(
                         state,
@@ -100,12 +111,6 @@ final class QuorumReplica implements Replica<QuorumMessage> {
                         siblingWrites,
                         timestampQuery,
                         registers);
-        stabilityTracker = new StabilityTracker(state, log);
-        localReader = new LocalReader(state, log, closedTimestamps, stabilityTracker);
-        scheduledComparison = new ScheduledComparison(state);
-        merkleSync = new MerkleSync(state, log, stabilityTracker, scheduledComparison);
-        merkleResponder = new MerkleResponder(state, log);
-        antiEntropy = new AntiEntropy(state, log, closedTimestamps, merkleSync);
         reads =
                 new ReadCoordinator(
                         state,

@@ -15,7 +15,6 @@ import java.util.concurrent.CompletionStage;
 public final class CrdtTable {
     private final Table table;
 
-    /// Any other table would store an update as a value.
     CrdtTable(Table table) {
         if (table.policy()
                 .quorum()
@@ -54,8 +53,8 @@ public final class CrdtTable {
     }
 
     /// An update that removes and has no context reads the key first, so updates that are submitted
-    /// after it may overtake it. That read has the default level, but `read_your_writes` in place
-    /// of `eventual`.
+    /// after it may overtake it. That read sees the session's own writes, unless the table's floor
+    /// forbids that level.
     public CompletionStage<Receipt> updateAsync(Bytes key, CrdtUpdate update) {
         if (update.lacksContext())
             return table.siblingsAsync(key, levelOfContext())
@@ -66,7 +65,8 @@ public final class CrdtTable {
 
     private ReadOptions levelOfContext() {
         Consistency usual = table.defaultLevel();
-        return ReadOptions.at(
-                usual.equals(Consistency.EVENTUAL) ? Consistency.READ_YOUR_WRITES : usual);
+        Consistency own = Consistency.READ_YOUR_WRITES;
+        boolean isAllowed = table.policy().floor().map(own::isAtLeast).orElse(true);
+        return ReadOptions.at(isAllowed && !usual.isAtLeast(own) ? own : usual);
     }
 }

@@ -63,7 +63,7 @@ public final class WorkloadRequests {
     private static String done(
             ClientOperation operation, Result result, HybridTime stamp, long nanos) {
         switch (result) {
-            case Result.Written _ ->
+            case Result.Written _, Result.WrittenByRetry _ ->
                     operation.complete(ClientOperation.Result.OK, Optional.empty(), stamp, nanos);
             case TransactionResult other ->
                     throw Invariant.violation("%s answers a plain request", other);

@@ -112,7 +112,7 @@ public record ScenarioRequest(
         return switch (outcome) {
             case Outcome.Done done ->
                     switch (done.result()) {
-                        case Result.Written _ -> "ok";
+                        case Result.Written _, Result.WrittenByRetry _ -> "ok";
                         case Result.NewestTimestamp _ -> "not written yet";
                         case TransactionResult other ->
                                 throw Invariant.violation("%s answers a plain request", other);

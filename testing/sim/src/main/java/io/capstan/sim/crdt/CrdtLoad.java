@@ -43,6 +43,7 @@ import java.util.function.Consumer;
 public final class CrdtLoad implements ClientLoad {
     private static final long MILLI = 1_000_000;
     private static final double SWITCH_SHARE = 0.3;
+    private static final double ID_SHARE = 0.1;
 
     private enum Shape {
         COUNTER,
@@ -52,15 +53,16 @@ public final class CrdtLoad implements ClientLoad {
 
     private static final class Key {
         final TableId table;
-        final ReplicaCount allReplicas;
+        final TablePolicy policy;
         final Shape shape;
         final Bytes name;
         final KeyHistory history = new KeyHistory();
         int pending;
 
-        Key(TableId table, ReplicaCount allReplicas, Shape shape, int number) {
+        Key(TableId table, TablePolicy policy, Shape shape, int number) {
             this.table = table;
-            this.allReplicas = allReplicas;
+            this.policy = policy;
+
             this.shape = shape;
             name = Bytes.utf8(shape + "-" + number);
         }
@@ -110,15 +112,11 @@ public final class CrdtLoad implements ClientLoad {
 
     @Override
     public void addTable(TableSpec table, TableId id, Guarantees promised) {
-        ReplicaCount all =
-                table.policy().has(Trait.REQUEST_QUORUMS)
-                        ? ReplicaCount.ALL
-                        : ReplicaCount.AS_TABLE;
-        for (Shape shape : Shape.values()) keys.add(newKey(id, all, shape));
+        for (Shape shape : Shape.values()) keys.add(newKey(id, table.policy(), shape));
     }
 
-    private Key newKey(TableId table, ReplicaCount all, Shape shape) {
-        allKeys.add(new Key(table, all, shape, allKeys.size()));
+    private Key newKey(TableId table, TablePolicy policy, Shape shape) {
+        allKeys.add(new Key(table, policy, shape, allKeys.size()));
         return allKeys.getLast();
     }
 
@@ -163,16 +161,22 @@ public final class CrdtLoad implements ClientLoad {
     private void operate(int client, Runnable done) {
         Key full = keys.get(hotKey);
         if (full.history.increments == KeyHistory.MAX_INCREMENTS)
-            keys.set(hotKey, newKey(full.table, full.allReplicas, full.shape));
+            keys.set(hotKey, newKey(full.table, full.policy, full.shape));
         Key key = keys.get(hotKey);
         double draw = random.nextDouble();
         if (draw < 0.55) add(client, key, done);
-        else if (draw < 0.75 || key.shape == Shape.COUNTER) read(client, key, (_, _) -> done.run());
+        else if (draw < (key.shape == Shape.COUNTER ? 0.95 : 0.75))
+            read(client, key, (_, _) -> done.run());
         else read(client, key, (shown, context) -> remove(client, key, shown, context, done));
     }
 
     private void add(int client, Key key, Runnable done) {
-        int kind = key.shape == Shape.MAP ? random.below(3) : key.shape.ordinal();
+        int kind =
+                switch (key.shape) {
+                    case COUNTER -> 0;
+                    case SET -> 1;
+                    case MAP -> random.below(3);
+                };
         int number = kind == 0 ? key.history.increments++ : key.history.updates.size();
         String prefix =
                 List.of(KeyHistory.INCREMENT, KeyHistory.ELEMENT, KeyHistory.TEXT).get(kind);
@@ -183,11 +187,38 @@ public final class CrdtLoad implements ClientLoad {
                     case 1 -> CrdtUpdate.add(token);
                     default -> CrdtUpdate.assign(token);
                 };
+        Update recorded = new Update(client, List.of(token), List.of());
+        CrdtUpdate placed = inField(key, update, prefix);
+        key.history.updates.add(recorded);
+        if (random.chance(ID_SHARE)) sendTwice(key, placed.withId(token), recorded, done);
+        else send(key, placed, recorded, done);
+    }
+
+    /// Repeats the update as a new request through the next node, as after an unknown outcome.
+    private void sendTwice(Key key, CrdtUpdate update, Update recorded, Runnable done) {
+        long until = world.now() + key.policy.versionAge().toNanos() / 2;
+        Update first = new Update(recorded.client, List.of(), List.of());
         send(
                 key,
-                inField(key, update, prefix),
-                new Update(client, List.of(token), List.of()),
-                done);
+                update,
+                first,
+                () -> {
+                    if (world.now() > until) {
+                        recorded.outcome = first.outcome;
+                        done.run();
+                        return;
+                    }
+                    clients.get(recorded.client).switchNode();
+                    send(
+                            key,
+                            update,
+                            recorded,
+                            () -> {
+                                if (!recorded.isAcknowledged() && !first.isRefused())
+                                    recorded.outcome = first.outcome;
+                                done.run();
+                            });
+                });
     }
 
     private static CrdtUpdate inField(Key key, CrdtUpdate update, String field) {
@@ -211,7 +242,9 @@ public final class CrdtLoad implements ClientLoad {
             update = update.in(field);
             removed = shown.stream().filter(each -> each.startsWith(field)).toList();
         }
-        send(key, update.withContext(context), new Update(client, List.of(), removed), done);
+        Update recorded = new Update(client, List.of(), removed);
+        key.history.updates.add(recorded);
+        send(key, update.withContext(context), recorded, done);
     }
 
     /// A second copy of that update may still be on its way.
@@ -224,7 +257,6 @@ public final class CrdtLoad implements ClientLoad {
     }
 
     private void send(Key key, CrdtUpdate update, Update recorded, Runnable done) {
-        key.history.updates.add(recorded);
         Operation put = Requests.operation(List.of(), List.of(update.toPut(key.name)));
         submit(
                 recorded.client,
@@ -355,7 +387,7 @@ public final class CrdtLoad implements ClientLoad {
                 0,
                 key,
                 Consistency.EVENTUAL,
-                key.allReplicas,
+                key.policy.has(Trait.REQUEST_QUORUMS) ? ReplicaCount.ALL : ReplicaCount.AS_TABLE,
                 Requests.get(key.name),
                 outcome -> {
                     if (outcome instanceof Outcome.Done answer

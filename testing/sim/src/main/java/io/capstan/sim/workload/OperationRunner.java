@@ -294,7 +294,10 @@ public final class OperationRunner {
                 contexts.recordRead(operation, rows);
                 if (operation.isLinearizable()) lastKnownValues.put(operation.tableAndKey(), found);
             }
-            case Result.NewestTimestamp _, Result.RowsDigest _, Result.AdminCompleted _ ->
+            case Result.WrittenByRetry _,
+                    Result.NewestTimestamp _,
+                    Result.RowsDigest _,
+                    Result.AdminCompleted _ ->
                     operation.complete(ClientOperation.Result.REFUSED, now);
         }
     }

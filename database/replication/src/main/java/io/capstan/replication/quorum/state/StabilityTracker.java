@@ -6,6 +6,7 @@ import io.capstan.core.shard.Member;
 import io.capstan.core.time.DotSet;
 import io.capstan.core.time.VectorClock;
 import io.capstan.core.time.WriterIncarnation;
+import io.capstan.core.version.ConflictRule;
 import io.capstan.core.version.RowVersion;
 import io.capstan.core.version.VersionedRow;
 import io.capstan.replication.quorum.message.QuorumMessage;
@@ -50,9 +51,10 @@ public final class StabilityTracker {
     public void summaryReceived(ReplicaId member, QuorumMessage.Summary summary) {
         lastReports.put(member, summary.held());
         if (summary.watermark().epoch() > state.epoch()) return;
-        // Scans of registers need the keys of a mutation until it is final.
+        // Scans of registers need the keys of a mutation until it is final. A deleted CRDT must
+        // stay until it has met the states that are concurrent with it.
         Optional<QuorumMessage.Summary> counted =
-                findsFinalDeletions()
+                findsFinalDeletions() || state.policy.conflict() == ConflictRule.CRDT
                         ? coveredSummaries.add(member, summary, log.heldMutations())
                         : Optional.of(summary);
         if (counted.isEmpty()) return;
@@ -79,6 +81,10 @@ public final class StabilityTracker {
         return member.equals(state.self)
                 ? log.heldMutations()
                 : lastReports.getOrDefault(member, new DotSet());
+    }
+
+    public VectorClock stable() {
+        return stable;
     }
 
     private void updateStable() {

@@ -88,7 +88,7 @@ public final class WriteCoordinator {
         } else if (state.sizes.isConditional()) {
             registers.change(request, operation);
         } else if (state.policy.conflict() != ConflictRule.LWW) {
-            siblingWrites.readRows(request, operation, closedTimestamps.completeUntil());
+            siblingWrites.readRows(request, operation);
         } else if (state.sizes.supportsLinearizable() && !operation.tag().startTimeConfirmed()) {
             timestampQuery.begin(request, operation);
         } else {
@@ -133,8 +133,11 @@ public final class WriteCoordinator {
         for (Member member : to) {
             long ask = state.nextCorrelationId(log.writer().epoch());
             dotByCorrelationId.put(ask, writing.dot());
-            log.sendWhenEpochIsDurable(
-                    state.address(member), new QuorumMessage.Write(ask, writing.merge, mark));
+            var write = new QuorumMessage.Write(ask, writing.merge, mark);
+            // An update that this replica lost in a crash would count again after its restart.
+            if (state.policy.conflict() == ConflictRule.CRDT)
+                log.sendWhenDurable(state.address(member), write);
+            else log.sendWhenEpochIsDurable(state.address(member), write);
         }
     }
 

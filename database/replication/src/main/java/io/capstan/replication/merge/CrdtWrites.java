@@ -1,0 +1,97 @@
+package io.capstan.replication.merge;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.crdt.CrdtWrite;
+import io.capstan.core.crdt.Horizon;
+import io.capstan.core.request.Command;
+import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Mutation;
+import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Request;
+import io.capstan.core.time.HybridTime;
+import io.capstan.core.time.VectorClock;
+import io.capstan.core.version.ConflictRule;
+import io.capstan.core.version.VersionedRow;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Decides the updates of a table with `conflict=crdt`, and finds the [Horizon] of its rows.
+///
+/// Example of settling: at 12:00 this replica holds all writes until 11:59. At 12:01 every member
+/// holds them too. A member that had read a row before may write it within `version_age`, until
+/// 12:11. Once this replica holds all writes until then, those until 11:59 are settled.
+final class CrdtWrites {
+    /// In multiples of the clocks' error: a stamp may be two ahead of a wall clock, a hybrid clock
+    /// three, and a restart may set that back.
+    private static final int CLOCK_MARGIN = 6;
+
+    private final ReplicaState<?> state;
+    private final ReplicaProgress progress;
+    private HybridTime settledUntil = HybridTime.ZERO;
+
+    /// The writes that are to be settled next, which include all until `nextUntil`.
+    private VectorClock next = VectorClock.EMPTY;
+
+    private HybridTime nextUntil = HybridTime.ZERO;
+
+    /// Since when every member holds them; null while one may not.
+    private @Nullable HybridTime stableSince = HybridTime.ZERO;
+
+    CrdtWrites(ReplicaState<?> state, ReplicaProgress progress) {
+        this.state = state;
+        this.progress = progress;
+    }
+
+    /// For rows that are read from now on.
+    Horizon horizon() {
+        if (state.policy.conflict() != ConflictRule.CRDT) return Horizon.NONE;
+        HybridTime complete = completeUntil();
+        if (stableSince != null
+                && complete.isAfter(stableSince.plusMillis(state.versionAgeMillis))) {
+            settledUntil = nextUntil;
+            next = progress.held();
+            nextUntil = complete;
+            stableSince = null;
+        }
+        if (stableSince == null && progress.stable().covers(next)) stableSince = state.now.hybrid();
+        return new Horizon(complete, settledUntil);
+    }
+
+    /// A spare may deliver the write of a lost replica until it is as old as `version_age`.
+    private HybridTime completeUntil() {
+        long margin =
+                CLOCK_MARGIN * state.options.maxClockErrorMillis()
+                        + (state.policy.sloppy() ? state.versionAgeMillis : 0);
+        long millis = HybridTime.min(progress.completeUntil(), state.now.hybrid()).millis();
+        return HybridTime.ofMillis(Math.max(0, millis - margin));
+    }
+
+    /// The new rows; empty if the request was refused. `rowOf`: this replica's copy of a row.
+    Optional<SiblingWrites.RowBuilder> decide(
+            Request request,
+            Command.ConditionalWrite operation,
+            Horizon horizon,
+            Function<Bytes, @Nullable VersionedRow> rowOf) {
+        var coordinator =
+                new CrdtWrite.Coordinator(
+                        state.descriptor.table(),
+                        state.now.hybrid(),
+                        horizon,
+                        state.versionAgeMillis);
+        List<CrdtWrite> writes = new ArrayList<>();
+        for (Mutation each : operation.mutations())
+            writes.add(new CrdtWrite(coordinator, operation.tag(), each, rowOf.apply(each.key())));
+        Outcome.Refused refused = CrdtWrite.refusalOfAll(writes).orElse(null);
+        if (refused == null)
+            return Optional.of(name ->
+                    writes.stream()
+                            .map(write -> write.toRow(name.dot(), name.coordinatorTime()))
+                            .toList());
+        if (refused.code() == ErrorCode.OVERLOADED) progress.askMembers();
+        state.out.reply(request.id(), refused);
+        return Optional.empty();
+    }
+}
