@@ -11,6 +11,7 @@ import io.capstan.core.log.RecoveredState;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ReplicaEvidence;
 import io.capstan.core.shard.Position;
+import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.wire.CommandCodec;
 import io.capstan.replication.pbft.message.Batch;
 import io.capstan.replication.pbft.message.Checkpoint;
@@ -86,14 +87,16 @@ final class Execution {
                 && !pausesAfter.test(position.sequence())) submit(backlog.remove());
     }
 
-    /// The host publishes the members that it has applied, so they wait for their epoch to begin.
     private boolean isReady(BatchLog.Logged next) {
         return state.isDurable(next.ticket())
                 && submitted - applied < MAX_AHEAD
-                && next.batch()
-                        .descriptor()
-                        .filter(members -> members.epoch() > state.epoch())
-                        .isEmpty();
+                && next.batch().descriptor().map(this::hasBegun).orElse(true);
+    }
+
+    /// The host publishes the members that it has applied, so they wait for their epoch to begin.
+    /// That must be durable: a restart takes all that is applied as committed, and would skip it.
+    private boolean hasBegun(ShardDescriptor members) {
+        return members.epoch() <= state.epoch() && state.isDurable(state.viewTicket);
     }
 
     private void submit(BatchLog.Logged logged) {
@@ -150,7 +153,7 @@ final class Execution {
 
     void applied(long index, List<CommandResult> results) {
         applied = Math.max(applied, index);
-        results.forEach(pool::commandApplied);
+        results.forEach(pool.recent::commandApplied);
     }
 
     /// Compacts in steps of a quarter of what is retained, and never beyond the stable checkpoint.

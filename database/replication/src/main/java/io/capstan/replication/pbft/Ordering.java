@@ -16,19 +16,20 @@ import org.jspecify.annotations.Nullable;
 /// The first two phases: the primary proposes batches, backups accept them (PREPARE), and a batch
 /// that a quorum has accepted is prepared (COMMIT).
 ///
-/// A backup accepts a batch if it can check all of it: it has every request from a router, and the
-/// stamp fits its own clock. Otherwise it waits until f + 1 replicas have accepted the batch, since
-/// an honest one has then checked it.
+/// A backup accepts a batch if it can check all of it: it knows every request, and the stamp fits
+/// its own clock. Otherwise it waits until f + 1 replicas have accepted the batch, since an honest
+/// one has then checked it.
 ///
 /// Castro and Liskov (2002), sections 4.3 (normal case), 5.4 (non-determinism), 6.1 (batching).
 final class Ordering {
     /// The most batches that a primary has proposed and not committed.
     private static final int MAX_OPEN = 4;
 
-    /// While a batch is open, requests gather for the next one: so many, or for so long.
+    /// While a batch is open, requests gather for the next one: so many, or for so long. A batch
+    /// costs four replicas 27 messages and 8 hard states, however small it is.
     private static final int GATHERED_REQUESTS = 32;
 
-    private static final long GATHER_NANOS = 10_000_000;
+    private static final long GATHER_NANOS = 25_000_000;
 
     /// A stamp may be this many timeouts older than the clocks' error explains.
     private static final int MAX_STAMP_AGE = 4;
@@ -84,15 +85,11 @@ final class Ordering {
     // ------------------------------------------------------------------ primary
 
     private boolean propose(Checkpoint tip) {
-        long open = tip.sequence() - state.committed();
-        if (open >= MAX_OPEN) return false;
+        if (tip.sequence() - state.committed() >= MAX_OPEN) return false;
         Optional<ShardDescriptor> members = changes.dueDescriptor();
         List<RequestPool.Waiting> requests = members.isPresent() ? List.of() : nextRequests();
-        boolean gathers =
-                open > 0
-                        && requests.size() < GATHERED_REQUESTS
-                        && state.nanos() - proposedNanos < GATHER_NANOS;
-        if (gathers || (requests.isEmpty() && members.isEmpty() && !isTimeWanted)) return false;
+        if (requests.isEmpty() && members.isEmpty() && !isTimeWanted) return false;
+        if (gathers(state, requests.size(), proposedNanos)) return false;
         Batch batch = batchOf(tip, requests, members);
         proposedNanos = state.nanos();
         isTimeWanted = false;
@@ -104,15 +101,28 @@ final class Ordering {
         return true;
     }
 
+    /// Whether so many requests should wait for more.
+    static boolean gathers(PbftState state, int requests, long sinceNanos) {
+        return state.slots.head().sequence() > state.committed()
+                && requests < GATHERED_REQUESTS
+                && state.nanos() - sinceNanos < GATHER_NANOS;
+    }
+
+    /// A request that the backups cannot check would hold up all batches after its own.
+    private boolean isCheckable(RequestPool.Waiting waiting) {
+        return waiting.isConfirmed
+                || (waiting.request != null && waiting.request.origin().equals(state.node));
+    }
+
     private List<RequestPool.Waiting> nextRequests() {
         List<RequestPool.Waiting> requests = new ArrayList<>();
         long bytes = 0;
         for (RequestPool.Waiting request : pool.waiting()) {
-            if (request.isProposed) continue;
-            bytes += request.command.length() + Batch.OVERHEAD_BYTES;
+            if (request.isProposed || !isCheckable(request)) continue;
+            bytes += request.body.length() + Batch.OVERHEAD_BYTES;
             if (!requests.isEmpty()
                     && (bytes > state.options.maxAppendBytes()
-                            || requests.size() >= state.options.maxAppendEntries())) break;
+                            || requests.size() >= state.maxBatchRequests)) break;
             requests.add(request);
         }
         return requests;
@@ -124,8 +134,8 @@ final class Ordering {
         List<Bytes> reads = new ArrayList<>();
         for (RequestPool.Waiting request : requests) {
             request.isProposed = true;
-            if (request.command.isEmpty()) reads.add(request.digest);
-            else commands.add(request.command);
+            if (request.isRead) reads.add(request.digest);
+            else commands.add(request.body);
         }
         HybridTime stamp = HybridTime.max(state.now.hybrid(), tip.stamp().next());
         return Batch.of(
@@ -154,7 +164,7 @@ final class Ordering {
             state.mark(PbftMark.BATCH_ACCEPTED_ON_TRUST);
         }
         if (!batches.fitsDisk(batch)) return false;
-        speed.accepted(batch, pool.arrivalNanos(batch));
+        speed.accepted(batch, pool.proposed(batch));
         prePrepare(batch);
         return true;
     }

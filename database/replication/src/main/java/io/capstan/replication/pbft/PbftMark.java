@@ -4,6 +4,7 @@ import io.capstan.core.trace.CoverageMark;
 
 /// What PBFT replicas must do at least once in a test campaign.
 enum PbftMark implements CoverageMark {
+    REQUEST_FORWARDED,
     BATCH_COMMITTED,
     BATCH_ACCEPTED_ON_TRUST,
     BATCH_DISPLACED,

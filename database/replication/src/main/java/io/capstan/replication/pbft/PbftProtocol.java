@@ -6,11 +6,13 @@ import io.capstan.core.policy.ProtocolRules;
 import io.capstan.core.protocol.GroupInvariants;
 import io.capstan.core.protocol.ReplicaContext;
 import io.capstan.core.protocol.ReplicationProtocol;
+import io.capstan.core.random.Randomness;
 import io.capstan.core.trace.CoverageMark;
 import io.capstan.core.wire.Codec;
 import io.capstan.replication.pbft.message.PbftCodec;
 import io.capstan.replication.pbft.message.PbftMessage;
 import java.util.List;
+import java.util.function.Supplier;
 
 /// Practical Byzantine Fault Tolerance. See the package's documentation.
 public final class PbftProtocol implements ReplicationProtocol<PbftMessage> {
@@ -41,6 +43,12 @@ public final class PbftProtocol implements ReplicationProtocol<PbftMessage> {
 
     @Override
     public List<String> simulatedPolicies() {
-        return List.of("replicas=4");
+        return List.of("replicas=4", "replicas=7");
+    }
+
+    /// Seven replicas are slow to simulate, so the size of the cluster decides.
+    @Override
+    public Supplier<String> policyGenerator(Randomness run) {
+        return () -> "";
     }
 }

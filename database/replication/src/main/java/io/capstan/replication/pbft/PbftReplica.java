@@ -35,10 +35,12 @@ import io.capstan.replication.pbft.message.Payload;
 import io.capstan.replication.pbft.message.Payload.AdvanceTime;
 import io.capstan.replication.pbft.message.Payload.BatchReply;
 import io.capstan.replication.pbft.message.Payload.BatchRequest;
+import io.capstan.replication.pbft.message.Payload.Forwarded;
 import io.capstan.replication.pbft.message.Payload.History;
 import io.capstan.replication.pbft.message.Payload.HistoryRequest;
 import io.capstan.replication.pbft.message.Payload.NewView;
 import io.capstan.replication.pbft.message.Payload.PrePrepare;
+import io.capstan.replication.pbft.message.Payload.Received;
 import io.capstan.replication.pbft.message.Payload.SnapshotMissed;
 import io.capstan.replication.pbft.message.Payload.SnapshotReply;
 import io.capstan.replication.pbft.message.Payload.SnapshotRequest;
@@ -68,6 +70,7 @@ final class PbftReplica implements Replica<PbftMessage> {
     final Commitment commitment;
     private final RecoveredState recovered;
     private final RequestPool pool;
+    private final RequestExchange requests;
     private final Reads reads;
     private final Batches batches;
     private final Execution execution;
@@ -99,6 +102,7 @@ final class PbftReplica implements Replica<PbftMessage> {
         state = new PbftState(context, hard);
         state.restartedInView = recovered.hardState().isPresent() && hard.active();
         pool = new RequestPool(state);
+        requests = new RequestExchange(state, pool);
         reads = new Reads(state, pool);
         batches = new Batches(state);
         execution = new Execution(state, pool, recovered);
@@ -108,12 +112,13 @@ final class PbftReplica implements Replica<PbftMessage> {
         speed = new PrimarySpeed(state);
         ordering = new Ordering(state, pool, batches, changes, speed);
         exchange = new VoteExchange(state);
-        suspicion = new Suspicion(state, pool, speed);
-        viewChanges = new ViewChanges(state, exchange, commitment, this::viewLeft);
+        snapshotReceiver = new SnapshotReceiver(state);
+        suspicion = new Suspicion(state, pool, speed, snapshotReceiver);
+        viewChanges = new ViewChanges(state, exchange, commitment, this::forgetView);
         catchUp = new CatchUp(state, batches);
         historySender = new HistorySender(state, execution);
         snapshotSender = new SnapshotSender(state, execution);
-        snapshotReceiver = new SnapshotReceiver(state);
+        
         loader = new LogLoader(state, commitment, recovered, hard.committed());
     }
 
@@ -127,11 +132,7 @@ final class PbftReplica implements Replica<PbftMessage> {
                     received(from, message);
             case ActorInput.RequestReceived<PbftMessage>(Request request) -> requested(request);
             case ActorInput.TimerFired<PbftMessage>(Timer timer) -> {
-                if (timer.equals(ADVANCE)) {
-                    isAdvanceDue = false;
-                    if (loader.isDone()) advance();
-                    return;
-                }
+                if (timer.equals(ADVANCE)) isAdvanceDue = false;
                 if (timer.equals(HEARTBEAT)) heartbeat();
             }
             case ActorInput.RecordsDurable<PbftMessage>(long ticket) -> {
@@ -154,8 +155,15 @@ final class PbftReplica implements Replica<PbftMessage> {
                     ActorInput.EpochChanged<PbftMessage> _,
                     ActorInput.CallAnswered<PbftMessage> _ -> {}
         }
-        if (!isAdvanceDue) out.schedule(ADVANCE, Duration.ZERO);
-        isAdvanceDue = true;
+        if (isAdvanceDue || !loader.isDone()) return;
+        isAdvanceDue = !comesAlone(input);
+        if (isAdvanceDue) out.schedule(ADVANCE, Duration.ZERO);
+        else advance();
+    }
+
+    /// Waiting for further inputs would only cost the host a turn.
+    private static boolean comesAlone(ActorInput<PbftMessage> input) {
+        return input instanceof ActorInput.TimerFired || input instanceof ActorInput.EntriesApplied;
     }
 
     private void start() {
@@ -193,6 +201,8 @@ final class PbftReplica implements Replica<PbftMessage> {
 
     private void received(Peer from, Payload payload) {
         switch (payload) {
+            case Received m -> pool.receivedBy(from, m.digests());
+            case Forwarded m -> requests.on(m);
             case PrePrepare m -> batches.on(from, m);
             case Votes m -> exchange.on(from, m);
             case Suspect m -> suspicion.on(from, m);
@@ -212,12 +222,12 @@ final class PbftReplica implements Replica<PbftMessage> {
     private void requested(Request request) {
         RequestId id = request.id();
         switch (request.operation()) {
-            case Command.ConditionalWrite write -> pool.addCommand(write);
-            case Command.EvaluatedWrite write -> pool.addCommand(write);
+            case Command.ConditionalWrite write -> pool.addCommand(request, write);
+            case Command.EvaluatedWrite write -> pool.addCommand(request, write);
             // With this the host lets rows expire.
             case TransactionCommand.Complete empty
                     when empty.equals(new TransactionCommand.Complete(empty.tag(), List.of())) ->
-                    pool.addCommand(empty);
+                    pool.addCommand(request, empty);
             case Command _ ->
                     state.refuse(
                             id,
@@ -267,6 +277,7 @@ final class PbftReplica implements Replica<PbftMessage> {
     // ------------------------------------------------------------------ steps
 
     private void advance() {
+        long votedBefore = exchange.lastTicket();
         batches.compareProposals();
         advanceLog();
         if (state.isInitialized()) advanceView();
@@ -276,6 +287,7 @@ final class PbftReplica implements Replica<PbftMessage> {
             ordering.extendLog();
         ordering.prepare();
         exchange.advance();
+        requests.advance(exchange.lastTicket() != votedBefore, exchange.lastTicket());
         if (state.installing.isEmpty()) execute();
         catchUp();
         publishLeader();
@@ -298,9 +310,7 @@ final class PbftReplica implements Replica<PbftMessage> {
 
     private void advanceView() {
         viewChanges.advance();
-        boolean isStuck = snapshotReceiver.isStuck() || changes.isIgnored();
-        long view =
-                suspicion.viewToEnter(isStuck ? suspicion.nextLiveView() : transfer.wantedView());
+        long view = suspicion.viewToEnter(changes.isIgnored() ? suspicion.nextLiveView() : transfer.wantedView());
         if (view <= state.view) return;
         viewChanges.leaveFor(view);
         viewChanges.advance();
@@ -323,13 +333,11 @@ final class PbftReplica implements Replica<PbftMessage> {
         if (!state.diskLevel.isFull()) snapshotReceiver.start();
     }
 
-    private void viewLeft() {
-        pool.releaseUpTo(state.nanos(), "is changing its primary");
-        forgetView();
-    }
+    
 
     private void forgetView() {
         pool.forgetProposals();
+        requests.forgetView();
         batches.forgetView();
         speed.forgetView();
         suspicion.forgetView();
@@ -360,7 +368,7 @@ final class PbftReplica implements Replica<PbftMessage> {
         state.log.restartAt(snapshot);
         execution.restartAt(snapshot);
         pool.releaseUpTo(state.nanos(), "has replaced its state on " + state.node);
-        pool.forgetRecent();
+        pool.recent.clear();
         if (members.epoch() > state.epoch()) enterEpoch(members);
         else exchange.publish();
         state.mark(PbftMark.CERTIFIED_SNAPSHOT_INSTALLED);
@@ -382,16 +390,19 @@ final class PbftReplica implements Replica<PbftMessage> {
         exchange.heartbeat();
         viewChanges.heartbeat();
         suspicion.heartbeat();
+        requests.heartbeat();
         Peer primary = state.peers.of(state.primary());
         if (reads.needsLaterStamp() && state.leads()) ordering.advanceTime();
         else if (reads.needsLaterStamp() && primary != null) state.send(primary, new AdvanceTime());
-        if (state.nanos() - idleSinceNanos >= MAX_PAUSE_NANOS) pool.forgetRecent();
+        if (state.nanos() - idleSinceNanos < MAX_PAUSE_NANOS) return;
+        pool.recent.clear();
+        state.peers.others().forEach(Peer::forgetRequests);
     }
 
     /// An idle replica pauses ever longer, and sets no timer once its peers have all it has.
     private void scheduleHeartbeat() {
         if (isBusy()) idleSinceNanos = state.nanos();
-        else if (!pool.hasRecent() && !exchange.hasDifferingPeer()) return;
+        else if (pool.recent.isEmpty() && !exchange.hasDifferingPeer()) return;
         long pause =
                 Math.clamp(
                         (state.nanos() - idleSinceNanos) / 2,
@@ -403,7 +414,7 @@ final class PbftReplica implements Replica<PbftMessage> {
     }
 
     private boolean isBusy() {
-        return pool.oldest() != null
+        return !pool.waiting().isEmpty()
                 || !state.active
                 || state.stopping
                 || state.slots.head().sequence() > state.committed()

@@ -20,8 +20,8 @@ import java.util.function.Predicate;
 final class PbftRules implements ProtocolRules {
     static final PbftRules INSTANCE = new PbftRules();
 
-    /// Every batch takes messages between all pairs of replicas.
-    private static final int MAX_FAULTS = 4;
+    /// A third liar would need more replicas than any table may have.
+    private static final int MAX_FAULTS = 2;
 
     private static final List<Consistency> LEVELS =
             List.of(
@@ -53,7 +53,7 @@ final class PbftRules implements ProtocolRules {
         int nearest = 3 * Math.clamp(replicas / 3, 1, MAX_FAULTS) + 1;
         if (replicas != nearest)
             throw given.refusal(
-                    "replication=pbft needs 3f+1 replicas to tolerate f liars: 4, 7, 10 or 13, not "
+                    "replication=pbft needs 3f+1 replicas to tolerate f liars: 4 or 7, not "
                             + replicas,
                     "replicas=" + nearest);
         return new ProtocolSettings(
@@ -104,7 +104,7 @@ final class PbftRules implements ProtocolRules {
                                 + " replicas writes; eventual reads need "
                                 + answers)
                 .withNormally(
-                        "a write takes three rounds among "
+                        "a write takes four rounds among "
                                 + quorum
                                 + " replicas, and "
                                 + answers
@@ -112,7 +112,7 @@ final class PbftRules implements ProtocolRules {
                 .withTransaction("refused: their coordinator would have to be trusted")
                 .with(
                         "trusts",
-                        "the catalog; every node as a writer; the connected node, unless a Java client has "
+                        "every node as a writer and as the source of the catalog; the connected node for answers too, unless a Java client has "
                                 + quorum
                                 + " addresses");
     }

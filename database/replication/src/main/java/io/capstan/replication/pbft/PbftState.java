@@ -19,6 +19,7 @@ import io.capstan.core.trace.TraceEvent;
 import io.capstan.replication.pbft.message.Authenticator;
 import io.capstan.replication.pbft.message.Batch;
 import io.capstan.replication.pbft.message.Checkpoint;
+import io.capstan.replication.pbft.message.PartCodecs;
 import io.capstan.replication.pbft.message.Payload;
 import io.capstan.replication.pbft.message.PbftMessage;
 import java.util.EnumSet;
@@ -38,6 +39,10 @@ final class PbftState {
     final ShardId shard;
     final ReplicationOptions options;
     final long heartbeatNanos;
+
+    /// Whatever the settings say, no batch has more requests than its receivers decode.
+    final int maxBatchRequests;
+
     final Authenticator authenticator;
     final Peers peers;
     final Slots slots;
@@ -87,6 +92,7 @@ final class PbftState {
         shard = context.descriptor().shard();
         options = context.options();
         heartbeatNanos = options.heartbeatInterval().toNanos();
+        maxBatchRequests = Math.min(options.maxAppendEntries(), PartCodecs.MAX_ELEMENTS);
         authenticator = new Authenticator(context.keys(), shard);
         peers = new Peers(new ActorAddress(node, shard, self), hard.descriptor());
         slots = new Slots(hard);
@@ -208,6 +214,7 @@ final class PbftState {
 
     /// Sends once the ticket is durable; 0 waits for nothing.
     void send(long ticket, List<Peer> receivers, Payload payload) {
+        if (receivers.isEmpty()) return;
         Authenticator.Encoded encoded = Authenticator.Encoded.of(payload);
         for (Peer to : receivers) {
             PbftMessage message = authenticator.seal(self, to.address, encoded).orElse(null);

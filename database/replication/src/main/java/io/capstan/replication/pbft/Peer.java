@@ -12,6 +12,7 @@ import io.capstan.replication.pbft.message.Payload.Suspect;
 import io.capstan.replication.pbft.message.Payload.ViewChange;
 import io.capstan.replication.pbft.message.Payload.Votes;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -51,12 +52,28 @@ final class Peer {
     @Nullable HistoryRequest historyRequest;
     @Nullable BatchRequest batchRequest;
 
+    private final LinkedHashSet<Bytes> requests = new LinkedHashSet<>();
+
     Peer(ActorAddress address) {
         this.address = address;
     }
 
     ReplicaId replica() {
         return address.replica();
+    }
+
+    /// The peer says that it has this request. The oldest ones are forgotten.
+    void received(Bytes request) {
+        requests.add(request);
+        if (requests.size() > RecentRequests.MAX_REQUESTS) requests.removeFirst();
+    }
+
+    boolean hasReceived(Bytes request) {
+        return requests.contains(request);
+    }
+
+    void forgetRequests() {
+        requests.clear();
     }
 
     /// Older votes, late or replayed, change nothing.

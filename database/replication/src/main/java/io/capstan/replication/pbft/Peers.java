@@ -7,7 +7,7 @@ import io.capstan.core.shard.ShardDescriptor;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
+
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
 final class Peers {
     private final ActorAddress own;
     private final SortedMap<ReplicaId, Peer> all = new TreeMap<>();
+    private final Peer self;
+    private List<Peer> others = List.of();
     private Members members;
     private Members witnesses;
 
@@ -30,7 +32,8 @@ final class Peers {
         this.own = own;
         members = Members.of(descriptor);
         witnesses = members;
-        all.put(own.replica(), new Peer(own));
+        self = new Peer(own);
+        all.put(own.replica(), self);
         update();
     }
 
@@ -65,10 +68,11 @@ final class Peers {
             }
         }
         all.keySet().retainAll(known);
+        others = all.values().stream().filter(peer -> peer != self).toList();
     }
 
     Peer self() {
-        return Objects.requireNonNull(all.get(own.replica()));
+        return self;
     }
 
     @Nullable Peer of(ReplicaId replica) {
@@ -82,13 +86,12 @@ final class Peers {
     }
 
     List<Peer> others() {
-        List<Peer> others = new ArrayList<>(all.values());
-        others.remove(self());
+        
         return others;
     }
 
     List<Peer> otherVoters(Members of) {
-        List<Peer> voters = others();
+        List<Peer> voters = new ArrayList<>(others);
         voters.removeIf(peer -> !of.isVoter(peer.replica()));
         return voters;
     }

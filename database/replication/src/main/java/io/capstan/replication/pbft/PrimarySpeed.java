@@ -32,7 +32,7 @@ final class PrimarySpeed {
             acceptedNanos = state.nanos();
         }
         // Behind full batches requests wait without anybody's fault.
-        if (batch.requests().size() >= state.options.maxAppendEntries()
+        if (batch.requests().size() >= state.maxBatchRequests
                 || batch.weight() > state.options.maxAppendBytes() / 2) return;
         long waited = state.nanos() - Math.max(arrivalNanos, state.viewSinceNanos);
         long excess = waited - state.heartbeatNanos - ALLOWED_ROUNDS * roundNanos;

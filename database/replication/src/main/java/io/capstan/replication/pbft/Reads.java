@@ -50,7 +50,7 @@ final class Reads {
                     positionNeeded(request)
                             .ifPresentOrElse(
                                     index -> pool.answer(request.id(), index),
-                                    () -> pool.addRead(request.tag()));
+                                    () -> pool.addRead(request));
             case Query.Digest digest -> digest(request.id(), digest);
             case TransactionQuery _ ->
                     state.refuse(

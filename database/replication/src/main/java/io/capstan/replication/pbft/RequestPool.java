@@ -1,126 +1,162 @@
 package io.capstan.replication.pbft;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.actor.CommandResult;
+import io.capstan.core.id.NodeId;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.ReplicaEvidence;
-import io.capstan.core.request.RequestTag;
-import io.capstan.core.request.Result;
+import io.capstan.core.request.Request;
 import io.capstan.core.shard.Position;
 import io.capstan.core.wire.CommandCodec;
+import io.capstan.core.wire.RequestTagCodec;
 import io.capstan.replication.pbft.message.Batch;
 import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// The requests that this replica has received from a router, by their digests. A backup prepares
-/// only requests that it knows from here, so a primary can neither invent nor alter one.
+/// The requests that wait for their batches, by their digests.
 ///
-/// A request may arrive after its batch, or be proposed after the replica has given up on it. So
-/// the pool also remembers recent requests, and their outcomes.
+/// Invariant: a request is known here only if a router has sent it to an honest replica. A backup
+/// prepares no others, so a primary can neither invent nor alter one.
 final class RequestPool {
-    /// Beyond this the oldest are forgotten; one that comes again is ordered again.
-    private static final int MAX_RECENT = 4096;
-
-    /// Larger outcomes are not remembered.
-    private static final int MAX_OUTCOME_BYTES = 1024;
-
-    /// A request that waits for its batch. A read has no `command`.
+    /// `body` is the encoded command, or the tag of a read.
     static final class Waiting {
         final Bytes digest;
-        final RequestId id;
-        final Bytes command;
+        final Bytes body;
+        final boolean isRead;
         final long sinceNanos;
-        boolean isProposed;
 
-        Waiting(Bytes digest, RequestId id, Bytes command, long sinceNanos) {
+        /// Null as long as it has only been forwarded.
+        @Nullable Request request;
+
+        /// f + 1 voters have it, so it can be agreed on, and must be.
+        boolean isConfirmed;
+
+        boolean isProposed;
+        boolean isReleased;
+
+        Waiting(Bytes digest, Bytes body, boolean isRead, long sinceNanos) {
             this.digest = digest;
-            this.id = id;
-            this.command = command;
+            this.body = body;
+            this.isRead = isRead;
             this.sinceNanos = sinceNanos;
         }
     }
 
-    private sealed interface Recent {
-        /// It has to be ordered again if it comes again.
-        record Known() implements Recent {}
+    final RecentRequests recent = new RecentRequests();
 
-        /// The host will answer it when it is applied.
-        record Applying() implements Recent {}
-
-        record Applied(Outcome outcome) implements Recent {}
-
-        /// A read whose batch came first.
-        record Unanswered(long index) implements Recent {}
-    }
-
-    private static final Recent KNOWN = new Recent.Known();
-    private static final Recent APPLYING = new Recent.Applying();
+    /// Told of each request that needs a batch, and of its router.
+    BiConsumer<Bytes, NodeId> arrivals = (_, _) -> {};
 
     private final PbftState state;
     private final Map<Bytes, Waiting> waiting = new LinkedHashMap<>();
-    private final LinkedHashMap<Bytes, Recent> recent = new LinkedHashMap<>();
-    private final Map<RequestId, Bytes> applying = new LinkedHashMap<>();
     private long bytes;
 
     RequestPool(PbftState state) {
         this.state = state;
     }
 
-    void addCommand(Command command) {
-        RequestId id = command.tag().id();
+    void addCommand(Request request, Command command) {
         Bytes encoded = CommandCodec.INSTANCE.encode(command);
         Bytes digest = Batch.digestOfCommand(encoded);
-        Recent known = recent.get(digest);
-        if (known instanceof Recent.Applying) return;
-        if (known instanceof Recent.Applied(Outcome outcome)) {
+        RecentRequests.State known = recent.of(digest);
+        if (known instanceof RecentRequests.State.Applying) return;
+        if (known instanceof RecentRequests.State.Applied(Outcome outcome)) {
             state.mark(PbftMark.LATE_REQUEST_ANSWERED);
-            state.out.reply(id, outcome);
+            state.out.reply(request.id(), outcome);
         } else if (encoded.length() > Batch.MAX_BYTES - 2 * Batch.OVERHEAD_BYTES) {
             state.refuse(
-                    id,
+                    request.id(),
                     ErrorCode.VALUE_TOO_LARGE,
                     "cannot order a write of " + encoded.length() + " bytes; divide it");
         } else if (!state.diskLevel.takes(command)) {
             state.refuse(
-                    id,
+                    request.id(),
                     ErrorCode.DISK_FULL,
                     "has a replica on "
                             + state.node
                             + ", whose disk is full; free space there, then retry");
         } else {
-            add(new Waiting(digest, id, encoded, state.nanos()));
+            add(request, new Waiting(digest, encoded, false, state.nanos()));
         }
     }
 
-    void addRead(RequestTag tag) {
+    void addRead(Request request) {
+        Bytes tag = RequestTagCodec.INSTANCE.encode(request.tag());
         Bytes digest = Batch.digestOfRead(tag);
-        if (recent.get(digest) instanceof Recent.Unanswered(long index)) {
-            remember(digest, KNOWN);
-            answer(tag.id(), index);
+        if (recent.of(digest) instanceof RecentRequests.State.Unanswered(long index)) {
+            recent.put(digest, RecentRequests.KNOWN);
+            answer(request.id(), index);
         } else {
-            add(new Waiting(digest, tag.id(), Bytes.EMPTY, state.nanos()));
+            add(request, new Waiting(digest, tag, true, state.nanos()));
         }
     }
 
-    private void add(Waiting request) {
-        if (waiting.size() >= state.options.maxUncommittedEntries()
-                || bytes >= state.options.maxUncommittedBytes())
+    /// A full replica still vouches for the request. Otherwise each could be full of requests that
+    /// the others have refused.
+    private void add(Request request, Waiting fresh) {
+        if (isFull(1) && !waiting.containsKey(fresh.digest)) {
+            recent.put(fresh.digest, RecentRequests.KNOWN);
             state.refuse(
-                    request.id,
+                    request.id(),
                     ErrorCode.OVERLOADED,
                     "has "
                             + waiting.size()
                             + " requests waiting at "
                             + state.node
                             + "; retry later");
-        else if (waiting.putIfAbsent(request.digest, request) == null)
-            bytes += request.command.length();
+        } else {
+            keep(fresh).request = request;
+        }
+        arrivals.accept(fresh.digest, request.origin());
+    }
+
+    /// Backups suspect a primary that does not take it, so it may double the usual limits.
+    void addForwarded(Bytes body, boolean isRead) {
+        Bytes digest = isRead ? Batch.digestOfRead(body) : Batch.digestOfCommand(body);
+        if (isFull(2) || !isHeld(digest, _ -> false)) return;
+        if (!isRead && !state.diskLevel.takes(CommandCodec.INSTANCE.decode(body))) return;
+        state.mark(PbftMark.REQUEST_FORWARDED);
+        keep(new Waiting(digest, body, isRead, state.nanos()));
+    }
+
+    private boolean isFull(long factor) {
+        return waiting.size() >= factor * state.options.maxUncommittedEntries()
+                || bytes >= factor * state.options.maxUncommittedBytes();
+    }
+
+    private Waiting keep(Waiting fresh) {
+        Waiting earlier = waiting.putIfAbsent(fresh.digest, fresh);
+        if (earlier != null) return earlier;
+        bytes += fresh.body.length();
+        confirm(fresh);
+        return fresh;
+    }
+
+    void receivedBy(Peer peer, List<Bytes> digests) {
+        for (Bytes digest : digests) {
+            peer.received(digest);
+            Waiting request = waiting.get(digest);
+            if (request != null && !request.isConfirmed) confirm(request);
+        }
+    }
+
+    private void confirm(Waiting request) {
+        request.isConfirmed = isHeld(request.digest, peer -> peer == state.peers.self());
+    }
+
+    /// Whether f + 1 voters have said that they have the request, or are known to.
+    private boolean isHeld(Bytes digest, Predicate<Peer> isKnownTo) {
+        return state.peers.count(
+                        state.members(), peer -> isKnownTo.test(peer) || peer.hasReceived(digest))
+                >= state.members().weakQuorum();
     }
 
     /// Oldest first.
@@ -128,60 +164,68 @@ final class RequestPool {
         return waiting.values();
     }
 
-    @Nullable Waiting oldest() {
-        return waiting.isEmpty() ? null : waiting.values().iterator().next();
+    boolean isOverdue(Waiting request) {
+        return state.nanos() - request.sinceNanos >= 2 * state.heartbeatNanos;
     }
 
+    /// The oldest of the overdue requests that the primary must order.
+    @Nullable Waiting oldestOwed() {
+        for (Waiting request : waiting.values()) {
+            if (!isOverdue(request)) break;
+            if (request.isConfirmed) return request;
+        }
+        return null;
+    }
+
+    /// With its proposal the primary says that it has them.
     boolean knowsAll(Batch batch) {
         for (Bytes digest : batch.requests())
-            if (!waiting.containsKey(digest) && !recent.containsKey(digest)) return false;
+            if (!waiting.containsKey(digest)
+                    && recent.of(digest) == null
+                    && !isHeld(digest, peer -> peer.replica().equals(state.primary())))
+                return false;
         return true;
     }
 
-    /// When the oldest of the batch's requests arrived.
-    long arrivalNanos(Batch batch) {
-        long oldest = state.nanos();
+    /// Marks the batch's requests, and returns when the oldest of them arrived.
+    long proposed(Batch batch) {
+        long oldestNanos = state.nanos();
         for (Bytes digest : batch.requests()) {
             Waiting request = waiting.get(digest);
-            if (request != null) oldest = Math.min(oldest, request.sinceNanos);
+            if (request == null) continue;
+            request.isProposed = true;
+            oldestNanos = Math.min(oldestNanos, request.sinceNanos);
         }
-        return oldest;
+        return oldestNanos;
+    }
+
+    /// Proposals of an earlier view or epoch may never commit.
+    void forgetProposals() {
+        for (Waiting request : waiting.values()) request.isProposed = false;
     }
 
     void commandSubmitted(Bytes digest, RequestId id) {
-        remove(digest);
-        remember(digest, APPLYING);
-        Bytes other = applying.put(id, digest);
-        if (other != null && !other.equals(digest)) {
-            // With two commands of one id the outcomes cannot be told apart.
-            applying.remove(id);
-            remember(other, KNOWN);
-            remember(digest, KNOWN);
-        }
+        remove(waiting.get(digest));
+        recent.commandSubmitted(digest, id);
     }
 
-    void commandApplied(CommandResult result) {
-        Bytes digest = applying.remove(result.command().tag().id());
-        if (digest != null)
-            remember(
-                    digest,
-                    isKept(result.outcome()) ? new Recent.Applied(result.outcome()) : KNOWN);
-    }
-
-    private static boolean isKept(Outcome outcome) {
-        return !(outcome instanceof Outcome.Done done
-                        && done.result() instanceof Result.ConditionFailed failed)
-                || failed.actual().stream()
-                        .allMatch(row ->
-                                row.key().length() + row.value().length() <= MAX_OUTCOME_BYTES);
-    }
-
-    /// The read's place is after the entry `index`.
+    /// The read's place is after the entry `index`. A lying primary may list the digest of a
+    /// command here, to make backups forget it.
     void readSubmitted(Bytes digest, long index) {
         state.mark(PbftMark.READ_ORDERED);
-        Waiting request = remove(digest);
-        remember(digest, request == null ? new Recent.Unanswered(index) : KNOWN);
-        if (request != null) answer(request.id, index);
+        Waiting read = waiting.get(digest);
+        if (read != null && !read.isRead) {
+            read.isProposed = false;
+            return;
+        }
+        remove(read);
+        Request request = read == null ? null : read.request;
+        recent.put(
+                digest,
+                request == null
+                        ? new RecentRequests.State.Unanswered(index)
+                        : RecentRequests.KNOWN);
+        if (request != null) answer(request.id(), index);
     }
 
     void answer(RequestId id, long index) {
@@ -190,40 +234,24 @@ final class RequestPool {
     }
 
     /// Gives the requests that arrived by then back to their routers, which send them to all
-    /// replicas again. One that only this replica has would otherwise make it suspect every
-    /// primary.
+    /// replicas again.
     void releaseUpTo(long nanos, String why) {
-        for (Waiting request = oldest();
-                request != null && request.sinceNanos <= nanos;
-                request = oldest()) {
-            remove(request.digest);
-            remember(request.digest, KNOWN);
-            state.out.reply(request.id, new Outcome.Unknown("shard " + state.shard + " " + why));
+        while (!waiting.isEmpty()) {
+            Waiting oldest = waiting.values().iterator().next();
+            if (oldest.sinceNanos > nanos) return;
+            remove(oldest);
+            oldest.isReleased = true;
+            recent.put(oldest.digest, RecentRequests.KNOWN);
+            if (oldest.request != null)
+                state.out.reply(
+                        oldest.request.id(),
+                        new Outcome.Unknown("shard " + state.shard + " " + why));
         }
     }
 
-    /// Proposals of an earlier view or epoch may never commit.
-    void forgetProposals() {
-        for (Waiting request : waiting.values()) request.isProposed = false;
-    }
-
-    boolean hasRecent() {
-        return !recent.isEmpty();
-    }
-
-    void forgetRecent() {
-        recent.clear();
-        applying.clear();
-    }
-
-    private @Nullable Waiting remove(Bytes digest) {
-        Waiting request = waiting.remove(digest);
-        if (request != null) bytes -= request.command.length();
-        return request;
-    }
-
-    private void remember(Bytes digest, Recent what) {
-        recent.putLast(digest, what);
-        if (recent.size() > MAX_RECENT) recent.pollFirstEntry();
+    private void remove(@Nullable Waiting request) {
+        if (request == null) return;
+        waiting.remove(request.digest);
+        bytes -= request.body.length();
     }
 }

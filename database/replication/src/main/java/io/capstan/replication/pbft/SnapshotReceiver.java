@@ -57,7 +57,7 @@ final class SnapshotReceiver {
     private @Nullable ShardDescriptor installedMembers;
     private ReplicaId source = ReplicaId.NONE;
     private long lead;
-    private int timeouts;
+    private long chunkNanos = Long.MIN_VALUE;
 
     SnapshotReceiver(PbftState state) {
         this.state = state;
@@ -68,9 +68,9 @@ final class SnapshotReceiver {
         return transfer != null;
     }
 
-    /// The witnesses may be stuck at different batches. A view change brings them to the same one.
-    boolean isStuck() {
-        return timeouts >= 2 && state.isBehind();
+    /// When the last chunk was certified.
+    long chunkNanos() {
+        return chunkNanos;
     }
 
     void start() {
@@ -139,7 +139,7 @@ final class SnapshotReceiver {
         } else if (state.nanos() - running.progressNanos
                 > state.options.electionTimeout().toNanos()
                         * (running.replies.isEmpty() && running.number == 0 ? 1 : 3)) {
-            timeouts = progress > 0 ? 0 : timeouts + 1;
+            
             giveUp(Math.ceilDiv(progress, 4));
         } else if (state.nanos() - running.askedNanos > 3 * state.heartbeatNanos
                 || (!certified.isEmpty() && !running.hasAskedAgain && hasSourceFailed(running))) {
@@ -198,7 +198,7 @@ final class SnapshotReceiver {
 
     private void install(Transfer running, SnapshotReply reply) {
         SnapshotChunk chunk = reply.chunk().orElseThrow();
-        timeouts = 0;
+        chunkNanos = state.nanos();
         running.replies.clear();
         running.hasAskedAgain = false;
         running.number++;

@@ -13,20 +13,25 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Bravo, Chockler, Gotsman, "Making Byzantine Consensus Live" (2020), section 3.
 final class Suspicion {
-    /// A router repeats a request after this time, so the primary may get it only then.
+    /// A router repeats a request after this time, so backups may be able to check a batch only then.
     private static final long ROUTER_REPEAT_NANOS = 1_000_000_000;
 
     private final PbftState state;
     private final RequestPool pool;
     private final PrimarySpeed speed;
+    private final SnapshotReceiver snapshots;
     private long announced;
     private RequestPool.@Nullable Waiting oldest;
     private long oldestSinceNanos;
     private long lastCommitted;
     private long progressNanos;
     private boolean hadOpenBatch;
+    private long witnessed;
+    private long catchUpNanos;
+    private boolean wasBehind;
 
-    Suspicion(PbftState state, RequestPool pool, PrimarySpeed speed) {
+    Suspicion(PbftState state, RequestPool pool, PrimarySpeed speed, SnapshotReceiver snapshots) {
+        this.snapshots = snapshots;
         this.state = state;
         this.pool = pool;
         this.speed = speed;
@@ -108,11 +113,17 @@ final class Suspicion {
             return true;
         if (!state.active) return hasPassed(state.viewSinceNanos, state.timeoutNanos());
         if (state.primary().equals(state.self) && resigns()) return true;
-        // A replica that is catching up cannot judge the primary.
-        if (state.isBehind()) return false;
+        if (wasBehind) return cannotCatchUp();
         return speed.isTooSlow()
                 || (hadOpenBatch && hasPassed(progressNanos, patienceNanos()))
-                || (oldest != null && hasPassed(oldestSinceNanos, patienceNanos()));
+                || (oldest != null && hasPassed(oldestSinceNanos, state.timeoutNanos()));
+    }
+
+    /// A replica that is catching up cannot judge the primary, unless nothing moves any more. A
+    /// liar may have helped just one honest replica to commit a batch. Then f + 1 will vouch neither
+    /// for that batch nor for a snapshot, until a view change has brought all to the same one.
+    private boolean cannotCatchUp() {
+        return hasPassed(Math.max(catchUpNanos, snapshots.chunkNanos()), 2 * patienceNanos());
     }
 
     /// The pause keeps the views from racing when all nodes stop.
@@ -123,14 +134,28 @@ final class Suspicion {
     }
 
     private void watchProgress() {
-        if (oldest != pool.oldest()) {
-            oldest = pool.oldest();
-            oldestSinceNanos = state.nanos();
-        }
-        if (lastCommitted != state.committed() || !hadOpenBatch) progressNanos = state.nanos();
+        boolean hasCommitted = lastCommitted != state.committed();
         lastCommitted = state.committed();
+        watchOldest();
+        if (hasCommitted || !hadOpenBatch) progressNanos = state.nanos();
         hadOpenBatch = state.slots.head().sequence() > state.committed();
-        if (state.active && !hadOpenBatch) state.failedViews = 0;
+
+        long ahead = state.peers.witnessedCommit();
+        if (hasCommitted || !wasBehind || ahead > witnessed) catchUpNanos = state.nanos();
+        witnessed = Math.max(witnessed, ahead);
+        wasBehind = ahead > state.committed();
+
+        boolean hasIdled =
+                !hadOpenBatch && oldest == null && hasPassed(state.viewSinceNanos, state.timeoutNanos());
+        if (state.active && (hasCommitted || hasIdled)) state.failedViews = 0;
+    }
+
+    /// Giving a request back is no progress: a steady stream of them would excuse any primary.
+    private void watchOldest() {
+        RequestPool.Waiting next = pool.oldestOwed();
+        if (next == oldest) return;
+        if (oldest == null || !oldest.isReleased) oldestSinceNanos = state.nanos();
+        oldest = next;
     }
 
     private long patienceNanos() {

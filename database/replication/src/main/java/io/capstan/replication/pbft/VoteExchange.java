@@ -23,6 +23,7 @@ final class VoteExchange {
     private final ArrayDeque<Pending> pending = new ArrayDeque<>();
     private Votes last = Peer.SILENT;
     private long lastTicket;
+    private long ticketAtHeartbeat;
     private long repeatedNanos;
     private long headWhenRepeated;
 
@@ -56,6 +57,11 @@ final class VoteExchange {
             if (peer.wantsVotes) state.send(lastTicket, List.of(peer), last);
             peer.wantsVotes = false;
         }
+    }
+
+    /// The votes that were last cast leave when this is durable.
+    long lastTicket() {
+        return lastTicket;
     }
 
     /// Returns the ticket after which the replica's present state is durable.
@@ -104,13 +110,17 @@ final class VoteExchange {
         return state.isInitialized() && last.committed().last() != state.committed();
     }
 
+    /// Peers are asked only after a heartbeat without new votes, since theirs are mostly on the way.
     void heartbeat() {
-        boolean isStalled = current().equals(last);
-        publish();
-        List<Peer> asked = state.peers.others();
-        if (!isStalled || state.slots.head().sequence() <= state.committed())
-            asked.removeIf(peer -> !differs(peer));
-        state.send(lastTicket, asked, last.asking());
+        if (hasUnsentCommit()) publish();
+        if (lastTicket == ticketAtHeartbeat) {
+            boolean isStalled = state.slots.head().sequence() > state.committed();
+            state.send(
+                    lastTicket,
+                    state.peers.others().stream().filter(peer -> isStalled || differs(peer)).toList(),
+                    last.asking());
+        }
+        ticketAtHeartbeat = lastTicket;
         if (state.leads() && state.nanos() - repeatedNanos >= 2 * state.heartbeatNanos)
             repeatProposals();
     }

@@ -4,6 +4,7 @@
 /// | phase | a replica | where |
 /// | --- | --- | --- |
 /// | request | gets it from a router, like all voters | `RequestPool`, `Reads` |
+/// | confirmed | knows that f + 1 have it; the primary may propose it | `RequestExchange` |
 /// | pre-prepare | checks the primary's batch, writes it, sends PREPARE | `Ordering` |
 /// | prepared | has 2f + 1 PREPAREs, writes that, sends COMMIT | `Ordering`, `Slots` |
 /// | committed | has 2f + 1 COMMITs, executes the batch, answers | `Commitment`, `Execution` |
@@ -18,7 +19,8 @@
 ///   checkpoint, and a new view has no gaps to fill.
 /// - One message carries all open votes of a replica, and replaces the one before.
 /// - Votes are durable before they are sent, so a crash does not count as a fault.
-/// - Requests have no authenticators. That a router has sent one to the replica is its proof.
+/// - Requests have no authenticators. That a router has sent one to the replica, or to f + 1
+///   others, is its proof.
 /// - Nobody keeps a digest of the state. A snapshot is opened on request, after the same batch
 ///   everywhere, and certified chunk by chunk.
 ///

@@ -10,6 +10,7 @@ import io.capstan.core.keys.Lie;
 import io.capstan.core.log.SnapshotChunk;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.request.Command;
+import io.capstan.core.request.Outcome;
 import io.capstan.core.wire.CommandCodec;
 import io.capstan.replication.pbft.message.Authenticator;
 import io.capstan.replication.pbft.message.Batch;
@@ -115,6 +116,84 @@ final class PbftReplicaTest {
     }
 
     @Test
+    void aRequestThatOnlyThePrimaryHasHoldsUpNoOther() {
+        group.request(2, group.command());
+        List<Command> others = write(2);
+        assertApplied(others, 1, 2, 3, 4);
+        group.run(4_000);
+        assertThat(group.member(2).replies).singleElement().isInstanceOf(Outcome.Unknown.class);
+        assertThat(group.members).allMatch(member -> member.view() == 0);
+    }
+
+    @Test
+    void aRequestThatOnlyBackupsHaveIsForwarded() {
+        Command command = group.command();
+        group.request(1, command);
+        group.request(3, command);
+        group.run(2_000);
+        assertApplied(List.of(command), 1, 2, 3, 4);
+        assertThat(group.members).allMatch(member -> member.view() == 0);
+    }
+
+    @Test
+    void oneBackupCannotForwardAnInventedRequest() {
+        Bytes command = CommandCodec.INSTANCE.encode(group.command());
+        group.deliver(4, 2, new Payload.Received(List.of(Batch.digestOfCommand(command))));
+        group.deliver(4, 2, new Payload.Forwarded(List.of(command), List.of()));
+        group.run(200);
+        assertThat(hasAccepted(2)).isFalse();
+    }
+
+    @Test
+    void aBatchIsAcceptedAlthoughEachBackupLacksOneOfItsRequests() {
+        List<Command> commands = List.of(group.command(), group.command());
+        for (Command command : commands) group.request(2, command);
+        group.request(1, commands.getFirst());
+        group.request(3, commands.getLast());
+        group.run(600);
+        assertApplied(commands, 1, 2, 3, 4);
+    }
+
+    @Test
+    void aCommandThatIsOrderedAsAReadStillWaits() {
+        Command command = group.command();
+        for (int backup : List.of(1, 3, 4)) group.request(backup, command);
+        group.lose(sent -> sent.from() == 2 || sent.to() == 2);
+        Batch real = firstBatch(command, 0).batch();
+        Batch disguised =
+                Batch.of(1, real.parent(), real.stamp(), 0, List.of(), real.requests(), Optional.empty());
+        for (int backup : List.of(1, 3, 4)) group.deliver(2, backup, new PrePrepare(1, 0, disguised));
+        group.run(2_000);
+        assertApplied(List.of(command), 1, 3, 4);
+    }
+
+    @Test
+    void aSilentPrimaryIsSuspectedWhileRequestsComeAndGo() {
+        for (int i = 0; i < 15; i++) {
+            boolean losesSuspicions = i < 10;
+            group.lose(sent -> sent.from() == 2 || sent.to() == 2 || (losesSuspicions && sent.payload() instanceof Suspect));
+            group.write();
+            group.run(400);
+        }
+        assertThat(group.member(3).replica.status().isLeader()).isTrue();
+    }
+
+    /// The liar `r2` lets only `r1` commit, and tells the others that it is ahead of them.
+    @Test
+    void replicasThatCannotCatchUpChangeTheView() {
+        group.lose(sent -> (sent.from() == 2 && sent.to() != 1 && sent.payload() instanceof Votes votes && votes.prepared() > 0)
+                || (sent.to() == 4 && !(sent.payload() instanceof Votes)));
+        Command command = group.write();
+        assertApplied(List.of(command), 1);
+        group.lose(sent -> sent.from() == 2 || sent.to() == 2);
+        Chain invented = new Chain(9, List.of(Digests.sha256(Bytes.EMPTY)));
+        for (int backup : List.of(3, 4))
+            group.deliver(2, backup, new Votes(1, 0, true, 0, invented, Chain.EMPTY, 0, false));
+        group.run(4_000);
+        assertApplied(List.of(command), 3, 4);
+    }
+
+    @Test
     void anEquivocatingPrimaryIsAccusedAndSplitsNobody() {
         group.network =
                 sent ->
@@ -167,6 +246,7 @@ final class PbftReplicaTest {
     void aSlowPrimaryIsReplacedBeforeAnyTimeout() {
         for (int i = 0; i < 6; i++) {
             Command command = group.command();
+            group.lose(sent -> sent.payload() instanceof Payload.Forwarded);
             for (int backup : List.of(1, 3, 4)) group.request(backup, command);
             group.run(500);
             group.request(2, command);

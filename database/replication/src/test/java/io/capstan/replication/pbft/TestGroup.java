@@ -38,6 +38,7 @@ import java.util.stream.Stream;
 /// Four replicas with a network and disks that take no time. `r2` is the first primary.
 final class TestGroup {
     static final ShardId SHARD = new ShardId(1);
+    private static final NodeId ROUTER = new NodeId(9);
     private static final long STEP_MILLIS = 20;
     private static final long START_MILLIS = 1_000_000;
 
@@ -112,9 +113,7 @@ final class TestGroup {
                         new ActorInput.RequestReceived<>(
                                 new Request(
                                         command.tag(),
-                                        new NodeId(1),
-                                        new TableId(1),
-                                        SHARD,
+                                        ROUTER, new TableId(1), SHARD,
                                         1,
                                         Consistency.LINEARIZABLE,
                                         SessionToken.NONE,

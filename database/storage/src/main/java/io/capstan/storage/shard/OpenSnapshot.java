@@ -13,6 +13,12 @@ import java.util.function.Function;
 /// A snapshot of a shard's state at one index, split into numbered chunks on demand. It remembers
 /// the first key of each chunk, so chunks can be read again.
 final class OpenSnapshot implements AutoCloseable {
+    /// Canonical chunks must not depend on a node's settings. They double from the first size to
+    /// the second, so that small states, as in simulations, have several chunks too.
+    private static final int FIRST_CANONICAL_BYTES = 256;
+
+    private static final int MAX_CANONICAL_BYTES = 256 << 10;
+
     private final ShardId shard;
     private final KvStore.Snapshot view;
     private final StateLayout layout;
@@ -80,7 +86,7 @@ final class OpenSnapshot implements AutoCloseable {
     Optional<SnapshotChunk> chunk(int number, long now) {
         usedAt = now;
         if (number < 0 || number >= starts.size()) return Optional.empty();
-        ChunkData data = readChunk(starts.get(number));
+        ChunkData data = readChunk(starts.get(number), bytesOfChunk(number));
         boolean last = data.until().isEmpty();
         fullyRead |= last;
         if (!last && number + 1 == starts.size()) starts.add(data.until());
@@ -89,7 +95,12 @@ final class OpenSnapshot implements AutoCloseable {
                         applied.index(), applied.term(), descriptor, number, last, data.encode()));
     }
 
-    private ChunkData readChunk(Bytes start) {
+    private long bytesOfChunk(int number) {
+        if (!canonical) return chunkBytes;
+        return Math.min(MAX_CANONICAL_BYTES, (long) FIRST_CANONICAL_BYTES << Math.min(number, Integer.SIZE));
+    }
+
+    private ChunkData readChunk(Bytes start, long maxBytes) {
         List<Bytes> keys = new ArrayList<>();
         List<Bytes> values = new ArrayList<>();
         Bytes until = Bytes.EMPTY;
@@ -98,7 +109,7 @@ final class OpenSnapshot implements AutoCloseable {
             while (cursor.next()) {
                 Bytes key = cursor.key();
                 if (key.equals(ChunkData.GC_HORIZON)) continue;
-                if (bytes >= chunkBytes) {
+                if (bytes >= maxBytes) {
                     until = key;
                     break;
                 }

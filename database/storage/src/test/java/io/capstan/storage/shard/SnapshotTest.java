@@ -66,8 +66,8 @@ final class SnapshotTest {
         return ShardStore.open(to, SHARD, REPLICA, ShardFixtures.rows()).orElseThrow();
     }
 
-    private List<SnapshotChunk> canonical() {
-        SnapshotChunkReader reader = new SnapshotChunkReader(from, OPTIONS);
+    private List<SnapshotChunk> canonical(SnapshotOptions options) {
+        SnapshotChunkReader reader = new SnapshotChunkReader(from, options);
         List<SnapshotChunk> chunks = new ArrayList<>();
         while (chunks.isEmpty() || !chunks.getLast().last())
             chunks.add(
@@ -79,19 +79,19 @@ final class SnapshotTest {
     }
 
     @Test
-    void aCanonicalSnapshotDoesNotDependOnGarbageCollection() {
+    void aCanonicalSnapshotDependsNeitherOnGarbageCollectionNorOnSettings() {
         fill(50);
         for (long i = 51; i < 150; i++)
             leader.apply(
                     i, 1, new HybridTime(i), put(tag(1, i, i, 1_000_000), "k" + i % 2, "v" + i));
         ShardFixtures.write(from, leader);
-        List<SnapshotChunk> before = canonical();
+        List<SnapshotChunk> before = canonical(OPTIONS);
         KvBatch removals = new KvBatch();
         leader.rows()
                 .garbageCollector(VectorClock.EMPTY)
                 .runStep(new HybridTime(140), 1_000, removals);
         from.write(removals);
-        assertThat(canonical()).isEqualTo(before).hasSizeGreaterThan(2);
+        assertThat(canonical(SnapshotOptions.DEFAULT)).isEqualTo(before).hasSizeGreaterThan(2);
         ShardFixtures.create(to, Partitioning.HASH);
         SnapshotInstaller sink = sink();
         for (SnapshotChunk chunk : before) install(sink, chunk, 0);

@@ -2,10 +2,10 @@ package io.capstan.replication.pbft.message;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.keys.Digests;
-import io.capstan.core.request.RequestTag;
+
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.HybridTime;
-import io.capstan.core.wire.RequestTagCodec;
+
 import io.capstan.core.wire.ShardDescriptorCodec;
 import io.capstan.core.wire.WireWriter;
 import java.util.ArrayList;
@@ -84,8 +84,8 @@ public final class Batch {
     }
 
     /// Only the place of a read is agreed on, so its tag is all that counts.
-    public static Bytes digestOfRead(RequestTag tag) {
-        return Digests.sha256(READ, RequestTagCodec.INSTANCE.encode(tag));
+    public static Bytes digestOfRead(Bytes encodedTag) {
+        return Digests.sha256(READ, encodedTag);
     }
 
     private Bytes computeDigest() {

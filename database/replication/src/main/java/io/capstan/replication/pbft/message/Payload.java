@@ -10,6 +10,21 @@ import java.util.Optional;
 
 /// What one replica tells another. An `epoch` is that of the sender's descriptor.
 public sealed interface Payload {
+    /// A router has sent the requests with these digests to the sender.
+    record Received(List<Bytes> digests) implements Payload {
+        public Received {
+            digests = List.copyOf(digests);
+        }
+    }
+
+    /// Requests that the primary seems to lack: encoded commands, and the encoded tags of reads.
+    record Forwarded(List<Bytes> commands, List<Bytes> reads) implements Payload {
+        public Forwarded {
+            commands = List.copyOf(commands);
+            reads = List.copyOf(reads);
+        }
+    }
+
     /// The primary of the view proposes a batch.
     record PrePrepare(long epoch, long view, Batch batch) implements Payload {}
 

@@ -1,6 +1,7 @@
 package io.capstan.replication.pbft.message;
 
 import io.capstan.core.id.ReplicaId;
+import io.capstan.core.wire.BytesCodec;
 import io.capstan.core.wire.Codec;
 import io.capstan.core.wire.ListCodec;
 import io.capstan.core.wire.MalformedDataException;
@@ -10,10 +11,12 @@ import io.capstan.core.wire.WireWriter;
 import io.capstan.replication.pbft.message.Payload.AdvanceTime;
 import io.capstan.replication.pbft.message.Payload.BatchReply;
 import io.capstan.replication.pbft.message.Payload.BatchRequest;
+import io.capstan.replication.pbft.message.Payload.Forwarded;
 import io.capstan.replication.pbft.message.Payload.History;
 import io.capstan.replication.pbft.message.Payload.HistoryRequest;
 import io.capstan.replication.pbft.message.Payload.NewView;
 import io.capstan.replication.pbft.message.Payload.PrePrepare;
+import io.capstan.replication.pbft.message.Payload.Received;
 import io.capstan.replication.pbft.message.Payload.SnapshotMissed;
 import io.capstan.replication.pbft.message.Payload.SnapshotReply;
 import io.capstan.replication.pbft.message.Payload.SnapshotRequest;
@@ -38,6 +41,8 @@ public enum PayloadCodec implements Codec<Payload> {
     private static final int SNAPSHOT_REPLY = 11;
     private static final int SNAPSHOT_MISSED = 12;
     private static final int ADVANCE_TIME = 13;
+    private static final int RECEIVED = 14;
+    private static final int FORWARDED = 15;
 
     /// An honest replica stays far below it. A new view with those of all liars fits into a frame.
     private static final int MAX_VIEW_CHANGE_BYTES = 256 << 10;
@@ -91,6 +96,11 @@ public enum PayloadCodec implements Codec<Payload> {
             }
             case SnapshotMissed m -> out.u8(SNAPSHOT_MISSED).varint(m.sequence());
             case AdvanceTime _ -> out.u8(ADVANCE_TIME);
+            case Received m -> ListCodec.write(m.digests(), PartCodecs.DIGEST, out.u8(RECEIVED));
+            case Forwarded m -> {
+                ListCodec.write(m.commands(), BytesCodec.INSTANCE, out.u8(FORWARDED));
+                ListCodec.write(m.reads(), BytesCodec.INSTANCE, out);
+            }
         }
     }
 
@@ -126,6 +136,8 @@ public enum PayloadCodec implements Codec<Payload> {
                             PartCodecs.readOptional(in, SnapshotChunkCodec.INSTANCE));
             case SNAPSHOT_MISSED -> new SnapshotMissed(number(in));
             case ADVANCE_TIME -> new AdvanceTime();
+            case RECEIVED -> new Received(PartCodecs.list(in, PartCodecs.DIGEST));
+            case FORWARDED -> new Forwarded(PartCodecs.list(in, BytesCodec.INSTANCE), PartCodecs.list(in, BytesCodec.INSTANCE));
             default -> throw new MalformedDataException("unknown kind of PBFT message: " + kind);
         };
     }
