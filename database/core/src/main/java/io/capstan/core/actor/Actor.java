@@ -10,6 +10,9 @@ import io.capstan.core.time.CurrentTime;
 public interface Actor<M extends Message> {
     void on(CurrentTime now, ActorInput<M> input, Outbox<M> out);
 
+    /// Follows the last input of a turn. What the actor does here, it does once for all of them.
+    default void afterInputs(CurrentTime now, Outbox<M> out) {}
+
     ActorStatus status();
 
     /// Cheap checks of the invariants that hold between steps; throws

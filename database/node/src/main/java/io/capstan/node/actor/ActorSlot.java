@@ -65,7 +65,8 @@ public final class ActorSlot<M extends Message> {
     }
 
     /// Why the actor has stopped for good; null while it runs.
-    @Nullable public Throwable failure() {
+    @Nullable
+    public Throwable failure() {
         return failure;
     }
 
@@ -85,6 +86,7 @@ public final class ActorSlot<M extends Message> {
         for (ActorInput<M> input = waiting.poll(); input != null; input = waiting.poll()) {
             try {
                 actor.on(now, input, out);
+                if (waiting.isEmpty()) actor.afterInputs(now, out);
             } catch (Invariant.Violation | MalformedDataException e) {
                 waiting.clear();
                 stop(e);

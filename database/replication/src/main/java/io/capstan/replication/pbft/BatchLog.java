@@ -25,11 +25,7 @@ final class BatchLog {
     private static final long MAX_DISPLACED_BYTES = 4L * Batch.MAX_BYTES;
 
     /// `ticket`: the batch is durable once this is.
-    record Logged(Batch batch, Checkpoint end, long ticket) {
-        List<Entry> entries() {
-            return BatchEntries.of(batch, end.index() - batch.entries());
-        }
-    }
+    record Logged(Batch batch, List<Entry> entries, Checkpoint end, long ticket) {}
 
     private final List<Logged> batches = new ArrayList<>();
     private final List<Batch> displaced;
@@ -87,13 +83,13 @@ final class BatchLog {
                 : logged.batch().descriptor().filter(next -> next.epoch() > epoch);
     }
 
-    void add(Batch batch, long ticket) {
+    void add(Batch batch, List<Entry> entries, long ticket) {
         Invariant.check(
                 batch.sequence() == last().sequence() + 1 && batch.parent().equals(last().digest()),
                 "batch %s does not follow %s",
                 batch,
                 last());
-        batches.add(new Logged(batch, last().after(batch), ticket));
+        batches.add(new Logged(batch, entries, last().after(batch), ticket));
         displaced.remove(batch);
     }
 

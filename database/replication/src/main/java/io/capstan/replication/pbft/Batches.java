@@ -66,9 +66,9 @@ final class Batches {
                             peer.isIn(state.epoch(), state.view)
                                     && peer.votes.accepted().at(batch.sequence()) != null
                                     && !peer.votes.accepted().has(batch.sequence(), batch.digest());
-            Peer primary = state.peers.of(state.primary());
+            Peer primary = state.primaryPeer();
             if ((primary != null && differs.test(primary))
-                    || state.peers.count(state.members(), differs) >= state.members().weakQuorum())
+                    || state.peers.countVoters(differs) >= state.members().weakQuorum())
                 state.accuse(state.primary(), Lie.EQUIVOCATION);
         }
     }

@@ -54,7 +54,7 @@ final class CatchUp {
             return;
         wanted = missing;
         wantedNanos = state.nanos();
-        state.send(0, state.peers.otherVoters(state.peers.witnesses()), missing);
+        state.send(0, state.peers.otherWitnesses(), missing);
     }
 
     private void askForHistory() {
@@ -69,9 +69,8 @@ final class CatchUp {
         }
         askedAfter = committed.sequence();
         askedNanos = state.nanos();
-        List<Peer> ahead = state.peers.otherVoters(state.peers.witnesses());
-        ahead.removeIf(peer ->
-                peer.committed() <= askedAfter || state.deadNodes.contains(peer.address.node()));
+        List<Peer> ahead = state.peers.otherWitnesses();
+        ahead.removeIf(peer -> peer.committed() <= askedAfter || state.isDead(peer));
         for (int i = 0; i < ahead.size(); i++)
             state.send(
                     ahead.get(i),
@@ -83,7 +82,7 @@ final class CatchUp {
 
     boolean needsSnapshot() {
         if (askedAfter != state.committed()) return false;
-        int lacking = state.peers.count(state.peers.witnesses(), peer -> peer.lacksHistory);
+        int lacking = state.peers.countWitnesses(peer -> peer.lacksHistory);
         return lacking
                 >= (fruitlessRounds < ROUNDS_BEFORE_SNAPSHOT
                         ? state.peers.witnesses().weakQuorum()

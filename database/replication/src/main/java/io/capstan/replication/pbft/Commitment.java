@@ -104,8 +104,7 @@ final class Commitment {
     }
 
     private boolean isStable(long sequence) {
-        return state.peers.hasQuorum(
-                        peer -> peer.replica().equals(state.self) || peer.holdsCheckpoint(sequence))
+        return state.peers.hasQuorum(peer -> peer.isSelf || peer.holdsCheckpoint(sequence))
                 || state.peers.isWitnessed(peer -> peer.votes.stable() >= sequence);
     }
 

@@ -49,7 +49,8 @@ final class LogLoader {
 
     /// The store may be ahead of the hard state; what it has applied is committed.
     private void finish() {
-        for (Batch batch : BatchEntries.parse(entries)) state.log.add(batch, 0);
+        for (Batch batch : BatchEntries.parse(entries))
+            state.log.add(batch, BatchEntries.of(batch, state.log.last().index()), 0);
         entries.clear();
         long end = state.log.last().index();
         Invariant.check(

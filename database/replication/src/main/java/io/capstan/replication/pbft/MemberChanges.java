@@ -150,7 +150,7 @@ final class MemberChanges {
         Members next = Members.of(descriptor);
         Predicate<Peer> isCurrent =
                 peer ->
-                        !state.isDead(peer.replica())
+                        !state.isDead(peer)
                                 && peer.votes.epoch() == state.epoch()
                                 && peer.committed() + Slots.WINDOW >= state.committed();
         return state.peers.count(

@@ -42,10 +42,13 @@ record Members(ShardDescriptor descriptor, List<ReplicaId> voters) {
         return voters.contains(replica);
     }
 
-    /// The shard's id spreads the first primaries of a table over its nodes.
     ReplicaId primaryOf(long view) {
-        if (voters.isEmpty()) return ReplicaId.NONE;
-        return voters.get(Math.floorMod(view + descriptor.shard().value(), voters.size()));
+        return voters.isEmpty() ? ReplicaId.NONE : voters.get(placeOfPrimary(view));
+    }
+
+    /// The shard's id spreads the first primaries of a table over its nodes.
+    int placeOfPrimary(long view) {
+        return Math.floorMod(view + descriptor.shard().value(), voters.size());
     }
 
     /// The first view after `view` that the replica leads; the very next if it is no voter.

@@ -1,6 +1,7 @@
 package io.capstan.replication.pbft;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.id.NodeId;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.HybridTime;
 import io.capstan.replication.pbft.message.Batch;
@@ -27,7 +28,7 @@ final class Ordering {
 
     /// While a batch is open, requests gather for the next one: so many, or for so long. A batch
     /// costs four replicas 27 messages and 8 hard states, however small it is.
-    private static final int GATHERED_REQUESTS = 32;
+    private static final int GATHERED_REQUESTS = 64;
 
     private static final long GATHER_NANOS = 25_000_000;
 
@@ -111,7 +112,14 @@ final class Ordering {
     /// A request that the backups cannot check would hold up all batches after its own.
     private boolean isCheckable(RequestPool.Waiting waiting) {
         return waiting.isConfirmed
-                || (waiting.request != null && waiting.request.origin().equals(state.node));
+                || (waiting.request != null && trusts(state, waiting.request.origin()));
+    }
+
+    /// Whether the primary needs no backup's word for the requests of this router: that of its own
+    /// node has asked everybody, and that of another voter's node has asked that voter.
+    static boolean trusts(PbftState state, NodeId router) {
+        Peer voter = state.peers.voterOn(router);
+        return voter != null && (voter == state.primaryPeer() || state.members().weakQuorum() <= 2);
     }
 
     private List<RequestPool.Waiting> nextRequests() {
@@ -131,19 +139,24 @@ final class Ordering {
     private Batch batchOf(
             Checkpoint tip, List<RequestPool.Waiting> requests, Optional<ShardDescriptor> members) {
         List<Bytes> commands = new ArrayList<>();
+        List<Bytes> digests = new ArrayList<>();
         List<Bytes> reads = new ArrayList<>();
         for (RequestPool.Waiting request : requests) {
             request.isProposed = true;
             if (request.isRead) reads.add(request.digest);
-            else commands.add(request.body);
+            else {
+                commands.add(request.body);
+                digests.add(request.digest);
+            }
         }
         HybridTime stamp = HybridTime.max(state.now.hybrid(), tip.stamp().next());
-        return Batch.of(
+        return new Batch(
                 tip.sequence() + 1,
                 tip.digest(),
                 stamp,
                 firstView(tip, members),
                 commands,
+                digests,
                 reads,
                 members);
     }
@@ -191,13 +204,13 @@ final class Ordering {
     private boolean isVouchedFor(Batch batch) {
         Predicate<Peer> vouches =
                 peer ->
-                        peer.replica().equals(state.primary())
+                        peer == state.primaryPeer()
                                 || peer.prepares(
                                         state.epoch(),
                                         state.view,
                                         batch.sequence(),
                                         batch.digest());
-        return state.peers.count(state.members(), vouches) >= state.members().weakQuorum();
+        return state.peers.countVoters(vouches) >= state.members().weakQuorum();
     }
 
     // ------------------------------------------------------------------ both
@@ -218,7 +231,7 @@ final class Ordering {
             if (vote == null) return;
             if (!state.peers.hasQuorum(
                     peer ->
-                            peer.replica().equals(state.self)
+                            peer.isSelf
                                     || peer.prepares(
                                             state.epoch(),
                                             state.view,

@@ -53,14 +53,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /// One replica of a shard with `replication=pbft`.
 ///
 /// An input is only noted. All that follows from the inputs of a turn is done in one pass,
 /// [#advance], which thus writes one hard state and sends one message of votes for all of them.
 final class PbftReplica implements Replica<PbftMessage> {
-    private static final Timer ADVANCE = new Timer("advance");
+
     private static final Timer HEARTBEAT = new Timer("heartbeat");
 
     /// An idle replica asks a silent peer this often, and then forgets its recent requests.
@@ -87,10 +86,11 @@ final class PbftReplica implements Replica<PbftMessage> {
     private final SnapshotReceiver snapshotReceiver;
     private final LogLoader loader;
     private boolean isStarted;
-    private boolean isAdvanceDue;
+
     private long heartbeatAtNanos = Long.MAX_VALUE;
     private long idleSinceNanos;
-    private ActorEvent.@Nullable LeaderKnown published;
+    private ReplicaId publishedLeader = ReplicaId.NONE;
+    private long publishedView = -1;
 
     PbftReplica(ReplicaContext context, RecoveredState recovered) {
         this.recovered = recovered;
@@ -118,7 +118,7 @@ final class PbftReplica implements Replica<PbftMessage> {
         catchUp = new CatchUp(state, batches);
         historySender = new HistorySender(state, execution);
         snapshotSender = new SnapshotSender(state, execution);
-        
+
         loader = new LogLoader(state, commitment, recovered, hard.committed());
     }
 
@@ -132,7 +132,6 @@ final class PbftReplica implements Replica<PbftMessage> {
                     received(from, message);
             case ActorInput.RequestReceived<PbftMessage>(Request request) -> requested(request);
             case ActorInput.TimerFired<PbftMessage>(Timer timer) -> {
-                if (timer.equals(ADVANCE)) isAdvanceDue = false;
                 if (timer.equals(HEARTBEAT)) heartbeat();
             }
             case ActorInput.RecordsDurable<PbftMessage>(long ticket) -> {
@@ -155,15 +154,11 @@ final class PbftReplica implements Replica<PbftMessage> {
                     ActorInput.EpochChanged<PbftMessage> _,
                     ActorInput.CallAnswered<PbftMessage> _ -> {}
         }
-        if (isAdvanceDue || !loader.isDone()) return;
-        isAdvanceDue = !comesAlone(input);
-        if (isAdvanceDue) out.schedule(ADVANCE, Duration.ZERO);
-        else advance();
     }
 
-    /// Waiting for further inputs would only cost the host a turn.
-    private static boolean comesAlone(ActorInput<PbftMessage> input) {
-        return input instanceof ActorInput.TimerFired || input instanceof ActorInput.EntriesApplied;
+    @Override
+    public void afterInputs(CurrentTime now, Outbox<PbftMessage> out) {
+        if (loader.isDone()) advance();
     }
 
     private void start() {
@@ -310,7 +305,9 @@ final class PbftReplica implements Replica<PbftMessage> {
 
     private void advanceView() {
         viewChanges.advance();
-        long view = suspicion.viewToEnter(changes.isIgnored() ? suspicion.nextLiveView() : transfer.wantedView());
+        long view =
+                suspicion.viewToEnter(
+                        changes.isIgnored() ? suspicion.nextLiveView() : transfer.wantedView());
         if (view <= state.view) return;
         viewChanges.leaveFor(view);
         viewChanges.advance();
@@ -332,8 +329,6 @@ final class PbftReplica implements Replica<PbftMessage> {
         catchUp.forgetHistory();
         if (!state.diskLevel.isFull()) snapshotReceiver.start();
     }
-
-    
 
     private void forgetView() {
         pool.forgetProposals();
@@ -376,11 +371,12 @@ final class PbftReplica implements Replica<PbftMessage> {
     }
 
     private void publishLeader() {
-        ActorEvent.LeaderKnown known =
-                new ActorEvent.LeaderKnown(
-                        state.leader(), state.members().nodeOf(state.leader()), state.view);
-        if (!known.equals(published)) state.out.publish(known);
-        published = known;
+        ReplicaId leader = state.leader();
+        if (state.view == publishedView && leader.equals(publishedLeader)) return;
+        publishedView = state.view;
+        publishedLeader = leader;
+        state.out.publish(
+                new ActorEvent.LeaderKnown(leader, state.members().nodeOf(leader), state.view));
     }
 
     // ------------------------------------------------------------------ heartbeats
@@ -391,7 +387,7 @@ final class PbftReplica implements Replica<PbftMessage> {
         viewChanges.heartbeat();
         suspicion.heartbeat();
         requests.heartbeat();
-        Peer primary = state.peers.of(state.primary());
+        Peer primary = state.primaryPeer();
         if (reads.needsLaterStamp() && state.leads()) ordering.advanceTime();
         else if (reads.needsLaterStamp() && primary != null) state.send(primary, new AdvanceTime());
         if (state.nanos() - idleSinceNanos < MAX_PAUSE_NANOS) return;

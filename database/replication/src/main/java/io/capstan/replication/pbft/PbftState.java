@@ -9,6 +9,7 @@ import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.keys.Lie;
+import io.capstan.core.log.Entry;
 import io.capstan.core.log.LogRecord;
 import io.capstan.core.protocol.ReplicaContext;
 import io.capstan.core.protocol.ReplicationOptions;
@@ -29,6 +30,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /// What all parts of a replica share, and the `now` and `out` of the current step.
 ///
@@ -117,24 +119,36 @@ final class PbftState {
     }
 
     boolean isVoter() {
-        return members().isVoter(self);
+        return peers.isVoter();
     }
 
     ReplicaId primary() {
         return members().primaryOf(view);
     }
 
+    @Nullable Peer primaryPeer() {
+        return peers.primaryOf(view);
+    }
+
+    boolean isPrimary() {
+        return primaryPeer() == peers.self();
+    }
+
     boolean leads() {
-        return active && !restartedInView && primary().equals(self);
+        return active && !restartedInView && isPrimary();
     }
 
     /// [ReplicaId#NONE] while no primary is at work.
     ReplicaId leader() {
-        return active && (leads() || !primary().equals(self)) ? primary() : ReplicaId.NONE;
+        return active && !(restartedInView && isPrimary()) ? primary() : ReplicaId.NONE;
     }
 
     boolean isDead(ReplicaId replica) {
         return deadNodes.contains(members().nodeOf(replica));
+    }
+
+    boolean isDead(Peer peer) {
+        return deadNodes.contains(peer.address.node());
     }
 
     long committed() {
@@ -192,9 +206,8 @@ final class PbftState {
     void append(Batch batch) {
         if (log.holds(batch.sequence(), batch.digest())) return;
         truncateAfter(batch.sequence() - 1);
-        log.add(
-                batch,
-                out.persist(new LogRecord.Append(BatchEntries.of(batch, log.last().index()))));
+        List<Entry> entries = BatchEntries.of(batch, log.last().index());
+        log.add(batch, entries, out.persist(new LogRecord.Append(entries)));
     }
 
     /// The hard state comes first: a crash between the two records must not lose a displaced batch.

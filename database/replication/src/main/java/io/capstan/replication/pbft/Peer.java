@@ -33,6 +33,7 @@ final class Peer {
                     .thenComparingLong(Votes::stable);
 
     final ActorAddress address;
+    final boolean isSelf;
 
     /// For the replica itself: the last ones that are durable.
     Votes votes = SILENT;
@@ -54,7 +55,8 @@ final class Peer {
 
     private final LinkedHashSet<Bytes> requests = new LinkedHashSet<>();
 
-    Peer(ActorAddress address) {
+    Peer(ActorAddress address, boolean isSelf) {
+        this.isSelf = isSelf;
         this.address = address;
     }
 

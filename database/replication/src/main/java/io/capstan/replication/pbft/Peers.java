@@ -1,13 +1,14 @@
 package io.capstan.replication.pbft;
 
 import io.capstan.core.actor.ActorAddress;
+import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.shard.Member;
 import io.capstan.core.shard.ShardDescriptor;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -27,12 +28,15 @@ final class Peers {
     private List<Peer> others = List.of();
     private Members members;
     private Members witnesses;
+    private Peer[] voterPeers = {};
+    private Peer[] witnessPeers = {};
+    private boolean isVoter;
 
     Peers(ActorAddress own, ShardDescriptor descriptor) {
         this.own = own;
         members = Members.of(descriptor);
         witnesses = members;
-        self = new Peer(own);
+        self = new Peer(own, true);
         all.put(own.replica(), self);
         update();
     }
@@ -64,11 +68,27 @@ final class Peers {
                 known.add(member.replica());
                 all.computeIfAbsent(
                         member.replica(),
-                        id -> new Peer(new ActorAddress(member.node(), own.shard(), id)));
+                        id -> new Peer(new ActorAddress(member.node(), own.shard(), id), false));
             }
         }
         all.keySet().retainAll(known);
-        others = all.values().stream().filter(peer -> peer != self).toList();
+        others = all.values().stream().filter(peer -> !peer.isSelf).toList();
+        voterPeers = votersOf(members);
+        witnessPeers = votersOf(witnesses);
+        isVoter = members.isVoter(own.replica());
+    }
+
+    private Peer[] votersOf(Members of) {
+        return of.voters().stream().map(all::get).filter(Objects::nonNull).toArray(Peer[]::new);
+    }
+
+    boolean isVoter() {
+        return isVoter;
+    }
+
+    /// Null as long as the replica knows no members.
+    @Nullable Peer primaryOf(long view) {
+        return voterPeers.length == 0 ? null : voterPeers[members.placeOfPrimary(view)];
     }
 
     Peer self() {
@@ -85,48 +105,72 @@ final class Peers {
         return peer != null && peer.address.equals(address) ? peer : null;
     }
 
+    @Nullable Peer voterOn(NodeId node) {
+        for (Peer peer : voterPeers) if (peer.address.node().equals(node)) return peer;
+        return null;
+    }
+
     List<Peer> others() {
-        
+
         return others;
     }
 
-    List<Peer> otherVoters(Members of) {
-        List<Peer> voters = new ArrayList<>(others);
-        voters.removeIf(peer -> !of.isVoter(peer.replica()));
-        return voters;
+    List<Peer> otherVoters() {
+        return withoutSelf(voterPeers);
     }
 
+    List<Peer> otherWitnesses() {
+        return withoutSelf(witnessPeers);
+    }
+
+    private static List<Peer> withoutSelf(Peer[] peers) {
+        List<Peer> others = new ArrayList<>(peers.length);
+        for (Peer peer : peers) if (!peer.isSelf) others.add(peer);
+        return others;
+    }
+
+    int countVoters(Predicate<Peer> matches) {
+        return count(voterPeers, matches);
+    }
+
+    int countWitnesses(Predicate<Peer> matches) {
+        return count(witnessPeers, matches);
+    }
+
+    /// Among the voters of another epoch.
     int count(Members of, Predicate<Peer> matches) {
+        return count(votersOf(of), matches);
+    }
+
+    private static int count(Peer[] peers, Predicate<Peer> matches) {
         int count = 0;
-        for (ReplicaId voter : of.voters()) {
-            Peer peer = all.get(voter);
-            if (peer != null && matches.test(peer)) count++;
-        }
+        for (Peer peer : peers) if (matches.test(peer)) count++;
         return count;
     }
 
     boolean hasQuorum(Predicate<Peer> matches) {
-        return count(members, matches) >= members.quorum();
+        return countVoters(matches) >= members.quorum();
     }
 
     /// Whether an honest witness is among those that match.
     boolean isWitnessed(Predicate<Peer> matches) {
-        return count(witnesses, matches) >= witnesses.weakQuorum();
+        return countWitnesses(matches) >= witnesses.weakQuorum();
     }
 
     /// The highest value that `needed` voters reach; -1 if there are not so many.
-    long reachedBy(int needed, Members of, ToLongFunction<Peer> value) {
-        long[] values = new long[of.voters().size()];
-        for (int i = 0; i < values.length; i++) {
-            Peer peer = all.get(of.voters().get(i));
-            values[i] = peer == null ? -1 : value.applyAsLong(peer);
-        }
+    long reachedBy(int needed, ToLongFunction<Peer> value) {
+        return reachedBy(needed, voterPeers, value);
+    }
+
+    private static long reachedBy(int needed, Peer[] peers, ToLongFunction<Peer> value) {
+        long[] values = new long[peers.length];
+        for (int i = 0; i < values.length; i++) values[i] = value.applyAsLong(peers[i]);
         Arrays.sort(values);
         return needed > values.length ? -1 : values[values.length - needed];
     }
 
     /// A sequence number that an honest replica has committed.
     long witnessedCommit() {
-        return reachedBy(witnesses.weakQuorum(), witnesses, Peer::committed);
+        return reachedBy(witnesses.weakQuorum(), witnessPeers, Peer::committed);
     }
 }

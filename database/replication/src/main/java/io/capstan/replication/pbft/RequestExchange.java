@@ -13,7 +13,7 @@ import java.util.List;
 ///
 /// | the request has reached | what happens |
 /// | --- | --- |
-/// | all voters | backups tell the primary, which proposes it |
+/// | all voters | the primary proposes it, on the word of its [router][Ordering#trusts] or of backups |
 /// | f + 1 with the primary | the same; the others accept it on their word |
 /// | f + 1 backups | once it is overdue they tell each other, and forward it to the primary |
 /// | at most f voters | it is not proposed, and goes back to its router |
@@ -32,9 +32,8 @@ final class RequestExchange {
         pool.arrivals = this::arrived;
     }
 
-    /// The primary trusts the router of its own node to have asked everybody.
     private void arrived(Bytes digest, NodeId router) {
-        if (!router.equals(state.members().nodeOf(state.primary()))) untold.add(digest);
+        if (!Ordering.trusts(state, router)) untold.add(digest);
     }
 
     void on(Forwarded forwarded) {
@@ -48,8 +47,8 @@ final class RequestExchange {
     void advance(boolean hasVoted, long ticket) {
         if (untold.isEmpty()) return;
         if (!hasVoted && Ordering.gathers(state, untold.size(), toldNanos)) return;
-        Peer primary = state.peers.of(state.primary());
-        if (primary != null && primary != state.peers.self() && state.isVoter())
+        Peer primary = state.primaryPeer();
+        if (primary != null && !primary.isSelf && state.isVoter())
             for (int from = 0; from < untold.size(); from += MAX_DIGESTS)
                 state.send(
                         hasVoted ? ticket : 0,
@@ -65,10 +64,10 @@ final class RequestExchange {
         List<RequestPool.Waiting> overdue =
                 pool.waiting().stream().takeWhile(pool::isOverdue).limit(MAX_DIGESTS).toList();
         if (overdue.isEmpty()) return;
-        List<Peer> voters = state.peers.otherVoters(state.members());
-        voters.removeIf(peer -> state.isDead(peer.replica()));
+        List<Peer> voters = state.peers.otherVoters();
+        voters.removeIf(peer -> state.isDead(peer));
         state.send(0, voters, new Received(overdue.stream().map(each -> each.digest).toList()));
-        Peer primary = state.peers.of(state.primary());
+        Peer primary = state.primaryPeer();
         if (primary != null && voters.contains(primary) && !state.isBehind())
             forward(overdue, primary);
     }
@@ -81,7 +80,7 @@ final class RequestExchange {
         for (RequestPool.Waiting request : overdue) {
             if (!request.isConfirmed || request.isProposed || primary.hasReceived(request.digest))
                 continue;
-            long weight = request.body.length() + Batch.OVERHEAD_BYTES;
+            long weight = (long) request.body.length() + Batch.OVERHEAD_BYTES;
             if (bytes > 0 && bytes + weight > state.options.maxAppendBytes()) break;
             bytes += weight;
             (request.isRead ? reads : commands).add(request.body);

@@ -149,13 +149,12 @@ final class RequestPool {
     }
 
     private void confirm(Waiting request) {
-        request.isConfirmed = isHeld(request.digest, peer -> peer == state.peers.self());
+        request.isConfirmed = isHeld(request.digest, peer -> peer.isSelf);
     }
 
     /// Whether f + 1 voters have said that they have the request, or are known to.
     private boolean isHeld(Bytes digest, Predicate<Peer> isKnownTo) {
-        return state.peers.count(
-                        state.members(), peer -> isKnownTo.test(peer) || peer.hasReceived(digest))
+        return state.peers.countVoters(peer -> isKnownTo.test(peer) || peer.hasReceived(digest))
                 >= state.members().weakQuorum();
     }
 
@@ -182,8 +181,7 @@ final class RequestPool {
         for (Bytes digest : batch.requests())
             if (!waiting.containsKey(digest)
                     && recent.of(digest) == null
-                    && !isHeld(digest, peer -> peer.replica().equals(state.primary())))
-                return false;
+                    && !isHeld(digest, peer -> peer == state.primaryPeer())) return false;
         return true;
     }
 

@@ -139,7 +139,7 @@ final class SnapshotReceiver {
         } else if (state.nanos() - running.progressNanos
                 > state.options.electionTimeout().toNanos()
                         * (running.replies.isEmpty() && running.number == 0 ? 1 : 3)) {
-            
+
             giveUp(Math.ceilDiv(progress, 4));
         } else if (state.nanos() - running.askedNanos > 3 * state.heartbeatNanos
                 || (!certified.isEmpty() && !running.hasAskedAgain && hasSourceFailed(running))) {
@@ -167,9 +167,8 @@ final class SnapshotReceiver {
 
     private void nextSource(Predicate<Peer> fits) {
         List<ReplicaId> fitting =
-                state.peers.otherVoters(state.peers.witnesses()).stream()
-                        .filter(peer ->
-                                fits.test(peer) && !state.deadNodes.contains(peer.address.node()))
+                state.peers.otherWitnesses().stream()
+                        .filter(peer -> fits.test(peer) && !state.isDead(peer))
                         .map(Peer::replica)
                         .toList();
         source =
@@ -182,7 +181,7 @@ final class SnapshotReceiver {
 
     private void ask(Transfer running) {
         running.askedNanos = state.nanos();
-        for (Peer peer : state.peers.otherVoters(state.peers.witnesses()))
+        for (Peer peer : state.peers.otherWitnesses())
             if (!running.replies.containsKey(peer.replica()) || peer.replica().equals(source))
                 state.send(
                         peer,

@@ -2,7 +2,6 @@ package io.capstan.replication.pbft;
 
 import io.capstan.core.actor.ResourcePressure;
 import io.capstan.replication.pbft.message.Payload.Suspect;
-import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Decides when the replica leaves its view.
@@ -13,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Bravo, Chockler, Gotsman, "Making Byzantine Consensus Live" (2020), section 3.
 final class Suspicion {
-    /// A router repeats a request after this time, so backups may be able to check a batch only then.
+    /// A router repeats a request after this time, so backups may be able to check a batch only
+    /// then.
     private static final long ROUTER_REPEAT_NANOS = 1_000_000_000;
 
     private final PbftState state;
@@ -50,21 +50,19 @@ final class Suspicion {
     /// for reasons of other parts, or 0.
     long viewToEnter(long wish) {
         Members members = state.members();
-        long entered = state.peers.reachedBy(members.weakQuorum(), members, this::viewOf);
+        long entered = state.peers.reachedBy(members.weakQuorum(), this::viewOf);
         if (!state.isVoter() || entered > state.view) return Math.max(entered, state.view);
         long own = Math.max(wish, hasReason() ? nextLiveView() : 0);
-        ToLongFunction<Peer> wanted =
-                peer -> peer.replica().equals(state.self) ? own : wantedBy(peer);
-        long joined = Math.max(own, state.peers.reachedBy(members.weakQuorum(), members, wanted));
+        long joined = Math.max(own, wantedBy(members.weakQuorum(), own));
         boolean isNew = joined > announced;
         announced = joined;
+        if (!suspects()) return state.view;
         if (isNew) announce();
-        return Math.max(
-                state.view,
-                state.peers.reachedBy(
-                        members.quorum(),
-                        members,
-                        peer -> peer.replica().equals(state.self) ? joined : wantedBy(peer)));
+        return Math.max(state.view, wantedBy(members.quorum(), joined));
+    }
+
+    private long wantedBy(int voters, long own) {
+        return state.peers.reachedBy(voters, peer -> peer.isSelf ? own : wantedBy(peer));
     }
 
     private long viewOf(Peer peer) {
@@ -93,10 +91,7 @@ final class Suspicion {
 
     private void announce() {
         if (suspects())
-            state.send(
-                    0,
-                    state.peers.otherVoters(state.members()),
-                    new Suspect(state.epoch(), announced));
+            state.send(0, state.peers.otherVoters(), new Suspect(state.epoch(), announced));
     }
 
     long nextLiveView() {
@@ -108,11 +103,10 @@ final class Suspicion {
 
     private boolean hasReason() {
         watchProgress();
-        Peer primary = state.peers.of(state.primary());
-        if (primary == null || state.isDead(primary.replica()) || wantedBy(primary) > state.view)
-            return true;
+        Peer primary = state.primaryPeer();
+        if (primary == null || state.isDead(primary) || wantedBy(primary) > state.view) return true;
         if (!state.active) return hasPassed(state.viewSinceNanos, state.timeoutNanos());
-        if (state.primary().equals(state.self) && resigns()) return true;
+        if (state.isPrimary() && resigns()) return true;
         if (wasBehind) return cannotCatchUp();
         return speed.isTooSlow()
                 || (hadOpenBatch && hasPassed(progressNanos, patienceNanos()))
@@ -120,8 +114,9 @@ final class Suspicion {
     }
 
     /// A replica that is catching up cannot judge the primary, unless nothing moves any more. A
-    /// liar may have helped just one honest replica to commit a batch. Then f + 1 will vouch neither
-    /// for that batch nor for a snapshot, until a view change has brought all to the same one.
+    /// liar may have helped just one honest replica to commit a batch. Then f + 1 will vouch
+    /// neither for that batch nor for a snapshot, until a view change has brought all to the same
+    /// one.
     private boolean cannotCatchUp() {
         return hasPassed(Math.max(catchUpNanos, snapshots.chunkNanos()), 2 * patienceNanos());
     }
@@ -146,7 +141,9 @@ final class Suspicion {
         wasBehind = ahead > state.committed();
 
         boolean hasIdled =
-                !hadOpenBatch && oldest == null && hasPassed(state.viewSinceNanos, state.timeoutNanos());
+                !hadOpenBatch
+                        && oldest == null
+                        && hasPassed(state.viewSinceNanos, state.timeoutNanos());
         if (state.active && (hasCommitted || hasIdled)) state.failedViews = 0;
     }
 

@@ -11,8 +11,9 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Leads from one view to the next: every voter sends the new primary a signed report of its votes,
-/// and the primary passes enough of them on for everybody to derive the [ViewStart].
+/// Leads from one view to the next: every voter sends all others a signed report of its votes, and
+/// the new primary passes enough of them on for everybody to derive the [ViewStart]. Signatures are
+/// slow, so a backup checks only those of reports that it has not got from their authors.
 ///
 /// Invariant: after its report a replica votes in no earlier view, also after a restart.
 final class ViewChanges {
@@ -86,15 +87,19 @@ final class ViewChanges {
                         state.slots.prePreparedVotes(),
                         state.slots.preparedVotes(),
                         Bytes.EMPTY);
-        Peer primary = state.peers.of(state.primary());
-        if (state.primary().equals(state.self)) {
+        Peer primary = state.primaryPeer();
+        if (state.isPrimary()) {
             // Its own report needs no signature: the MAC of the new view covers it.
             own = unsigned;
         } else if (primary != null) {
-            if (own == null || !own.withSignature(Bytes.EMPTY).equals(unsigned))
-                own = state.authenticator.sign(unsigned).orElse(null);
+            boolean isNew = own == null || !own.withSignature(Bytes.EMPTY).equals(unsigned);
+            if (isNew) own = state.authenticator.sign(unsigned).orElse(null);
             ViewChange signed = own;
-            if (signed != null) state.send(exchange.publish(), List.of(primary), signed);
+            if (signed != null)
+                state.send(
+                        exchange.publish(),
+                        isNew ? state.peers.otherVoters() : List.of(primary),
+                        signed);
         }
     }
 
@@ -102,9 +107,9 @@ final class ViewChanges {
         if (!state.active && state.isVoter()) report();
         NewView sent = newView;
         if (sent == null || sent.view() != state.view || !state.leads()) return;
-        List<Peer> waiting = state.peers.otherVoters(state.members());
+        List<Peer> waiting = state.peers.otherVoters();
         waiting.removeIf(peer ->
-                state.isDead(peer.replica())
+                state.isDead(peer)
                         || peer.votes.view() > state.view
                         || peer.isIn(state.epoch(), state.view));
         if (!waiting.isEmpty()) state.send(state.viewTicket, waiting, sent);
@@ -117,14 +122,14 @@ final class ViewChanges {
             if (received != null && isAwaited(received.epoch(), received.view()))
                 check(peer, received);
         }
-        if (!state.active && state.primary().equals(state.self)) lead();
+        if (!state.active && state.isPrimary()) lead();
     }
 
     // ------------------------------------------------------------------ the new primary
 
     private void lead() {
         ViewChange first = own;
-        List<Peer> reporting = state.peers.otherVoters(state.members());
+        List<Peer> reporting = state.peers.otherVoters();
         reporting.removeIf(peer -> peer.viewChange == null || !isOf(peer.viewChange, state.view));
         if (first == null
                 || !isOf(first, state.view)
@@ -139,7 +144,7 @@ final class ViewChanges {
             if (start.isEmpty() || !enter(start.get())) continue;
             NewView message = new NewView(state.epoch(), state.view, reports);
             newView = message;
-            state.send(state.viewTicket, state.peers.otherVoters(state.members()), message);
+            state.send(state.viewTicket, state.peers.otherVoters(), message);
             return;
         }
     }
@@ -161,13 +166,17 @@ final class ViewChanges {
             state.accuse(primary.replica(), Lie.INVALID_MESSAGE);
             primary.noSignaturesUntilNanos = state.nanos() + state.heartbeatNanos;
         } else if (reports.stream()
-                .allMatch(report ->
-                        report.replica().equals(primary.replica())
-                                || report.equals(own)
-                                || verify(primary, report))) {
+                .allMatch(report -> isFromAuthor(report, primary) || verify(primary, report))) {
             if (message.view() > state.view) leave(message.view());
             enter(start.get());
         }
+    }
+
+    /// Whether a MAC has proven it already.
+    private boolean isFromAuthor(ViewChange report, Peer primary) {
+        Peer author = state.peers.of(report.replica());
+        return author == primary
+                || (author != null && report.equals(author.isSelf ? own : author.viewChange));
     }
 
     // ------------------------------------------------------------------ both

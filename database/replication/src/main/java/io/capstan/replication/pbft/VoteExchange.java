@@ -42,7 +42,7 @@ final class VoteExchange {
 
     /// A removed replica may need these votes to leave its last epoch.
     void answerStranger(ActorAddress stranger) {
-        state.send(lastTicket, List.of(new Peer(stranger)), last);
+        state.send(lastTicket, List.of(new Peer(stranger, false)), last);
     }
 
     void persisted() {
@@ -94,12 +94,13 @@ final class VoteExchange {
 
     /// Whether a peer that may be alive is not known to be where this replica is.
     boolean hasDifferingPeer() {
-        return state.peers.others().stream().anyMatch(this::differs);
+        for (Peer peer : state.peers.others()) if (differs(peer)) return true;
+        return false;
     }
 
     private boolean differs(Peer peer) {
         Votes theirs = peer.votes;
-        return !state.deadNodes.contains(peer.address.node())
+        return !state.isDead(peer)
                 && (theirs.epoch() != state.epoch()
                         || theirs.view() != state.view
                         || theirs.active() != state.active
@@ -110,14 +111,17 @@ final class VoteExchange {
         return state.isInitialized() && last.committed().last() != state.committed();
     }
 
-    /// Peers are asked only after a heartbeat without new votes, since theirs are mostly on the way.
+    /// Peers are asked only after a heartbeat without new votes, since theirs are mostly on the
+    /// way.
     void heartbeat() {
         if (hasUnsentCommit()) publish();
         if (lastTicket == ticketAtHeartbeat) {
             boolean isStalled = state.slots.head().sequence() > state.committed();
             state.send(
                     lastTicket,
-                    state.peers.others().stream().filter(peer -> isStalled || differs(peer)).toList(),
+                    state.peers.others().stream()
+                            .filter(peer -> isStalled || differs(peer))
+                            .toList(),
                     last.asking());
         }
         ticketAtHeartbeat = lastTicket;
@@ -133,9 +137,9 @@ final class VoteExchange {
             SlotVote vote = state.slots.acceptedAt(state.view, sequence);
             Batch batch = vote == null ? null : state.log.find(sequence, vote.digest());
             if (batch == null) continue;
-            List<Peer> lacking = state.peers.otherVoters(state.members());
+            List<Peer> lacking = state.peers.otherVoters();
             lacking.removeIf(peer ->
-                    state.isDead(peer.replica())
+                    state.isDead(peer)
                             || peer.prepares(
                                     state.epoch(), state.view, batch.sequence(), batch.digest()));
             state.send(state.viewTicket, lacking, new PrePrepare(state.epoch(), state.view, batch));

@@ -85,8 +85,9 @@ final class PayloadCodecTest {
                             true),
                     new SnapshotMissed(1),
                     new AdvanceTime(),
- new Payload.Received(List.of(DIGEST)),
- new Payload.Forwarded(List.of(Bytes.utf8("command")), List.of(Bytes.utf8("tag"))));
+                    new Payload.Received(List.of(DIGEST)),
+                    new Payload.Forwarded(
+                            List.of(Bytes.utf8("command")), List.of(Bytes.utf8("tag"))));
 
     private static final HardState HARD_STATE =
             new HardState(
@@ -135,7 +136,7 @@ final class PayloadCodecTest {
                         List.of(
                                 ("5ad67fd1 c3f631d0 303b5b44 f7c50f2a c71482f9 538d22e3 4bebec81 25ccafe3 "
                                                 + "eac20eae ca3b9aa2 83d89c0d 21b30739 9d1e0e2d c3bef083 47c64fca "
- + "f4c20812 918d6d29 afcd00d6")
+                                                + "f4c20812 918d6d29 afcd00d6")
                                         .split(" ")));
     }
 }

@@ -161,8 +161,16 @@ final class PbftReplicaTest {
         group.lose(sent -> sent.from() == 2 || sent.to() == 2);
         Batch real = firstBatch(command, 0).batch();
         Batch disguised =
-                Batch.of(1, real.parent(), real.stamp(), 0, List.of(), real.requests(), Optional.empty());
-        for (int backup : List.of(1, 3, 4)) group.deliver(2, backup, new PrePrepare(1, 0, disguised));
+                Batch.of(
+                        1,
+                        real.parent(),
+                        real.stamp(),
+                        0,
+                        List.of(),
+                        real.requests(),
+                        Optional.empty());
+        for (int backup : List.of(1, 3, 4))
+            group.deliver(2, backup, new PrePrepare(1, 0, disguised));
         group.run(2_000);
         assertApplied(List.of(command), 1, 3, 4);
     }
@@ -171,7 +179,10 @@ final class PbftReplicaTest {
     void aSilentPrimaryIsSuspectedWhileRequestsComeAndGo() {
         for (int i = 0; i < 15; i++) {
             boolean losesSuspicions = i < 10;
-            group.lose(sent -> sent.from() == 2 || sent.to() == 2 || (losesSuspicions && sent.payload() instanceof Suspect));
+            group.lose(sent ->
+                    sent.from() == 2
+                            || sent.to() == 2
+                            || (losesSuspicions && sent.payload() instanceof Suspect));
             group.write();
             group.run(400);
         }
@@ -181,8 +192,12 @@ final class PbftReplicaTest {
     /// The liar `r2` lets only `r1` commit, and tells the others that it is ahead of them.
     @Test
     void replicasThatCannotCatchUpChangeTheView() {
-        group.lose(sent -> (sent.from() == 2 && sent.to() != 1 && sent.payload() instanceof Votes votes && votes.prepared() > 0)
-                || (sent.to() == 4 && !(sent.payload() instanceof Votes)));
+        group.lose(sent ->
+                (sent.from() == 2
+                                && sent.to() != 1
+                                && sent.payload() instanceof Votes votes
+                                && votes.prepared() > 0)
+                        || (sent.to() == 4 && !(sent.payload() instanceof Votes)));
         Command command = group.write();
         assertApplied(List.of(command), 1);
         group.lose(sent -> sent.from() == 2 || sent.to() == 2);

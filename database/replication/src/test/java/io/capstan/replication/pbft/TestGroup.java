@@ -113,7 +113,9 @@ final class TestGroup {
                         new ActorInput.RequestReceived<>(
                                 new Request(
                                         command.tag(),
-                                        ROUTER, new TableId(1), SHARD,
+                                        ROUTER,
+                                        new TableId(1),
+                                        SHARD,
                                         1,
                                         Consistency.LINEARIZABLE,
                                         SessionToken.NONE,

@@ -166,8 +166,10 @@ final class TestMember {
                     && timers.remove(timer) != null) inputs.add(new ActorInput.TimerFired<>(timer));
         if (inputs.isEmpty() && (isDiskStalled || untilSync.isEmpty())) return false;
         long appliedBefore = appliedIndex;
+        boolean hasInputs = !inputs.isEmpty();
         for (int left = inputs.size(); left > 0; left--)
             replica.on(group.now(), inputs.remove(), out);
+        if (hasInputs) replica.afterInputs(group.now(), out);
         replica.checkInvariants();
         invariants.checkAfterStep(address.replica(), replica);
         if (!isDiskStalled && !untilSync.isEmpty()) {

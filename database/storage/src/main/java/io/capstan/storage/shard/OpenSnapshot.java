@@ -97,7 +97,9 @@ final class OpenSnapshot implements AutoCloseable {
 
     private long bytesOfChunk(int number) {
         if (!canonical) return chunkBytes;
-        return Math.min(MAX_CANONICAL_BYTES, (long) FIRST_CANONICAL_BYTES << Math.min(number, Integer.SIZE));
+        return Math.min(
+                MAX_CANONICAL_BYTES,
+                (long) FIRST_CANONICAL_BYTES << Math.min(number, Integer.SIZE));
     }
 
     private ChunkData readChunk(Bytes start, long maxBytes) {

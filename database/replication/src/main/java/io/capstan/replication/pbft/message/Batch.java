@@ -2,10 +2,8 @@ package io.capstan.replication.pbft.message;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.keys.Digests;
-
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.HybridTime;
-
 import io.capstan.core.wire.ShardDescriptorCodec;
 import io.capstan.core.wire.WireWriter;
 import java.util.ArrayList;
@@ -39,12 +37,14 @@ public final class Batch {
     private final Bytes digest;
     private final long weight;
 
-    private Batch(
+    /// `commandDigests` must be those of `commands`; [#of] computes them.
+    public Batch(
             long sequence,
             Bytes parent,
             HybridTime stamp,
             long firstView,
             List<Bytes> commands,
+            List<Bytes> commandDigests,
             List<Bytes> reads,
             Optional<ShardDescriptor> descriptor) {
         this.sequence = sequence;
@@ -56,10 +56,8 @@ public final class Batch {
         this.descriptor = descriptor;
         List<Bytes> all = new ArrayList<>(commands.size() + reads.size());
         long bytes = OVERHEAD_BYTES * (1L + commands.size() + reads.size());
-        for (Bytes command : commands) {
-            all.add(digestOfCommand(command));
-            bytes += command.length();
-        }
+        for (Bytes command : commands) bytes += command.length();
+        all.addAll(commandDigests);
         all.addAll(reads);
         requests = Collections.unmodifiableList(all);
         weight = bytes;
@@ -76,7 +74,9 @@ public final class Batch {
             List<Bytes> commands,
             List<Bytes> reads,
             Optional<ShardDescriptor> descriptor) {
-        return new Batch(sequence, parent, stamp, firstView, commands, reads, descriptor);
+        List<Bytes> digests = new ArrayList<>(commands.size());
+        for (Bytes command : commands) digests.add(digestOfCommand(command));
+        return new Batch(sequence, parent, stamp, firstView, commands, digests, reads, descriptor);
     }
 
     public static Bytes digestOfCommand(Bytes encoded) {

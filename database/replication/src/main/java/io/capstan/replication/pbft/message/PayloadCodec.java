@@ -137,7 +137,10 @@ public enum PayloadCodec implements Codec<Payload> {
             case SNAPSHOT_MISSED -> new SnapshotMissed(number(in));
             case ADVANCE_TIME -> new AdvanceTime();
             case RECEIVED -> new Received(PartCodecs.list(in, PartCodecs.DIGEST));
-            case FORWARDED -> new Forwarded(PartCodecs.list(in, BytesCodec.INSTANCE), PartCodecs.list(in, BytesCodec.INSTANCE));
+            case FORWARDED ->
+                    new Forwarded(
+                            PartCodecs.list(in, BytesCodec.INSTANCE),
+                            PartCodecs.list(in, BytesCodec.INSTANCE));
             default -> throw new MalformedDataException("unknown kind of PBFT message: " + kind);
         };
     }
