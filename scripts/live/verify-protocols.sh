@@ -35,7 +35,7 @@ only_causal() { # POLICY
 linearizable replication=paxos
 linearizable replication=primary_backup,ack=sync
 only_causal replication=primary_backup,ack=async
-only_causal replication=multi_primary,conflict=lww
+only_causal replication=multi_primary,conflict=lww,consistency=causal
 linearizable replication=pbft
 expect 0 'is back' tour --all
 echo "$passed passed, $failed failed"
