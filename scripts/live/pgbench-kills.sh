@@ -86,12 +86,12 @@ create_tables() {
         'tellers (tid int primary key, bid int, tbalance int, filler char(84))' \
         'branches (bid int primary key, bbalance int, filler char(88))' \
         'history (tid int, bid int, aid int, delta int, mtime timestamp, filler char(22))'; do
-        query "${urls[1]}" "create table pgbench_$table with ($policy)"
+        query "${urls[1]}" "create table pgbench_$table with ($policy)" 2>"$work/card" || fail "$(<"$work/card")"
     done
     pgbench -i -q -I g "${urls[1]}"
     keyspace=$(on 1 shard list --json | grep -o 'sql\.capstan\.range_[0-9]*' | head -n 1)
     [ -n "$keyspace" ] || fail "the tables with $policy have no key-value table of their own"
-    said "$(on 1 table list | grep -F "$keyspace")"
+    said "$keyspace has $(sed -n 's/^NOTICE: *pgbench_history: //p' "$work/card")"
 }
 
 begin_cluster --disk held

@@ -6,6 +6,7 @@
 set -u
 capstan=${CAPSTAN:-$(dirname "${BASH_SOURCE[0]}")/../../capstan}
 duration=${1:-60s} word=${2:-} passed=0 failed=0
+work=$(mktemp -d "${TMPDIR:-/tmp}/capstan-live.XXXXXX")
 
 # The output of the command must match each line of PATTERNS.
 expect() { # EXIT-CODE PATTERNS ARGUMENT...
@@ -24,12 +25,12 @@ expect() { # EXIT-CODE PATTERNS ARGUMENT...
 }
 
 linearizable() { # POLICY
-    expect 0 '^valid: ' verify --table-policy "$1" --faults all --duration "$duration"
+    expect 0 '^valid: ' verify --table-policy "$1" --faults all --duration "$duration" --work "$work/$1"
 }
 
 only_causal() { # POLICY
     expect 1 $'^violated: linearizability\nown level, causal, the run is valid' \
-        verify --table-policy "$1" --faults all --duration "$duration" --claim linearizable
+        verify --table-policy "$1" --faults all --duration "$duration" --work "$work/$1" --claim linearizable
 }
 
 linearizable replication=paxos
@@ -38,5 +39,6 @@ only_causal replication=primary_backup,ack=async
 only_causal replication=multi_primary,conflict=lww,consistency=causal
 linearizable replication=pbft
 expect 0 'is back' tour --all
+[ "$failed" -gt 0 ] || rm -rf "$work"
 echo "$passed passed, $failed failed"
 [ "$passed" -gt 0 ] && [ "$failed" -eq 0 ]

@@ -39,12 +39,12 @@ final class LinkProxy implements AutoCloseable {
 
     /// `there`: from the connecting node to the target; `back`: the other direction of the same
     /// connections.
-    LinkProxy(int target, LinkState there, LinkState back) {
+    LinkProxy(int port, int target, LinkState there, LinkState back) {
         this.target = target;
         this.there = there;
         this.back = back;
         try {
-            listener = new ServerSocket(0, BACKLOG, InetAddress.getLoopbackAddress());
+            listener = new ServerSocket(port, BACKLOG, InetAddress.getLoopbackAddress());
         } catch (IOException e) {
             throw new LiveRunException("no port for a proxy: " + e.getMessage(), e);
         }

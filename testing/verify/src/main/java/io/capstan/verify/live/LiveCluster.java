@@ -17,6 +17,7 @@ public final class LiveCluster implements AutoCloseable {
     private final boolean losesUnsyncedBytes;
     private final List<Integer> ports;
     private final List<Integer> adminPorts;
+    private final List<Integer> sqlPorts;
     private final ProxyMesh proxies;
     private final List<NodeProcess> nodes = new ArrayList<>();
     private final NodeStatusReader status = new NodeStatusReader();
@@ -26,10 +27,11 @@ public final class LiveCluster implements AutoCloseable {
         this.launch = launch;
         this.folder = folder;
         this.losesUnsyncedBytes = heldDisk;
-        List<Integer> free = FreePorts.some(2 * count);
-        ports = free.subList(0, count);
-        adminPorts = free.subList(count, 2 * count);
-        proxies = new ProxyMesh(ports);
+        FreePorts free = new FreePorts();
+        ports = free.some(count);
+        adminPorts = free.some(count);
+        sqlPorts = free.some(count);
+        proxies = new ProxyMesh(ports, free);
         for (int n = 1; n <= count; n++) nodes.add(new NodeProcess("n" + n, folder));
     }
 
@@ -73,6 +75,7 @@ public final class LiveCluster implements AutoCloseable {
         add(options, "--data", folder.resolve(node(number).name()).toString());
         add(options, "--listen", address(number).toString());
         add(options, "--admin", "127.0.0.1:" + adminPorts.get(number - 1));
+        add(options, "--sql", "127.0.0.1:" + sqlPorts.get(number - 1));
         add(
                 options,
                 "--join",

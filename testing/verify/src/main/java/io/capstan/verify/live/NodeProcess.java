@@ -47,6 +47,9 @@ final class NodeProcess {
                             .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()));
             // The user's shell may be set up for a secure cluster, and this one is not.
             builder.environment().remove("CAPSTAN_CERTS");
+            // Nodes refuse settings that they do not know.
+            builder.environment().remove(FreePorts.FIRST_VARIABLE);
+            builder.environment().remove(FreePorts.COUNT_VARIABLE);
             Process started = builder.start();
             started.getOutputStream().close();
             process = started;

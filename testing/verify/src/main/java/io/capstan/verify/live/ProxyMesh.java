@@ -25,18 +25,18 @@ public final class ProxyMesh implements AutoCloseable {
     }
 
     /// `ports`: the ports of the nodes, in the order of their numbers from 1.
-    ProxyMesh(List<Integer> ports) {
+    ProxyMesh(List<Integer> ports, FreePorts free) {
         for (int from = CLIENTS; from <= ports.size(); from++)
             for (int to = CLIENTS; to <= ports.size(); to++)
                 if (from != to) links.put(new LinkDirection(from, to), new LinkState());
         links.forEach((pair, there) -> {
-            if (pair.to() != CLIENTS) proxies.put(pair, proxy(pair, there, ports));
+            if (pair.to() != CLIENTS) proxies.put(pair, proxy(free.next(), pair, there, ports));
         });
     }
 
-    private LinkProxy proxy(LinkDirection pair, LinkState there, List<Integer> ports) {
+    private LinkProxy proxy(int port, LinkDirection pair, LinkState there, List<Integer> ports) {
         return new LinkProxy(
-                ports.get(pair.to() - 1), there, link(new LinkDirection(pair.to(), pair.from())));
+                port, ports.get(pair.to() - 1), there, link(new LinkDirection(pair.to(), pair.from())));
     }
 
     /// The port to which `from` connects to reach `to`.

@@ -30,7 +30,7 @@ class LinkProxyTest {
     @BeforeEach
     void connect() throws IOException {
         target = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
-        proxy = new LinkProxy(target.getLocalPort(), there, back);
+        proxy = new LinkProxy(0, target.getLocalPort(), there, back);
         dialled = new Socket(InetAddress.getLoopbackAddress(), proxy.port());
         accepted = target.accept();
         dialled.setSoTimeout(PATIENCE_MILLIS);
