@@ -229,6 +229,7 @@ public final class VerifyCommand implements Callable<Integer> {
             terminal.err().println("report: " + report.toAbsolutePath());
         }
         RunSummary.of(runRecord).forEach(terminal.out()::println);
+        terminal.out().flush(); // or the next line on standard error can land inside one of these
         return switch (runRecord.verdict()) {
             case RunVerdict.Valid _ -> ExitCode.OK;
             case RunVerdict.Violated _ -> ExitCode.FAILED;

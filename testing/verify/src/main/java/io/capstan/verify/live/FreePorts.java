@@ -43,7 +43,8 @@ final class FreePorts {
             int port = random.nextInt(first, end);
             if (isFree(port) && given.add(port)) return port;
         }
-        throw new LiveRunException("too few ports from " + first + " to " + (end - 1) + " are free");
+        throw new LiveRunException(
+                "too few ports from " + first + " to " + (end - 1) + " are free");
     }
 
     private static boolean isFree(int port) {

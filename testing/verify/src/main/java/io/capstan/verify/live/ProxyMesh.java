@@ -36,7 +36,10 @@ public final class ProxyMesh implements AutoCloseable {
 
     private LinkProxy proxy(int port, LinkDirection pair, LinkState there, List<Integer> ports) {
         return new LinkProxy(
-                port, ports.get(pair.to() - 1), there, link(new LinkDirection(pair.to(), pair.from())));
+                port,
+                ports.get(pair.to() - 1),
+                there,
+                link(new LinkDirection(pair.to(), pair.from())));
     }
 
     /// The port to which `from` connects to reach `to`.
