@@ -60,6 +60,7 @@ kill_node 1 2 3
 start_node 3
 on 3 kv put bob bread --table carts --session "$work/alone"
 expect bread on 3 kv get bob --table carts --session "$work/alone"
+expect pears "$capstan" sql "$(sql_url 3)" -c "set capstan.consistency = 'eventual'" -c "select body from notes"
 expect plums sql 3 "insert into notes values (3, 'plums'); select body from notes"
 said "n3 accepts writes alone after a restart"
 
