@@ -50,10 +50,11 @@ public final class Session {
         SortedMap<ShardId, ReadPosition> kept = new TreeMap<>();
         HybridTime gone = HybridTime.ZERO;
         for (Map.Entry<ShardId, ReadPosition> each : token.positions().entrySet()) {
-            boolean isPast = each.getValue().position() instanceof Position.CausalPast;
-            if (isPast ? withCausalPast : shards.contains(each.getKey()))
-                gone = HybridTime.max(gone, each.getValue().time());
-            else kept.put(each.getKey(), each.getValue());
+            ReadPosition at = each.getValue();
+            if (at.position() instanceof Position.CausalPast)
+                kept.put(each.getKey(), withCausalPast ? at.asTimeOnly() : at);
+            else if (shards.contains(each.getKey())) gone = HybridTime.max(gone, at.time());
+            else kept.put(each.getKey(), at);
         }
         token = new SessionToken(token.seen(), token.dropped(), kept).coveringAll(gone);
     }

@@ -7,12 +7,15 @@ import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.consistency.ReadPosition;
 import io.capstan.core.consistency.SessionToken;
 import io.capstan.core.id.ClusterId;
+import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Result;
+import io.capstan.core.shard.Position;
 import io.capstan.core.time.HybridTime;
+import io.capstan.core.time.LatestWrites;
 import java.util.Base64;
 import java.util.List;
 import java.util.TreeMap;
@@ -61,6 +64,31 @@ class SessionTest {
             assertThat(text).matches("[A-Za-z0-9_-]+").hasSizeLessThan(SessionTokenText.MAX_CHARS);
             assertThat(parsed(text + "\n")).isEqualTo(token);
         }
+    }
+
+    @Test
+    void aForgottenCausalPastStillCoversItsTimeAfterLaterAnswers() {
+        ShardId lost = new ShardId(4);
+        Session session = new Session();
+        session.merge(afterWrite(lost, 100));
+        session.forget(List.of(lost), true);
+        session.merge(afterWrite(new ShardId(5), 200));
+        LatestWrites expected =
+                LatestWrites.allUntil(HybridTime.ofMillis(100)).merge(write(new ShardId(5), 200));
+        assertThat(session.token().positions().values())
+                .extracting(ReadPosition::position)
+                .containsExactly(new Position.CausalPast(expected, LatestWrites.NONE));
+    }
+
+    private static LatestWrites write(ShardId shard, long millis) {
+        return LatestWrites.of(shard, new ReplicaId(1), HybridTime.ofMillis(millis));
+    }
+
+    private static SessionToken afterWrite(ShardId shard, long millis) {
+        LatestWrites write = write(shard, millis);
+        Position past = new Position.CausalPast(write, LatestWrites.NONE);
+        return SessionToken.NONE.advance(
+                shard, new ReadPosition(past, write.newest()), HybridTime.ZERO);
     }
 
     @Test

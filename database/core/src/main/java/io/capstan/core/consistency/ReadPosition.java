@@ -1,5 +1,6 @@
 package io.capstan.core.consistency;
 
+import io.capstan.core.Internal;
 import io.capstan.core.shard.Position;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.time.LatestWrites;
@@ -25,7 +26,15 @@ public record ReadPosition(Position position, HybridTime time) implements Reache
     private Position comparableWith(ReadPosition other) {
         return other.position instanceof Position.CausalPast
                         && !(position instanceof Position.CausalPast)
-                ? new Position.CausalPast(LatestWrites.allUntil(time), LatestWrites.NONE)
+                ? asTimeOnly().position
                 : position;
+    }
+
+    /// A causal past that names no write, and stands for all that exist up to this time. The
+    /// token's dropped time cannot do that, because it does not count beside a causal past.
+    @Internal
+    public ReadPosition asTimeOnly() {
+        return new ReadPosition(
+                new Position.CausalPast(LatestWrites.allUntil(time), LatestWrites.NONE), time);
     }
 }
