@@ -190,20 +190,31 @@ record PolicyAlteration(SchemaEdit edit) {
     }
 
     /// The options that create a table with this policy: those that were ever written, and those
-    /// that `capstan table alter` has changed.
+    /// that `capstan table alter` has changed. A default may follow another option only when the
+    /// table is created, so those that the change would move are named too.
     private List<String> options(List<String> before, List<String> written, TablePolicy policy) {
         Map<String, String> options = new LinkedHashMap<>();
         Stream.concat(before.stream(), written.stream())
                 .map(option -> option.split("=", 2))
                 .forEach(parts -> options.put(parts[0], parts[1]));
+        nameDifferences(options, before, policy);
+        nameDifferences(options, asText(options), policy);
+        return asText(options);
+    }
+
+    private void nameDifferences(
+            Map<String, String> options, List<String> description, TablePolicy policy) {
         Map<String, String> implied =
-                PolicyOptions.toOptions(new TablePlacement(edit).policyOf(before));
+                PolicyOptions.toOptions(new TablePlacement(edit).policyOf(description));
         Map<String, String> actual = PolicyOptions.toOptions(policy);
         for (String name : edit.protocols().optionNames()) {
             String value = actual.get(name);
             if (value == null) options.remove(name);
             else if (!value.equals(implied.get(name))) options.put(name, value);
         }
+    }
+
+    private static List<String> asText(Map<String, String> options) {
         return options.entrySet().stream().map(Map.Entry::toString).toList();
     }
 
