@@ -107,7 +107,7 @@ public record PlacementCard(
     }
 
     private Survival survival(TableId id, TablePolicy its) {
-        return new Survival(protocols, localities, its, shardsOf(id));
+        return new Survival(protocols, localities, its, shardsOf(id), shardsOf(TableId.SYSTEM));
     }
 
     private List<ShardDescriptor> shardsOf(TableId id) {

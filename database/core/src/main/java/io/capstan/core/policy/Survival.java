@@ -17,13 +17,15 @@ import java.util.function.UnaryOperator;
 
 /// Says whether a table survives the loss of a zone or a region, from where its replicas are now.
 /// It survives if every shard goes on reading and writing, and keeps every acknowledged write. A
-/// node without a locality counts as lost with every zone and region.
+/// node without a locality counts as lost with every zone and region. A table whose leaders the
+/// system group appoints survives the loss of a replica only together with that group.
 @Internal
 public record Survival(
         ProtocolRegistry protocols,
         Localities localities,
         TablePolicy policy,
-        List<ShardDescriptor> shards) {
+        List<ShardDescriptor> shards,
+        List<ShardDescriptor> systemShards) {
     /// The regions whose loss the table does not survive; empty if it survives that of any one.
     /// Without known regions, that is [Locality#NONE]: all nodes may be in one.
     public List<Locality> fatalRegions() {
@@ -57,7 +59,7 @@ public record Survival(
     }
 
     private boolean survives(ShardDescriptor shard, Predicate<NodeId> remains) {
-        if (policy.has(Trait.LOSSY_FAILOVER))
+        if (mayFailAtFailover(remains))
             return shard.holders().stream().allMatch(member -> remains.test(member.node()));
         if (policy.has(Trait.ONE_ORDER)) return protocols.serves(policy, shard, remains);
         QuorumSizes sizes = new QuorumSizes(policy);
@@ -74,6 +76,12 @@ public record Survival(
                 && policy.replicas() - lost >= needed
                 && (!sizes.hasLocalQuorum() || keepsLocalMajorities(shard, remains))
                 && (!sizes.isConditional() || shard.hasMajority(remains));
+    }
+
+    private boolean mayFailAtFailover(Predicate<NodeId> remains) {
+        return policy.has(Trait.LOSSY_FAILOVER)
+                || (policy.has(Trait.EPOCHS)
+                        && !systemShards.stream().allMatch(system -> system.hasMajority(remains)));
     }
 
     /// The clients of a region that is lost as a whole go to another one.
