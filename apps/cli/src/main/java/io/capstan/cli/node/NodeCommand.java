@@ -13,16 +13,19 @@ import io.capstan.client.net.CapstanException;
 import io.capstan.client.net.ClusterJobs;
 import io.capstan.core.catalog.JobEntry;
 import io.capstan.core.catalog.NodeEntry;
+import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.server.health.ClusterReport;
 import io.capstan.server.health.UnreplicatedRows;
+import io.capstan.sqlstore.SqlTableNames;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -201,7 +204,7 @@ public final class NodeCommand implements Runnable {
     /// Looks up first what would be lost with the node: the job may give it up at once.
     private int runJob(
             CapstanClient client, NodeEntry leaves, Supplier<JobEntry> job, WaitOptions waiting) {
-        List<String> alone =
+        List<TableEntry> alone =
                 UnreplicatedRows.tablesAtRisk(leaves.id(), client.catalog(ReadOptions.DEFAULT));
         JobEntry begun = job.get();
         if (begun.nodeLost() && !alone.isEmpty())
@@ -211,7 +214,9 @@ public final class NodeCommand implements Runnable {
                                     + leaves.name()
                                     + " is down and was given up; rows that only it had are lost."
                                     + " Tables that may have lost rows: "
-                                    + String.join(", ", alone));
+                                    + SqlTableNames.renamed(client, alone).stream()
+                                            .map(TableEntry::name)
+                                            .collect(Collectors.joining(", ")));
         JobWatcher watch = new JobWatcher(client, terminal, waiting.json());
         if (waiting.waits()) return watch.awaitEnd(begun);
         watch.printOnce(begun);

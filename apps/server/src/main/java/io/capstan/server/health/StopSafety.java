@@ -1,5 +1,6 @@
 package io.capstan.server.health;
 
+import io.capstan.core.consistency.TablePolicy;
 import io.capstan.node.host.NodeStatus;
 import io.capstan.node.host.NodeStatus.ReplicaStatus;
 import java.util.ArrayList;
@@ -38,7 +39,9 @@ public final class StopSafety {
                         .map(each -> health.nameOf(each.getKey()) + ": " + each.getValue())
                         .collect(Collectors.joining(", "));
         return (shard.isSystemGroup() ? "the system group" : "shard " + shard.shard().shard())
-                + " would lose its majority: "
+                + (shard.policy().filter(TablePolicy::describesProtocol).isPresent()
+                        ? " would lose its quorum: "
+                        : " would lose its majority: ")
                 + (missing.isEmpty() ? "it has too few replicas" : missing);
     }
 }

@@ -20,8 +20,8 @@ import java.util.SortedSet;
 public final class UnreplicatedRows {
     private UnreplicatedRows() {}
 
-    /// The names of these tables, by the current catalog.
-    public static List<String> tablesAtRisk(NodeId node, ClusterCatalog catalog) {
+    /// These tables, by the current catalog.
+    public static List<TableEntry> tablesAtRisk(NodeId node, ClusterCatalog catalog) {
         List<ShardDescriptor> shards = catalog.shards();
         return catalog.tables().stream()
                 .filter(table ->
@@ -31,7 +31,6 @@ public final class UnreplicatedRows {
                         shards.stream()
                                 .filter(shard -> shard.table().equals(table.id()))
                                 .anyMatch(shard -> mayHoldOnlyCopy(table.policy(), shard, node)))
-                .map(TableEntry::name)
                 .toList();
     }
 

@@ -37,7 +37,7 @@ final class HandOver {
                     : Optional.of(
                             new Obstacle(
                                     Obstacle.Cause.NO_MAJORITY,
-                                    table + " has a shard without a majority"));
+                                    table + " has a shard without a quorum"));
         if (!shard.holdsRowsOn(leaving)) return Optional.empty();
         QuorumSizes sizes = new QuorumSizes(catalog.table(shard.table()).orElseThrow().policy());
         long silent = silentHolders(shard, answers);
