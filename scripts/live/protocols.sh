@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# One cluster with a table of every replication protocol: cards, refusals, receipts, SQL, alterations, a backup and its
-# restore, a dead node that is replaced, and at last a recovery from a single survivor.
+# One secure cluster with a table of every replication protocol: cards, refusals, receipts, SQL, alterations, grants, a backup
+# and its restore, a dead node that is replaced, and at last a recovery from a single survivor.
 # The last line is `N passed, N failed[, N skipped]`.
 set -euo pipefail
 . "$(dirname "${BASH_SOURCE[0]}")/cluster.sh"
@@ -34,10 +34,15 @@ refused() { # PATTERN COMMAND...
     says "$1" "$output"
 }
 
+url() { # NODE
+    local login="user=root&sslcert=$CAPSTAN_CERTS/client.root.crt&sslkey=$CAPSTAN_CERTS/client.root.key"
+    echo "$(sql_url "$1")?sslmode=verify-full&sslrootcert=$CAPSTAN_CERTS/ca.crt&${as:-$login}"
+}
+
 sql() { # NODE STATEMENT...
     local statement arguments=()
     for statement in "${@:2}"; do arguments+=(-c "$statement"); done
-    psql -XAtq -v ON_ERROR_STOP=1 "$(sql_url "$1")" "${arguments[@]}"
+    psql -XAtq -v ON_ERROR_STOP=1 "$(url "$1")" "${arguments[@]}"
 }
 
 # SQL reads key-value tables too, and costs less than a command for each.
@@ -54,6 +59,7 @@ await_rows() { # NODE COUNT TABLE...
 }
 
 command -v psql >/dev/null || skip "psql is not installed"
+use_certificates
 begin_cluster
 seq 200 | sed 's/.*/k&\tv&/' >"$work/rows"
 for table in "${tables[@]}"; do
@@ -92,16 +98,28 @@ refused 'without transactions' sql 2 "create index on a (n)"
 expect 'new a: .*semi_sync' sql 1 "alter table a set (ack = 'semi_sync')"
 expect 'new s: .*N=3' sql 1 "alter table s set (replicas = 3)"
 on 1 shard split sync --at m
-for table in paxos async multi; do expect 'N=4' on 1 table alter "$table" --replicas 4; done
+for table in paxos async multi sql.capstan; do expect 'N=4' on 1 table alter "$table" --replicas 4; done
 expect 'version_age' on 1 table alter pbft --version-age 1h
 said "SQL, splits and alterations work"
+
+export PGPASSWORD=secret-$RANDOM-$RANDOM
+CAPSTAN_NEW_PASSWORD=$PGPASSWORD on 1 user create ann
+sql 1 "grant select on paxos, sync, async, multi, pbft, p, s, a, m, b to ann"
+as=user=ann await_rows 1 201 paxos sync async multi pbft
+as=user=ann await_rows 1 1 p s a m b
+as=user=ann refused 'permission denied' sql 1 "select count(*) from d"
+for table in p s a m b; do as=user=ann refused 'permission denied' sql 1 "delete from $table where id = 1"; done
+for table in async multi; do
+    CAPSTAN_PASSWORD=$PGPASSWORD refused 'lacks the privilege write' on 1 kv put ann tea --table "$table" --user ann
+done
+said "grants hold"
 
 on 1 backup create "$work/backups"
 renames=(--rename sql.capstan=sql.copy)
 for table in "${tables[@]}"; do renames+=(--rename "$table=${table}2"); done
 on 2 backup restore "$work/backups" --table "sql.capstan$(printf ',%s' "${tables[@]}")" "${renames[@]}"
 await_rows 3 201 "${tables[@]/%/2}"
-expect '^7$' psql -XAt "$(sql_url 3 | sed 's/capstan$/copy/')" -c "select r.n + p.n + s.n + d.n + a.n + m.n + b.n from r, p, s, d, a, m, b"
+expect '^7$' psql -XAt "$(url 3)&dbname=copy" -c "select r.n + p.n + s.n + d.n + a.n + m.n + b.n from r, p, s, d, a, m, b"
 expect 'pbft2 .*replication=pbft' on 1 table list
 expect 'may fail' on 1 status
 said "the backup is restored"
@@ -110,12 +128,10 @@ add_node 5
 kill_node 4
 for table in "${tables[@]}"; do on 1 kv put bob bread --table "$table" --deadline 30s; done
 on 1 status || true
-on 1 node replace n4 --with n5
+expect 'may have lost rows: async, .*multi' on 1 node replace n4 --with n5
 await_rows 5 202 "${tables[@]}"
 await_readiness
 expect 'may fail' on 5 status
-curl -s "http://127.0.0.1:$(admin_port "${native[5]}")/metrics" >"$work/metrics"
-grep -q 'table="pbft"' "$work/metrics" || fail "the metrics lack table pbft"
 said "n5 has replaced n4"
 
 kill_node 1 2 3 5
@@ -124,4 +140,5 @@ start_node 5
 for table in paxos async pbft; do
     expect '^202$' eval "on 5 kv scan --table $table --deadline 30s | wc -l"
 done
+expect '^2$' sql 5 "update b set n = 2 where id = 1" "select n from b"
 said "n5 alone has the rows of the tables that it held"

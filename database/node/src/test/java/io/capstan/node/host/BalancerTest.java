@@ -9,9 +9,11 @@ import io.capstan.core.catalog.Job;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
+import io.capstan.core.request.AdminOperation.DrainNode;
 import io.capstan.core.request.AdminOperation.MoveLeader;
 import io.capstan.core.request.AdminOperation.ReplaceNode;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.control.balance.BalanceReport;
 import io.capstan.node.control.job.Jobs;
@@ -92,6 +94,36 @@ class BalancerTest {
                 .hasSizeBetween(18, 23);
         cluster.assertNothingIsLost("n5");
         assertNothingStarts(cluster, 12);
+    }
+
+    @Test
+    void tablesOfEveryProtocolAreBalancedAndDrained() {
+        var cluster = new JobCluster(4, "replication=primary_backup shards=3");
+        for (String options : List.of("paxos", "pbft", "multi_primary conflict=lww"))
+            cluster.client.createTable(
+                    cluster.node("n1"),
+                    options.split(" ", -1)[0],
+                    JobCluster.policy("shards=3 replication=" + options));
+        cluster.world.start("n5");
+        NodeId newcomer = cluster.id("n5");
+
+        cluster.set(ON);
+        cluster.await(
+                "n5 has a replica of each table",
+                catalog ->
+                        catalog.shardsOn(newcomer).values().stream()
+                                        .map(ShardDescriptor::table)
+                                        .distinct()
+                                        .count()
+                                == 4);
+
+        assertThat(awaitCalm(cluster).plan().shares())
+                .extracting(share -> share.leaders().actual())
+                .allMatch(leaders -> leaders >= 1 && leaders <= 3);
+        cluster.start(new DrainNode(newcomer));
+        cluster.await("n5 is empty", catalog -> catalog.shardsOn(newcomer).isEmpty());
+        assertThat(Jobs.all(cluster.catalog())).noneMatch(job -> job.state() == Job.State.FAILED);
+        cluster.assertNothingIsLost("n5");
     }
 
     @Test

@@ -10,7 +10,6 @@ import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
-import io.capstan.core.policy.PolicyOptions;
 import io.capstan.core.quorum.ReplicaCount;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.AdminOperation.ChangeSettings;
@@ -21,6 +20,7 @@ import io.capstan.core.request.Request;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.Row;
 import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.node.Protocols;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.control.job.Jobs;
 import io.capstan.node.harness.TestClient;
@@ -56,7 +56,7 @@ final class JobCluster {
     }
 
     static TablePolicy policy(String options) {
-        return PolicyOptions.parse(pairs("shards=1 " + options)).orElseThrow();
+        return Protocols.REGISTRY.parse(pairs("shards=1 " + options)).orElseThrow();
     }
 
     private static SortedMap<String, String> pairs(String text) {
