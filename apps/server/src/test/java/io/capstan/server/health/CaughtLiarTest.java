@@ -33,13 +33,15 @@ class CaughtLiarTest {
     void twoWitnessesNameOneOfFourReplicas() {
         assertThat(problems(node(1, 4, ""), node(2, 4, ACCUSES_N1), node(3, 4, ACCUSES_N1)))
                 .containsExactly(
-                        "s2 on n1 was caught lying: it gave a false answer, as n2, n3 have seen;"
+                        "n1 was caught lying in s2: it gave a false answer, as n2, n3 have seen;"
                                 + " stop n1, then: capstan node replace n1 --with NEW");
     }
 
     @Test
-    void oneWitnessNamesNobodyHoweverOftenItAccuses() {
-        assertThat(problems(node(1, 4, ""), node(2, 4, ACCUSES_N1 + "," + ACCUSES_N1))).isEmpty();
+    void oneWitnessIsNoProofHoweverOftenItAccuses() {
+        assertThat(problems(node(1, 4, ""), node(2, 4, ACCUSES_N1 + "," + ACCUSES_N1)))
+                .singleElement().asString()
+                .startsWith("n1 gave a false answer in s2, by the word of n2 alone; either side may be the liar");
     }
 
     @Test
@@ -51,6 +53,6 @@ class CaughtLiarTest {
                                 node(3, 4, ACCUSES_N1),
                                 node(4, 7, ""),
                                 node(5, 7, "")))
-                .isEmpty();
+                .singleElement().asString().contains("by the word of n2, n3 alone", "until 3 nodes");
     }
 }
