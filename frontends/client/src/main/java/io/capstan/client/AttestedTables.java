@@ -35,12 +35,14 @@ import org.jspecify.annotations.Nullable;
 /// 1. A request is done only with an outcome that f+1 voters have attested.
 /// 2. A command counts as refused only if [enough contacts][Rosters#witnesses] have refused it
 ///    alike. One alone could have passed it on nevertheless.
+/// 3. Only contacts are heard. A liar could name itself as a leader, and speak again over the link.
 final class AttestedTables {
     private final NodeId endpoint;
     private final ClientId session;
     private final List<NodeId> contacts;
     private final FramePacker frames;
     private final Map<TableId, Rosters> tables = new TreeMap<>();
+    private final Map<TableId, Envelope> keys = new TreeMap<>();
     private @Nullable OfferCheck check;
 
     AttestedTables(NodeId endpoint, ClientId session, List<NodeId> contacts, FramePacker frames) {
@@ -52,11 +54,8 @@ final class AttestedTables {
 
     void add(TableId table, int replicas, Entropy entropy) {
         if (tables.containsKey(table)) return;
-        if (check == null) {
-            PrivateKeys keys = new PrivateKeys(PrivateKeys.drawSecret(entropy));
-            check = new OfferCheck(keys);
-            frames.beginWith(new SessionKey(session, endpoint, keys.agreementKey()).toEnvelope());
-        }
+        if (check == null) check = new OfferCheck(new PrivateKeys(PrivateKeys.drawSecret(entropy)));
+        keys.put(table, new SessionKey(session, endpoint, table, check.agreementKey()).toEnvelope());
         tables.put(table, new Rosters(table, replicas, contacts.size()));
         askForRoster(table);
     }
@@ -77,10 +76,19 @@ final class AttestedTables {
                         || operation instanceof Query.Scan);
     }
 
+    /// Sends the session's key ahead of the request. The contact may have lost an earlier copy.
+    void introduce(PendingRequest pending, NodeId contact) {
+        frames.addOnce(contact, Objects.requireNonNull(keys.get(pending.request.table())));
+    }
+
+    boolean hears(NodeId sender) {
+        return contacts.contains(sender);
+    }
+
     /// Returns whether the session believes another roster now.
     boolean rosterReceived(NodeId from, Roster roster) {
         Rosters known = tables.get(roster.table());
-        return known != null && contacts.contains(from) && known.claimed(from, roster);
+        return known != null && hears(from) && known.claimed(from, roster);
     }
 
     /// The outcome that this contact has proven. If it claims one and cannot prove it, the roster
@@ -91,8 +99,10 @@ final class AttestedTables {
         Rosters rosters = rostersOf(pending);
         Request request = RequestCodec.INSTANCE.decode(pending.encoded);
         Optional<OfferCheck.Proven> proven =
-                Objects.requireNonNull(check).check(request, offer, rosters.believed());
-        if (proven.isEmpty() && rosters.mayAsk(now)) askForRoster(request.table());
+                Objects.requireNonNull(check).check(request, offer, rosters);
+        if (rosters.isQuestionDue(now, proven.isEmpty())) askForRoster(request.table());
+        if (proven.isEmpty())
+            pending.lastUnknown = Optional.of(new Outcome.Unknown(rosters.whyUnproven()));
         return proven;
     }
 

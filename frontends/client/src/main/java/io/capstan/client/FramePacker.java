@@ -2,7 +2,9 @@ package io.capstan.client;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.attest.Attestation;
+import io.capstan.core.attest.AttestationCodec;
 import io.capstan.core.attest.Roster;
+import io.capstan.core.attest.RosterCodec;
 import io.capstan.core.id.ClusterId;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
@@ -12,6 +14,7 @@ import io.capstan.core.port.Network;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.trace.TraceContext;
+import io.capstan.core.wire.Codec;
 import io.capstan.core.wire.Envelope;
 import io.capstan.core.wire.Frame;
 import io.capstan.core.wire.FrameCodec;
@@ -25,11 +28,11 @@ import io.capstan.core.wire.RowExpiries;
 import io.capstan.core.wire.WireReader;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
+import java.util.Set;
 
 /// Packs a session's requests into frames, one per contact if they fit, and unpacks the answers.
 ///
@@ -58,10 +61,13 @@ final class FramePacker {
             List<Roster> rosters,
             Optional<Outcome.Refused> refusal) {}
 
+    private record Addressed(NodeId to, Envelope envelope) {}
+
     private final NodeId endpoint;
+    private final Set<Addressed> addedOnce = new LinkedHashSet<>();
     private final Map<NodeId, List<Envelope>> batches = new LinkedHashMap<>();
     private ClusterId cluster = ClusterId.UNKNOWN;
-    private @Nullable Envelope opening;
+    
     private long lamport;
     private long dropped;
 
@@ -87,9 +93,9 @@ final class FramePacker {
         batches.computeIfAbsent(to, unused -> new ArrayList<>()).add(envelope);
     }
 
-    /// Every frame begins with this from now on, because any other frame may be lost.
-    void beginWith(Envelope envelope) {
-        opening = envelope;
+    /// Adds it unless it waits to be sent there already.
+    void addOnce(NodeId to, Envelope envelope) {
+        if (addedOnce.add(new Addressed(to, envelope))) add(to, envelope);
     }
 
     /// Sends a frame there, even without requests. A node closes a connection that brings none.
@@ -102,6 +108,7 @@ final class FramePacker {
         List<OutboundFrame> frames = new ArrayList<>();
         batches.forEach((to, envelopes) -> pack(to, envelopes, seen, frames));
         batches.clear();
+        if (!addedOnce.isEmpty()) addedOnce.clear();
         return frames;
     }
 
@@ -111,7 +118,7 @@ final class FramePacker {
         long bytes = 0;
         for (Envelope envelope : envelopes) {
             boolean full =
-                    load.size() == FrameCodec.MAX_ENVELOPES - 1
+                    load.size() == FrameCodec.MAX_ENVELOPES
                             || bytes + envelope.body().length() > FRAME_BYTES;
             if (full && !load.isEmpty()) {
                 out.add(new OutboundFrame(to, encode(load, seen)));
@@ -125,7 +132,7 @@ final class FramePacker {
     }
 
     private Bytes encode(List<Envelope> load, HybridTime seen) {
-        if (opening != null) load.add(0, opening);
+        
         Frame.Header header =
                 new Frame.Header(
                         Network.Priority.DATA, cluster, endpoint, INCARNATION, seen, ++lamport);
@@ -146,8 +153,8 @@ final class FramePacker {
                     header.hybrid(),
                     answers(frame.envelopes()),
                     hints(frame.envelopes()),
-                    decoded(frame, Envelope.ATTESTATION, Attestation::decode),
-                    decoded(frame, Envelope.ROSTER, Roster::decode),
+                    decoded(frame, Envelope.ATTESTATION, AttestationCodec.INSTANCE),
+                    decoded(frame, Envelope.ROSTER, RosterCodec.INSTANCE),
                     Optional.empty());
         } catch (MalformedDataException e) {
             return droppedFrame();
@@ -201,11 +208,10 @@ final class FramePacker {
         return withoutSender(why);
     }
 
-    private <T> List<T> decoded(Frame frame, int kind, Function<Bytes, T> decoder) {
-        if (opening == null) return List.of();
+    private static <T> List<T> decoded(Frame frame, int kind, Codec<T> codec) {
         List<T> all = new ArrayList<>();
         for (Envelope envelope : frame.envelopes())
-            if (envelope.kind() == kind) all.add(decoder.apply(envelope.body()));
+            if (envelope.kind() == kind) all.add(codec.decode(envelope.body()));
         return all;
     }
 

@@ -113,7 +113,7 @@ final class PendingRequests {
                             if (finishIfProven(pending, contact, now)) break;
         for (Attestation attestation : frame.attestations())
             window.of(attestation.id())
-                    .filter(attested::covers)
+                    .filter(pending -> attested.covers(pending) && attested.hears(from))
                     .ifPresent(pending -> {
                         pending.offerOf(from).add(attestation);
                         finishIfProven(pending, from, now);
@@ -123,6 +123,7 @@ final class PendingRequests {
     /// An answer about an attested table, which the contact may have made up.
     private void offered(
             PendingRequest pending, NodeId from, boolean current, Outcome outcome, long now) {
+        if (!attested.hears(from)) return;
         pending.offerOf(from).claim(outcome);
         if (outcome instanceof Outcome.Done) {
             finishIfProven(pending, from, now);
@@ -371,7 +372,9 @@ final class PendingRequests {
     private void attempt(PendingRequest pending, NodeId contact, long now) {
         long left = pending.deadlineNanos - now;
         long use = left - Math.min(left / 16, RETURN_TIME_NANOS);
-        NodeId to = routes.select(pending, contact, frames.cluster(), now);
+        boolean isAttested = attested.covers(pending);
+        if (isAttested) attested.introduce(pending, contact);
+        NodeId to = isAttested ? contact : routes.select(pending, contact, frames.cluster(), now);
         frames.add(
                 to, pending.encoded, pending.request.trace(), use / 1_000_000, pending.hintTag());
         schedule.scheduleTimeout(pending, !to.equals(contact), now);

@@ -7,6 +7,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.access.Grant;
 import io.capstan.core.access.Permissions;
 import io.capstan.core.access.RoleChange;
+import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.id.ClientId;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.RequestId;
@@ -153,6 +154,20 @@ public final class ClientAccess implements AccessControl {
                 auditChange(openChanges.pollFirstEntry().getValue(), "unknown");
         }
         return refusal;
+    }
+
+    @Override
+    public boolean allowsAttestations(NodeId client, Optional<ClientId> named, TableEntry table) {
+        List<Session> logins = sessions.get(client);
+        if (logins == null) return false;
+        Session session = logins.getLast();
+        String user = session.caller().user();
+        Optional<Permissions> permissions = roles.permissions(user);
+        if (permissions.isEmpty()) return false;
+        boolean isOwn = named.isEmpty() || session.id().isEmpty() || named.equals(session.id());
+        Optional<String> denial = RequestRules.attestationDenial(user, permissions.get(), table.name(), isOwn);
+        denial.ifPresent(why -> audit.record(AuditLog.Event.REQUEST_REFUSED, session.caller(), why));
+        return denial.isEmpty();
     }
 
     private Optional<Outcome.Refused> decide(Session session, Request request, Catalog catalog) {

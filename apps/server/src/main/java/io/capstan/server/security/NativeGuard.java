@@ -21,7 +21,7 @@ import javax.net.ssl.SSLSession;
 ///
 /// Invariant: unless the other side has a node's certificate, the node gets nothing from it before
 /// its login, and afterwards only requests of the session that has logged in, its key, and
-/// questions for rosters, which tell nothing that it cannot read in the catalog.
+/// questions for rosters. [RequestRules] decides about all three.
 final class NativeGuard implements PortSecurity.FrameGuard {
     private sealed interface State {}
 

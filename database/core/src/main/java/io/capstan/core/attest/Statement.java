@@ -15,6 +15,8 @@ import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.trace.TraceContext;
 import io.capstan.core.wire.OutcomeCodec;
 import io.capstan.core.wire.RequestCodec;
+import io.capstan.core.wire.WireWriter;
+import java.util.ArrayList;
 import java.util.List;
 
 /// What a replica vouches for: "this request has this outcome". Both parts are digests of what all
@@ -23,6 +25,8 @@ import java.util.List;
 public record Statement(Bytes question, Bytes answer) {
     /// Keeps these MACs apart from those of messages between replicas.
     private static final Bytes PURPOSE = Bytes.utf8("capstan answer");
+
+    private static final int USUAL_REQUEST_BYTES = 384;
 
     public static Statement of(Request request, Outcome outcome) {
         return new Statement(question(request), answer(outcome));
@@ -43,7 +47,9 @@ public record Statement(Bytes question, Bytes answer) {
                         isWeak ? request.token() : SessionToken.NONE,
                         TraceContext.NONE,
                         request.operation());
-        return Digests.sha256(RequestCodec.INSTANCE.encode(essence));
+        WireWriter out = new WireWriter(USUAL_REQUEST_BYTES);
+        RequestCodec.INSTANCE.write(essence, out);
+        return Digests.sha256(out.take());
     }
 
     public static Bytes answer(Outcome outcome) {
@@ -84,11 +90,11 @@ public record Statement(Bytes question, Bytes answer) {
 
     /// The nodes whose statements about the shard count.
     public static List<NodeId> voters(ShardDescriptor shard) {
-        return shard.members().stream()
-                .filter(member -> shard.configuration().isVoter(member.replica()))
-                .map(Member::node)
-                .distinct()
-                .toList();
+        List<NodeId> voters = new ArrayList<>(shard.members().size());
+        for (Member member : shard.members())
+            if (shard.configuration().isVoter(member.replica()) && !voters.contains(member.node()))
+                voters.add(member.node());
+        return voters;
     }
 
     /// What a MAC covers.

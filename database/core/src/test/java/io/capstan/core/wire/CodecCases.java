@@ -2,6 +2,14 @@ package io.capstan.core.wire;
 
 import io.capstan.core.access.Role;
 import io.capstan.core.access.RoleChange;
+import io.capstan.core.attest.Attestation;
+import io.capstan.core.attest.AttestationCodec;
+import io.capstan.core.attest.Roster;
+import io.capstan.core.attest.RosterCodec;
+import io.capstan.core.attest.SessionKey;
+import io.capstan.core.attest.SessionKeyCodec;
+import io.capstan.core.attest.VoterAnswer;
+import io.capstan.core.attest.VoterAnswerCodec;
 import io.capstan.core.catalog.Job;
 import io.capstan.core.catalog.JobCodec;
 import io.capstan.core.catalog.JobEntry;
@@ -70,6 +78,10 @@ final class CodecCases {
                     new CodecCase<>(SnapshotChunk.class, SnapshotChunkCodec.INSTANCE),
                     new CodecCase<>(Envelope.class, EnvelopeCodec.INSTANCE),
                     new CodecCase<>(LeaderHint.class, LeaderHintCodec.INSTANCE),
+                    new CodecCase<>(SessionKey.class, SessionKeyCodec.INSTANCE),
+                    new CodecCase<>(VoterAnswer.class, VoterAnswerCodec.INSTANCE),
+                    new CodecCase<>(Attestation.class, AttestationCodec.INSTANCE),
+                    new CodecCase<>(Roster.class, RosterCodec.INSTANCE),
                     new CodecCase<>(Frame.class, new FrameCodecAdapter()),
                     new CodecCase<>(TableEntry.class, TableEntryCodec.INSTANCE),
                     new CodecCase<>(NodeEntry.class, NodeEntryCodec.INSTANCE),

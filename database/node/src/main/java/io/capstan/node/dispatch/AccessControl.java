@@ -1,5 +1,8 @@
 package io.capstan.node.dispatch;
 
+import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.id.ClientId;
+import io.capstan.core.id.NodeId;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
@@ -22,6 +25,12 @@ public interface AccessControl {
                             : Optional.empty();
 
     Optional<Outcome.Refused> refusal(Request request, Catalog catalog);
+
+    /// Whether the client may check the answers of this table's replicas itself: send the key of
+    /// `session`, or without one ask who the replicas are.
+    default boolean allowsAttestations(NodeId client, Optional<ClientId> session, TableEntry table) {
+        return true;
+    }
 
     /// A request that was allowed has its outcome.
     default void finished(Request request, Outcome outcome) {}

@@ -47,6 +47,7 @@ import io.capstan.node.router.TransactionValidator;
 import io.capstan.node.statistics.StatisticsCollector;
 import io.capstan.transaction.coordinator.TransactionCoordinator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -242,6 +243,17 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
         else messages.sendRequest(node, request, now.hybrid());
     }
 
+    /// Encodes the request only once.
+    @Override
+    public void askAll(List<NodeId> nodes, Request request) {
+        Envelope envelope = MessageSender.envelopeOf(request, now.hybrid());
+        for (NodeId node : nodes) {
+            if (!tracer.isIdle()) tracer.replicaAsked(request.id(), node);
+            if (node.equals(self)) toReplica(request);
+            else messages.send(node, envelope);
+        }
+    }
+
     private void toReplica(Request request) {
         ReplicaSlot<?> slot = replicas.of(request.shard());
         Outcome refused = slot == null ? noReplicaHere(request.shard()) : refusal(slot, request);
@@ -350,7 +362,7 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
 
     /// An envelope of the exchange with replicas that may lie.
     void attestationReceived(NodeId from, Envelope envelope) {
-        attestations.received(from, envelope).ifPresent(this::voteReceived);
+        attestations.received(from, envelope, access::allowsAttestations).ifPresent(this::voteReceived);
     }
 
     private void voteReceived(Vote vote) {

@@ -3,11 +3,16 @@ package io.capstan.node.keys;
 import io.capstan.core.Bytes;
 import io.capstan.core.attest.Attestation;
 import io.capstan.core.attest.Roster;
+import io.capstan.core.attest.RosterCodec;
 import io.capstan.core.attest.SessionKey;
+import io.capstan.core.attest.SessionKeyCodec;
 import io.capstan.core.attest.Statement;
 import io.capstan.core.attest.VoterAnswer;
+import io.capstan.core.attest.VoterAnswerCodec;
+import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.consistency.Trait;
+import io.capstan.core.id.ClientId;
 import io.capstan.core.id.NodeId;
-import io.capstan.core.id.RequestId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.keys.Keyring;
 import io.capstan.core.request.Outcome;
@@ -24,9 +29,14 @@ import java.util.function.BiConsumer;
 
 /// A node's part in the exchange that [io.capstan.core.attest] describes, as voter and as router.
 public final class Attestations {
-    /// The most rosters sent in one turn, because they are far larger than their questions. Further
-    /// questions are dropped; clients repeat them.
-    static final int MAX_ROSTERS_PER_TURN = 64;
+    /// Decides whether a client may send the key of `session`, or without one ask for a roster.
+    public interface Rule {
+        boolean allows(NodeId client, Optional<ClientId> session, TableEntry table);
+    }
+
+    /// Once the rosters of a turn have named so many shards, further questions are dropped, because
+    /// rosters are far larger than their questions. Clients ask again.
+    static final int MAX_ROSTER_SHARDS_PER_TURN = 4_096;
 
     private final NodeId self;
     private final Catalog catalog;
@@ -34,7 +44,8 @@ public final class Attestations {
     private final BiConsumer<NodeId, Envelope> network;
     private final SessionKeys sessions;
     private final WitnessedLies lies;
-    private int rostersSent;
+    private int rosterShards;
+    private long turn;
 
     public Attestations(
             NodeId self,
@@ -66,21 +77,38 @@ public final class Attestations {
     }
 
     public void startTurn() {
-        rostersSent = 0;
+        rosterShards = 0;
+        turn++;
     }
 
     /// Takes a session's key, a question for a roster, or a voter's answer. Returns the vote, if it
     /// is one and authentic.
-    public Optional<Vote> received(NodeId from, Envelope envelope) {
+    public Optional<Vote> received(NodeId from, Envelope envelope, Rule rule) {
+        Bytes body = envelope.body();
         if (envelope.kind() == Envelope.VOTER_ANSWER)
-            return authentic(from, VoterAnswer.decode(envelope.body()));
-        if (envelope.kind() == Envelope.SESSION_KEY) {
-            SessionKey key = SessionKey.decode(envelope.body());
-            if (!from.isClient() || from.equals(key.endpoint())) sessions.put(from, key);
-        } else if (from.isClient() && rostersSent++ < MAX_ROSTERS_PER_TURN) {
-            network.accept(from, roster(Roster.decode(envelope.body()).table()).toEnvelope());
-        }
+            return authentic(from, VoterAnswerCodec.INSTANCE.decode(body));
+        if (envelope.kind() == Envelope.SESSION_KEY)
+            keyReceived(from, SessionKeyCodec.INSTANCE.decode(body), rule);
+        else if (from.isClient()) sendRoster(from, RosterCodec.INSTANCE.decode(body).table(), rule);
         return Optional.empty();
+    }
+
+    /// A voter's catalog may be older than the router's, so it does not look for the table.
+    private void keyReceived(NodeId from, SessionKey key, Rule rule) {
+        if (!from.isClient() || (from.equals(key.endpoint()) && isAllowed(from, Optional.of(key.session()), key.table(), rule)))
+            sessions.put(from, key);
+    }
+
+    private boolean isAllowed(NodeId client, Optional<ClientId> session, TableId id, Rule rule) {
+        TableEntry table = catalog.table(id).orElse(null);
+        return table != null && table.policy().has(Trait.BYZANTINE) && rule.allows(client, session, table);
+    }
+
+    private void sendRoster(NodeId client, TableId table, Rule rule) {
+        if (rosterShards >= MAX_ROSTER_SHARDS_PER_TURN || !isAllowed(client, Optional.empty(), table, rule)) return;
+        Roster roster = roster(table);
+        rosterShards += roster.shards().size();
+        network.accept(client, roster.toEnvelope());
     }
 
     private Roster roster(TableId table) {
@@ -97,15 +125,18 @@ public final class Attestations {
 
     /// Whether the request's client checks the answers itself.
     public boolean hasKey(Request request) {
-        return sessions.of(request).isPresent();
+        return sessions.of(request.origin(), request) != null;
     }
 
-    /// Gives a voter the key of the client, if it has one. Call it before sending the request.
-    public void introduce(Request ofClient, NodeId voter) {
-        SessionKey key = sessions.of(ofClient).orElse(null);
-        if (key == null) return;
-        if (voter.equals(self)) sessions.put(self, key);
-        else network.accept(voter, key.toEnvelope());
+    /// Gives the voters the key of the client, if it has one. Call it before sending the request.
+    public void introduce(Request ofClient, List<NodeId> voters) {
+        SessionKeys.Known known = sessions.of(ofClient.origin(), ofClient);
+        if (known == null) return;
+        for (NodeId voter : voters) {
+            if (!known.isDueFor(voter, turn)) continue;
+            if (voter.equals(self)) sessions.put(self, known.key);
+            else network.accept(voter, known.key.toEnvelope());
+        }
     }
 
     private Optional<Vote> authentic(NodeId from, VoterAnswer answer) {
@@ -118,7 +149,7 @@ public final class Attestations {
     /// Also passes on attestations that come after the outcome has left: the router cannot see
     /// whether the earlier ones are valid.
     private Vote accept(NodeId voter, Statement statement, VoterAnswer answer) {
-        if (answer.client().isClient() && sessions.of(answer.client(), answer.id()).isPresent())
+        if (answer.client().isClient())
             network.accept(
                     answer.client(),
                     new Attestation(answer.id(), voter, answer.clientMac()).toEnvelope());
@@ -136,17 +167,13 @@ public final class Attestations {
     public Optional<Vote> answer(NodeId router, Request request, Outcome outcome) {
         Statement statement = Statement.of(request, outcome);
         Bytes data = statement.bytes();
-        RequestId id = request.id();
-        Bytes clientMac =
-                outcome instanceof Outcome.Done ? sessions.mac(router, id, data) : Bytes.EMPTY;
-        NodeId client =
-                clientMac.isEmpty()
-                        ? NodeId.NONE
-                        : sessions.of(router, id).orElseThrow().endpoint();
+        SessionKeys.Known known = outcome instanceof Outcome.Done ? sessions.of(router, request) : null;
+        Bytes clientMac = known == null ? Bytes.EMPTY : known.mac(data);
+        NodeId client = known == null ? NodeId.NONE : known.key.endpoint();
         Bytes mac =
                 router.equals(self) ? Bytes.EMPTY : keyring.mac(router, data).orElse(Bytes.EMPTY);
         VoterAnswer answer =
-                new VoterAnswer(id, statement.question(), outcome, mac, client, clientMac);
+                new VoterAnswer(request.id(), statement.question(), outcome, mac, client, clientMac);
         if (router.equals(self)) return Optional.of(accept(self, statement, answer));
         if (!mac.isEmpty()) network.accept(router, answer.toEnvelope());
         return Optional.empty();

@@ -13,8 +13,10 @@ import io.capstan.core.time.CurrentTime;
 import io.capstan.node.actor.HostPart;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.identity.DualSlotFile;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /// The node's secret, in a file of its data folder, and the public keys of all nodes, in the
@@ -41,6 +43,8 @@ public final class NodeKeys implements HostPart {
     private final Consumer<PublicKeys> publisher;
     private final DualSlotFile file;
     private final Keyring keyring;
+    private final Map<NodeId, PublicKeys> decoded = new TreeMap<>();
+    private long decodedAtChanges = -1;
     private Optional<PrivateKeys> own;
     private Optional<Bytes> syncing = Optional.empty();
     private boolean isPublished;
@@ -55,11 +59,19 @@ public final class NodeKeys implements HostPart {
         this.publisher = publisher;
         file = new DualSlotFile(disk, FILE);
         own = file.read().map(PrivateKeys::new);
-        keyring = new Keyring(() -> own, node -> published(catalog, node));
+        keyring = new Keyring(() -> own, this::published);
     }
 
     public static Optional<PublicKeys> published(Catalog catalog, NodeId node) {
         return catalog.row(PublicKeys.rowKey(node)).flatMap(PublicKeys::decode);
+    }
+
+    /// Every MAC needs them.
+    private Optional<PublicKeys> published(NodeId node) {
+        if (decodedAtChanges != catalog.changes()) decoded.clear();
+        decodedAtChanges = catalog.changes();
+        return Optional.ofNullable(
+                decoded.computeIfAbsent(node, _ -> published(catalog, node).orElse(null)));
     }
 
     public Keyring keyring() {

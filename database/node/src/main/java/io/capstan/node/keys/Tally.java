@@ -10,6 +10,7 @@ import io.capstan.core.request.ReplicaEvidence;
 import io.capstan.core.request.Request;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.HybridTime;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -61,24 +62,26 @@ public final class Tally {
 
     /// The outcome of this vote, if enough others are equal to it.
     public Optional<Outcome> agreement(Vote vote) {
-        List<Vote> equal = votes.values().stream().filter(other -> areEqual(vote, other)).toList();
+        List<Vote> equal = new ArrayList<>(votes.size());
+        for (Vote other : votes.values()) if (areEqual(vote, other)) equal.add(other);
         if (equal.size() < Statement.quorum(voters.size())) return Optional.empty();
         if (!(vote.outcome() instanceof Outcome.Done done)) return Optional.of(vote.outcome());
         if (isAdministrative) return Optional.of(earliest(equal));
         lies.agreed(vote);
-        votes.values().forEach(lies::check);
-        List<NodeId> agreeing = equal.stream().map(Vote::voter).toList();
+        if (equal.size() < votes.size()) votes.values().forEach(lies::check);
+        List<NodeId> agreeing = new ArrayList<>(equal.size());
+        for (Vote each : equal) agreeing.add(each.voter());
         return Optional.of(
                 done.withEvidence(new ReplicaEvidence(agreeing, List.of(), Optional.empty())));
     }
 
     /// Replicas finish an administrative operation at different positions.
     private boolean areEqual(Vote one, Vote other) {
-        return isAdministrative
-                        && one.outcome() instanceof Outcome.Done first
-                        && other.outcome() instanceof Outcome.Done second
-                ? first.result().equals(second.result())
-                : one.statement().equals(other.statement());
+        if (isAdministrative
+                && one.outcome() instanceof Outcome.Done first
+                && other.outcome() instanceof Outcome.Done second)
+            return first.result().equals(second.result());
+        return one.statement().equals(other.statement());
     }
 
     /// A liar must not put a time of the future into the caller's session.

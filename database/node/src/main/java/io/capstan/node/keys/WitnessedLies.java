@@ -6,7 +6,6 @@ import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.keys.Lie;
 import io.capstan.core.request.Outcome;
-import io.capstan.core.request.Result;
 import io.capstan.core.wire.RowExpiries;
 import io.capstan.node.catalog.Catalog;
 import java.util.LinkedHashMap;
@@ -27,9 +26,7 @@ public final class WitnessedLies {
     /// How many agreed answers are kept for voters that answer after the others.
     static final int MAX_AGREED = 1_024;
 
-    /// A scan's `continuation` depends on the deleted rows that a replica still has.
-    private record Circumstances(
-            Bytes question, ShardId shard, ReadPosition position, Bytes continuation) {}
+    private record Circumstances(Bytes question, ShardId shard, ReadPosition position) {}
 
     private record Accused(ShardId shard, NodeId node) {}
 
@@ -82,12 +79,6 @@ public final class WitnessedLies {
     private static Optional<Circumstances> circumstances(Vote vote) {
         if (!(vote.outcome() instanceof Outcome.Done done) || RowExpiries.occurIn(done.result()))
             return Optional.empty();
-        Bytes continuation =
-                done.result() instanceof Result.Rows rows
-                        ? rows.continuation().compact()
-                        : Bytes.EMPTY;
-        return Optional.of(
-                new Circumstances(
-                        vote.statement().question(), done.shard(), done.position(), continuation));
+        return Optional.of(new Circumstances(vote.statement().question(), done.shard(), done.position()));
     }
 }

@@ -40,15 +40,13 @@ public final class MessageSender {
     }
 
     public void sendRequest(NodeId to, Request request, HybridTime now) {
+        send(to, envelopeOf(request, now));
+    }
+
+    public static Envelope envelopeOf(Request request, HybridTime now) {
         long remaining = request.tag().expiry().millis() - now.millis();
-        send(
-                to,
-                Envelope.REQUEST,
-                request.shard(),
-                request.epoch(),
-                request.trace(),
-                Math.max(1, remaining),
-                RequestCodec.INSTANCE.encode(request));
+        return new Envelope(Envelope.REQUEST, request.shard(), ReplicaId.NONE, ReplicaId.NONE, request.epoch(), request.trace(),
+                Math.max(1, remaining), RequestCodec.INSTANCE.encode(request));
     }
 
     public void sendOutcome(NodeId to, RequestId id, Outcome outcome) {

@@ -1,6 +1,7 @@
 package io.capstan.node.replica;
 
 import io.capstan.core.consistency.Consistency;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Outcome;
@@ -68,7 +69,7 @@ public final class DelayedAnswers {
         Request request = entry.request;
         HybridTime expiry = lastPassedExpiry(done);
         // A read waits only once, so that rows which keep expiring cannot starve it.
-        if (expiry.equals(HybridTime.ZERO) || entry.waitedForExpiry) {
+        if (expiry.equals(HybridTime.ZERO) || entry.waitedForExpiry || hasOwnStamp(request)) {
             sendAfterCommitWait(request, done, receiver);
             return;
         }
@@ -80,6 +81,12 @@ public final class DelayedAnswers {
         } else {
             slot.send(request.id(), withoutExpired(done, expiry), receiver);
         }
+    }
+
+    /// Replicas that may lie order a read through the log, which advances it. Their answers would
+    /// differ if each waited by its own clock.
+    private boolean hasOwnStamp(Request read) {
+        return slot.policy.has(Trait.BYZANTINE) && read.level() instanceof Consistency.Linearizable;
     }
 
     private HybridTime lastPassedExpiry(Outcome.Done done) {

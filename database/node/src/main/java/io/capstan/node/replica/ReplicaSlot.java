@@ -350,6 +350,8 @@ public final class ReplicaSlot<M extends Message> {
 
     /// Answers a plain query from the current state.
     public Outcome read(Query query) {
+        if (query instanceof Query.Scan scan && policy.has(Trait.BYZANTINE))
+            return store.readAlike(scan);
         if (!(query instanceof Query.Digest digest)) return store.read(query);
         if (digest.at().compareTo(digestsSince) < 0)
             return new Outcome.Refused(

@@ -257,7 +257,9 @@ public final class Router implements HostPart {
 
     private void ask(CurrentTime now, RoutedRequest each, ShardDescriptor shard) {
         Optional<Outcome.Refused> refusal = selector.refusal(each.request, shard);
-        if (refusal.isEmpty() && each.tally == null) refusal = voting.refusal(each.request, shard);
+        boolean isVoted = voting.isNeeded(each.request, shard);
+        if (isVoted && refusal.isEmpty() && each.tally == null)
+            refusal = voting.refusal(each.request, shard);
         if (refusal.isPresent()) {
             finish(each, RefusalRules.truthfulOutcome(each, refusal.get()));
             return;
@@ -265,9 +267,9 @@ public final class Router implements HostPart {
         each.moveTo(shard);
         if (each.scan == null
                 && spansShards(each.request, shard)
-                && !voting.leavesScanToClient(each.request, shard))
+                && !(isVoted && voting.leavesScanToClient(each.request)))
             each.scan = new MultiShardScan((Query.Scan) each.request.operation());
-        if (voting.isNeeded(each.request, shard)) {
+        if (isVoted) {
             checkAfter(now, each, ATTEMPT_TIMEOUT_NANOS);
             voting.ask(each, shard);
             return;

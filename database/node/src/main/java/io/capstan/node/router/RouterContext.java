@@ -7,6 +7,7 @@ import io.capstan.core.id.ShardId;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Request;
 import io.capstan.core.shard.ShardDescriptor;
+import java.util.List;
 
 /// What the router needs from its node. Every call only buffers.
 public interface RouterContext {
@@ -20,6 +21,10 @@ public interface RouterContext {
     /// Sends the request to the replica of its shard on `node`, which can be this node. The answer
     /// comes back through [Router#answered].
     void ask(NodeId node, Request request);
+
+    default void askAll(List<NodeId> nodes, Request request) {
+        for (NodeId node : nodes) ask(node, request);
+    }
 
     /// Has the node's transaction coordinator carry out and answer a client's request.
     void coordinate(Request request);

@@ -48,20 +48,17 @@ final class Voting {
     }
 
     /// A client with a key joins the pages of a scan itself.
-    boolean leavesScanToClient(Request request, ShardDescriptor shard) {
-        return isNeeded(request, shard) && attestations.hasKey(request);
+    boolean leavesScanToClient(Request request) {
+        return attestations.hasKey(request);
     }
 
     /// Why a command is not even sent; empty if it is.
     Optional<Outcome.Refused> refusal(Request request, ShardDescriptor shard) {
-        if (!isNeeded(request, shard)
-                || !(request.operation() instanceof Command)
-                || catalog.serves(shard, node -> context.liveness(node) != Liveness.DEAD))
+        if (!(request.operation() instanceof Command)) return Optional.empty();
+        List<NodeId> dead = Statement.voters(shard);
+        dead.removeIf(node -> context.liveness(node) != Liveness.DEAD);
+        if (dead.isEmpty() || catalog.serves(shard, node -> !dead.contains(node)))
             return Optional.empty();
-        List<NodeId> dead =
-                Statement.voters(shard).stream()
-                        .filter(node -> context.liveness(node) == Liveness.DEAD)
-                        .toList();
         return Optional.of(
                 new Outcome.Refused(
                         ErrorCode.NO_QUORUM,
@@ -84,10 +81,8 @@ final class Voting {
         each.askedNodes.clear();
         each.askedNodes.addAll(tally.voters());
         each.mayHaveWritten |= each.changesState();
-        for (NodeId voter : tally.voters()) {
-            attestations.introduce(each.request, voter);
-            context.ask(voter, routed);
-        }
+        attestations.introduce(each.request, tally.voters());
+        context.askAll(tally.voters(), routed);
     }
 
     /// Voters answer a weak read from different states. If that leaves no agreement, the read is

@@ -10,6 +10,7 @@ import io.capstan.core.id.ShardId;
 import io.capstan.core.port.KvBatch;
 import io.capstan.core.port.KvStore;
 import io.capstan.core.protocol.RowView;
+import io.capstan.core.protocol.RowVisitor;
 import io.capstan.core.protocol.StateMachine;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
@@ -420,6 +421,25 @@ public final class ShardStore {
     public Outcome read(Query query) {
         if (query instanceof Query.Digest digest) return readAt(digest, digest.at());
         return answer(query, newest());
+    }
+
+    /// Like [#read], with the same pages on all replicas at this index. They keep different deleted
+    /// rows, so these do not count, however many the scan passes.
+    public Outcome readAlike(Query.Scan scan) {
+        RowView all = newest();
+        return answer(
+                scan,
+                new RowView() {
+                    @Override
+                    public Optional<Row> get(Bytes key) {
+                        return all.get(key);
+                    }
+
+                    @Override
+                    public void scan(Bytes after, RowVisitor visitor) {
+                        all.scan(after, visitor::row);
+                    }
+                });
     }
 
     /// Answers a query as of a time, from the newest versions that are not later. The host makes

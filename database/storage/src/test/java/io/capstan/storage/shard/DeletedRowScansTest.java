@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -133,6 +134,16 @@ class DeletedRowScansTest {
     private void useAsQueue(int rows, int left) {
         for (int i = 0; i < rows; i++) write(i, false);
         for (int i = 0; i < rows - left; i++) write(i ^ 3, true);
+    }
+
+    @Test
+    void replicasWhoseAnswersAreComparedPageAsIfDeletedRowsWereGone() {
+        write(1, false);
+        write(2, false);
+        write(2, true);
+        Query.Scan first = new Query.Scan(Bytes.EMPTY, Bytes.EMPTY, 1, Bytes.EMPTY);
+        assertThat(ShardFixtures.rows(shard.read(first)).continuation().isEmpty()).isFalse();
+        assertThat(ShardFixtures.rows(shard.readAlike(first)).continuation().isEmpty()).isTrue();
     }
 
     /// By hash, consecutive jobs lie far apart: there the first scan finds the ranges, as below.

@@ -3,7 +3,7 @@ package io.capstan.client.attest;
 import io.capstan.core.attest.Attestation;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
-import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -11,15 +11,23 @@ import org.jspecify.annotations.Nullable;
 /// What one contact has sent for one request: attestations, and the outcome that they should prove.
 /// They arrive in any order. Each contact has its own offer, so a liar spoils only that one.
 public final class Offer {
-    /// The most attestations; beyond it the oldest is forgotten.
+    /// The most attestations; further ones are dropped.
     static final int MAX_ATTESTATIONS = 64;
 
-    private final ArrayDeque<Attestation> attestations = new ArrayDeque<>();
+    /// The most of one voter; beyond it its oldest is forgotten. An honest contact passes on all
+    /// that a liar sends, and that must not displace the others'.
+    static final int MAX_PER_VOTER = 4;
+
+    private final List<Attestation> attestations = new ArrayList<>(4);
     private @Nullable Outcome outcome;
 
     public void add(Attestation attestation) {
-        attestations.add(attestation);
-        if (attestations.size() > MAX_ATTESTATIONS) attestations.remove();
+        int oldest = -1;
+        int ofVoter = 0;
+        for (int i = 0; i < attestations.size(); i++)
+            if (attestations.get(i).voter().equals(attestation.voter()) && ofVoter++ == 0) oldest = i;
+        if (ofVoter == MAX_PER_VOTER) attestations.remove(oldest);
+        if (attestations.size() < MAX_ATTESTATIONS) attestations.add(attestation);
     }
 
     public void claim(Outcome claimed) {
@@ -35,6 +43,6 @@ public final class Offer {
     }
 
     List<Attestation> attestations() {
-        return List.copyOf(attestations);
+        return attestations;
     }
 }

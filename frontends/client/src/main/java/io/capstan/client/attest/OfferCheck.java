@@ -14,6 +14,7 @@ import io.capstan.core.request.Request;
 import io.capstan.core.request.Result;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.shard.ShardDescriptor;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,25 +35,23 @@ public final class OfferCheck {
         this.keys = keys;
     }
 
-    public Optional<Proven> check(Request request, Offer offer, Roster roster) {
+    /// The public key for which replicas must attest.
+    public Bytes agreementKey() {
+        return keys.agreementKey();
+    }
+
+    public Optional<Proven> check(Request request, Offer offer, Rosters rosters) {
         Outcome.Done done = offer.done().orElse(null);
         if (done == null) return Optional.empty();
-        ShardDescriptor shard =
-                roster.shards().stream()
-                        .filter(each -> each.shard().equals(done.shard()))
-                        .findFirst()
-                        .orElse(null);
+        ShardDescriptor shard = rosters.shard(done.shard());
         if (shard == null || !fits(request, done, shard)) return Optional.empty();
-
         List<NodeId> voters = Statement.voters(shard);
         List<Bytes> statements = statements(request, done);
-        List<NodeId> attesting =
-                offer.attestations().stream()
-                        .filter(each -> voters.contains(each.voter()))
-                        .filter(each -> attestsAny(each, statements, roster))
-                        .map(Attestation::voter)
-                        .distinct()
-                        .toList();
+        List<NodeId> attesting = new ArrayList<>(voters.size());
+        for (Attestation each : offer.attestations())
+            if (voters.contains(each.voter())
+                    && !attesting.contains(each.voter())
+                    && attestsAny(each, statements, rosters.believed())) attesting.add(each.voter());
         if (attesting.size() < Statement.quorum(voters.size())) return Optional.empty();
         ReplicaEvidence evidence = new ReplicaEvidence(attesting, List.of(), Optional.empty());
         return Optional.of(new Proven(done.withEvidence(evidence), shard));
@@ -85,7 +84,8 @@ public final class OfferCheck {
             shared.put(attestation.voter(), known);
         }
         MacKeys macs = known.macs.orElse(null);
-        return macs != null
-                && statements.stream().anyMatch(each -> macs.verify(each, attestation.mac()));
+        if (macs == null) return false;
+        for (Bytes each : statements) if (macs.verify(each, attestation.mac())) return true;
+        return false;
     }
 }

@@ -2,9 +2,12 @@ package io.capstan.sim.byzantine;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.attest.Attestation;
+import io.capstan.core.attest.AttestationCodec;
 import io.capstan.core.attest.Roster;
+import io.capstan.core.attest.RosterCodec;
 import io.capstan.core.attest.Statement;
 import io.capstan.core.attest.VoterAnswer;
+import io.capstan.core.attest.VoterAnswerCodec;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.id.ShardId;
@@ -42,6 +45,8 @@ final class FalseAnswers {
     private final Keyring keyring;
     private final Randomness random;
     private final LinkedHashMap<RequestId, Request> routed = new LinkedHashMap<>();
+    private final LinkedHashMap<RequestId, List<Attestation>> attested = new LinkedHashMap<>();
+    private final Map<NodeId, MessageSender.RequestOutcome> lastProven = new TreeMap<>();
     private final Map<NodeId, Optional<MacKeys>> clients = new TreeMap<>();
 
     FalseAnswers(SimNode node, KnownKeys keys, Randomness random) {
@@ -65,7 +70,7 @@ final class FalseAnswers {
     /// convinces only the router.
     Envelope asVoter(NodeId router, Envelope envelope, boolean isFalse) {
         if (envelope.kind() != Envelope.VOTER_ANSWER) return envelope;
-        VoterAnswer real = VoterAnswer.decode(envelope.body());
+        VoterAnswer real = VoterAnswerCodec.INSTANCE.decode(envelope.body());
         Outcome told = isFalse ? falsify(real.outcome()) : real.outcome();
         Bytes statement = new Statement(real.question(), Statement.answer(told)).bytes();
         Bytes mac = keyring.mac(router, statement).orElse(Bytes.EMPTY);
@@ -79,7 +84,7 @@ final class FalseAnswers {
     List<Envelope> asContact(NodeId client, Envelope envelope) {
         if (!keys.trustsNoContact(client)) return List.of(envelope);
         if (envelope.kind() == Envelope.ROSTER)
-            return List.of(withOwnKey(Roster.decode(envelope.body())));
+            return List.of(withOwnKey(RosterCodec.INSTANCE.decode(envelope.body())));
         if (envelope.kind() != Envelope.OUTCOME) return List.of(envelope);
         MessageSender.RequestOutcome real = MessageSender.decodeOutcome(envelope.body());
         Request request = routed.get(real.id());
@@ -93,12 +98,32 @@ final class FalseAnswers {
         List<Envelope> forged = new ArrayList<>();
         for (NodeId voter : keys.nodes())
             forged.add(new Attestation(real.id(), voter, mac).toEnvelope());
-        Bytes body =
-                RequestIdCodec.INSTANCE
-                        .encode(real.id())
-                        .concat(OutcomeCodec.INSTANCE.encode(told));
-        forged.add(Envelope.ofNode(Envelope.OUTCOME, body));
+        forged.add(outcome(real.id(), told));
         return forged;
+    }
+
+    /// Answers a request with the outcome and the true attestations of the client's one before it.
+    List<Envelope> withOldProof(NodeId client, Envelope envelope) {
+        if (!keys.trustsNoContact(client)) return List.of(envelope);
+        if (envelope.kind() == Envelope.ATTESTATION) {
+            Attestation real = AttestationCodec.INSTANCE.decode(envelope.body());
+            attested.computeIfAbsent(real.id(), _ -> new ArrayList<>()).add(real);
+            if (attested.size() > MAX_ROUTED) attested.pollFirstEntry();
+        }
+        if (envelope.kind() != Envelope.OUTCOME) return List.of(envelope);
+        MessageSender.RequestOutcome real = MessageSender.decodeOutcome(envelope.body());
+        MessageSender.RequestOutcome old = attested.containsKey(real.id()) ? lastProven.put(client, real) : null;
+        if (old == null) return List.of(envelope);
+        List<Envelope> replayed = new ArrayList<>();
+        for (Attestation each : attested.getOrDefault(old.id(), List.of()))
+            replayed.add(new Attestation(real.id(), each.voter(), each.mac()).toEnvelope());
+        replayed.add(outcome(real.id(), old.outcome()));
+        return replayed;
+    }
+
+    private static Envelope outcome(RequestId id, Outcome told) {
+        Bytes body = RequestIdCodec.INSTANCE.encode(id).concat(OutcomeCodec.INSTANCE.encode(told));
+        return Envelope.ofNode(Envelope.OUTCOME, body);
     }
 
     private Envelope withOwnKey(Roster roster) {

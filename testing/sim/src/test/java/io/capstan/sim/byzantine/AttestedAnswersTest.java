@@ -10,10 +10,15 @@ import io.capstan.client.Requests;
 import io.capstan.client.attest.Rosters;
 import io.capstan.core.Bytes;
 import io.capstan.core.attest.Attestation;
+import io.capstan.core.attest.AttestationCodec;
 import io.capstan.core.attest.Roster;
+import io.capstan.core.attest.SessionKey;
 import io.capstan.core.attest.Statement;
 import io.capstan.core.consistency.Consistency;
+import io.capstan.core.id.ClientId;
 import io.capstan.core.id.NodeId;
+import io.capstan.core.id.RequestId;
+import io.capstan.core.id.TableId;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
@@ -25,6 +30,8 @@ import io.capstan.core.request.Row;
 import io.capstan.core.wire.Envelope;
 import io.capstan.node.keys.Accusation;
 import io.capstan.node.message.MessageSender;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -203,7 +210,7 @@ class AttestedAnswersTest {
         cluster.withClientKey().envelopesOfContact =
                 envelope -> {
                     if (envelope.kind() != Envelope.ATTESTATION) return List.of(envelope);
-                    Attestation real = Attestation.decode(envelope.body());
+                    Attestation real = AttestationCodec.INSTANCE.decode(envelope.body());
                     Bytes mac = real.voter().equals(LIAR) ? Bytes.EMPTY : real.mac();
                     return List.of(new Attestation(real.id(), real.voter(), mac).toEnvelope());
                 };
@@ -212,6 +219,55 @@ class AttestedAnswersTest {
 
         assertThat(done.evidence().answered()).hasSize(2).doesNotContain(LIAR);
         assertThat(cluster.client.contact()).isEqualTo(cluster.contact);
+    }
+
+    @Test
+    void aLiarCannotDisplaceTheAttestationsOfOthers() {
+        cluster.withClientKey().envelopesOfContact =
+                envelope -> {
+                    if (envelope.kind() != Envelope.ATTESTATION) return List.of(envelope);
+                    RequestId id = AttestationCodec.INSTANCE.decode(envelope.body()).id();
+                    List<Envelope> all = new ArrayList<>(List.of(envelope));
+                    all.addAll(Collections.nCopies(100, new Attestation(id, LIAR, Bytes.EMPTY).toEnvelope()));
+                    return all;
+                };
+        assertThat(read(GET)).containsExactly("a=true");
+        assertThat(cluster.client.contact()).isEqualTo(cluster.contact);
+    }
+
+    @Test
+    void aContactCannotConfirmItsRefusalOverALink() {
+        cluster.withClientKey().run(Consistency.LINEARIZABLE, GET);
+        cluster.linkOfContact = Optional.of(new NodeId(99));
+        contactReports(_ -> new Outcome.Refused(ErrorCode.KEY_TOO_LARGE, "a lie"));
+        assertThat(cluster.run(Consistency.LINEARIZABLE, PUT)).isInstanceOf(Outcome.Done.class);
+    }
+
+    @Test
+    void aKeyForAnotherTableDoesNotCutAScanShort() {
+        cluster.client.requireAttestations(new TableId(8), NODES.size(), () -> 1);
+        cluster.node(cluster.contact).received(FourVoters.ENDPOINT,
+                new SessionKey(new ClientId(1), FourVoters.ENDPOINT, new TableId(8), FourVoters.keysOf(LIAR).agreementKey()).toEnvelope());
+        assertThat(read(SCAN)).containsExactly("a=true", "m=true");
+    }
+
+    @Test
+    void aClientSaysWhenTooFewContactsHaveNamedTheKeys() {
+        cluster.unreachable = NODES.stream().filter(node -> !node.equals(cluster.contact)).toList();
+        assertThat(cluster.withClientKey().run(Consistency.LINEARIZABLE, PUT))
+                .isInstanceOf(Outcome.Unknown.class).asString().contains("2 of the client's 4 addresses must name");
+    }
+
+    @Test
+    void aClientWithoutAGrantGetsNeitherRosterNorAttestations() {
+        List<Integer> kinds = new ArrayList<>();
+        cluster.allowsAttestations = false;
+        cluster.withClientKey().envelopesOfContact = envelope -> {
+            kinds.add(envelope.kind());
+            return List.of(envelope);
+        };
+        cluster.run(Consistency.LINEARIZABLE, GET);
+        assertThat(kinds).containsOnly(Envelope.OUTCOME);
     }
 
     @Test

@@ -86,6 +86,14 @@ final class FourVoters {
 
     Function<Envelope, List<Envelope>> envelopesOfContact = List::of;
 
+    /// Another name under which the first contact repeats its frames.
+    Optional<NodeId> linkOfContact = Optional.empty();
+
+    /// The nodes that get no frames from the client.
+    List<NodeId> unreachable = List.of();
+
+    boolean allowsAttestations = true;
+
     final Map<NodeId, Node> nodes = new TreeMap<>();
     final ClientCore client =
             new ClientCore(
@@ -169,6 +177,7 @@ final class FourVoters {
     }
 
     private void fromClient(OutboundFrame out) {
+        if (unreachable.contains(out.to())) return;
         Frame frame = FrameCodec.decode(out.frame());
         lamport = Math.max(lamport, frame.header().lamport());
         frame.envelopes().forEach(envelope -> node(out.to()).received(ENDPOINT, envelope));
@@ -208,7 +217,7 @@ final class FourVoters {
         void received(NodeId from, Envelope envelope) {
             attestations.startTurn();
             if (envelope.kind() != Envelope.REQUEST) {
-                attestations.received(from, envelope).ifPresent(vote -> router.voted(now(), vote));
+                attestations.received(from, envelope, (_, _, _) -> allowsAttestations).ifPresent(vote -> router.voted(now(), vote));
                 return;
             }
             Request request = RequestCodec.INSTANCE.decode(envelope.body());
@@ -236,8 +245,9 @@ final class FourVoters {
                             1,
                             now().hybrid(),
                             ++lamport);
-            client.received(
-                    id, FrameCodec.encode(new Frame(header, envelopes)), millis * 1_000_000);
+            Bytes frame = FrameCodec.encode(new Frame(header, envelopes));
+            client.received(id, frame, millis * 1_000_000);
+            if (id.equals(contact)) linkOfContact.ifPresent(link -> client.received(link, frame, millis * 1_000_000));
         }
 
         @Override

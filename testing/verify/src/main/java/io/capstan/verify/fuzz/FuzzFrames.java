@@ -1,6 +1,10 @@
 package io.capstan.verify.fuzz;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.attest.Attestation;
+import io.capstan.core.attest.Roster;
+import io.capstan.core.attest.SessionKey;
+import io.capstan.core.attest.VoterAnswer;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.SessionToken;
 import io.capstan.core.id.ClientId;
@@ -15,6 +19,7 @@ import io.capstan.core.random.Randomness;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Operation;
+import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.RequestLimits;
@@ -110,11 +115,25 @@ final class FuzzFrames {
     /// A complete frame with a valid checksum and random content.
     Bytes garbled() {
         NodeId from = client();
+        if (random.chance(0.2)) return garbledAttestation(from);
         int kind = random.below(KINDS);
         if (random.nextBoolean())
             return frame(from, kind, Bytes.wrap(randomBytes(400)), isHeaderRandom());
         Bytes request = withRandomBytes(request(from, put(key(20), 20)), 4);
         return frame(from, Envelope.REQUEST, request, isHeaderRandom());
+    }
+
+    /// A part of the exchange with replicas that may lie, also one that no client may send.
+    private Bytes garbledAttestation(NodeId from) {
+        RequestId id = tag(random.nextLong()).id();
+        Envelope valid =
+                random.pick(
+                        List.of(
+                                new SessionKey(id.client(), from, TABLE, key(32)).toEnvelope(),
+                                new VoterAnswer(id, key(32), new Outcome.Unknown(""), key(16), from, key(16)).toEnvelope(),
+                                new Attestation(id, from, key(16)).toEnvelope(),
+                                Roster.question(TABLE).toEnvelope()));
+        return frame(from, valid.kind(), withRandomBytes(valid.body(), 2), isHeaderRandom());
     }
 
     /// The same bytes with some of them replaced by random ones.

@@ -7,10 +7,11 @@ import io.capstan.storage.log.NodeLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.EnumSet;
+import java.util.Set;
 
 /// An open file of a [FileDisk] and its size, including this process's writes.
 ///
@@ -45,14 +46,12 @@ final class OpenFile {
     /// Creates the file if it does not exist.
     OpenFile(Path path) throws IOException {
         this.path = path;
+        Set<StandardOpenOption> options =
+                EnumSet.of(StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.CREATE);
         channel =
-                FileChannel.open(
-                        path,
-                        StandardOpenOption.READ,
-                        StandardOpenOption.WRITE,
-                        StandardOpenOption.CREATE);
-        if (path.getFileName().toString().startsWith(NodeKeys.FILE))
-            Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rw-------"));
+                path.getFileName().toString().startsWith(NodeKeys.FILE)
+                        ? FileChannel.open(path, options, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))
+                        : FileChannel.open(path, options);
         isSegment = NodeLog.isSegment(path.getFileName().toString());
         size = channel.size();
     }
