@@ -55,7 +55,8 @@ final class AttestedTables {
     void add(TableId table, int replicas, Entropy entropy) {
         if (tables.containsKey(table)) return;
         if (check == null) check = new OfferCheck(new PrivateKeys(PrivateKeys.drawSecret(entropy)));
-        keys.put(table, new SessionKey(session, endpoint, table, check.agreementKey()).toEnvelope());
+        keys.put(
+                table, new SessionKey(session, endpoint, table, check.agreementKey()).toEnvelope());
         tables.put(table, new Rosters(table, replicas, contacts.size()));
         askForRoster(table);
     }

@@ -67,7 +67,7 @@ final class FramePacker {
     private final Set<Addressed> addedOnce = new LinkedHashSet<>();
     private final Map<NodeId, List<Envelope>> batches = new LinkedHashMap<>();
     private ClusterId cluster = ClusterId.UNKNOWN;
-    
+
     private long lamport;
     private long dropped;
 
@@ -132,7 +132,7 @@ final class FramePacker {
     }
 
     private Bytes encode(List<Envelope> load, HybridTime seen) {
-        
+
         Frame.Header header =
                 new Frame.Header(
                         Network.Priority.DATA, cluster, endpoint, INCARNATION, seen, ++lamport);

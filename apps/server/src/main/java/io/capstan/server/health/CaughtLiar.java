@@ -17,11 +17,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// A node whose replicas of `shards` have lied, by the word of the nodes named in `witnesses`. That
-/// is proof if they are as many as `needed`, f+1: one of those is honest, so liars alone cannot have
-/// an honest node named. Otherwise either the node or its witnesses lie.
+/// is proof if they are as many as `needed`, f+1: one of those is honest, so liars alone cannot
+/// have an honest node named. Otherwise either the node or its witnesses lie.
 ///
 /// `lie` is what most of them have seen.
-public record CaughtLiar(String node, List<Long> shards, String lie, List<String> witnesses, int needed) {
+public record CaughtLiar(
+        String node, List<Long> shards, String lie, List<String> witnesses, int needed) {
     private static final int MAX_SHARDS_SHOWN = 3;
 
     private static final class Testimony {
@@ -32,9 +33,11 @@ public record CaughtLiar(String node, List<Long> shards, String lie, List<String
     /// Leaves out what only proven liars say.
     public static List<CaughtLiar> findIn(ClusterReport report) {
         List<CaughtLiar> accused = new ArrayList<>();
-        testimonies(report).forEach((id, said) ->
-                nameOf(report, id).ifPresent(name -> accused.add(of(report, name, said))));
-        List<String> proven = accused.stream().filter(CaughtLiar::isProven).map(CaughtLiar::node).toList();
+        testimonies(report)
+                .forEach((id, said) ->
+                        nameOf(report, id).ifPresent(name -> accused.add(of(report, name, said))));
+        List<String> proven =
+                accused.stream().filter(CaughtLiar::isProven).map(CaughtLiar::node).toList();
         accused.removeIf(each -> !each.isProven() && proven.containsAll(each.witnesses));
         return accused;
     }
@@ -58,8 +61,12 @@ public record CaughtLiar(String node, List<Long> shards, String lie, List<String
 
     private static CaughtLiar of(ClusterReport report, String name, Testimony said) {
         int voters = said.shards.stream().mapToInt(shard -> voters(report, shard)).max().orElse(0);
-        return new CaughtLiar(name, List.copyOf(said.shards), mostFrequent(said.liesByWitness.values()),
-                List.copyOf(said.liesByWitness.keySet()), Statement.quorum(voters));
+        return new CaughtLiar(
+                name,
+                List.copyOf(said.shards),
+                mostFrequent(said.liesByWitness.values()),
+                List.copyOf(said.liesByWitness.keySet()),
+                Statement.quorum(voters));
     }
 
     public boolean isProven() {
@@ -98,13 +105,18 @@ public record CaughtLiar(String node, List<Long> shards, String lie, List<String
     }
 
     String line() {
-        String where = shards.stream().limit(MAX_SHARDS_SHOWN).map(shard -> "s" + shard).collect(Collectors.joining(", "))
-                + (shards.size() > MAX_SHARDS_SHOWN ? " and others" : "");
+        String where =
+                shards.stream()
+                                .limit(MAX_SHARDS_SHOWN)
+                                .map(shard -> "s" + shard)
+                                .collect(Collectors.joining(", "))
+                        + (shards.size() > MAX_SHARDS_SHOWN ? " and others" : "");
         String who = String.join(", ", witnesses);
         if (isProven())
             return "%s was caught lying in %s: it %s, as %s have seen; stop %s, then: capstan node replace %s --with NEW"
                     .formatted(node, where, lie, who, node, node);
         return "%s %s in %s, by the word of %s alone; either side may be the liar until %d nodes have seen it"
-                .formatted(node, lie, where, who, needed) + "; use the table through other nodes too";
+                        .formatted(node, lie, where, who, needed)
+                + "; use the table through other nodes too";
     }
 }

@@ -165,8 +165,10 @@ public final class ClientAccess implements AccessControl {
         Optional<Permissions> permissions = roles.permissions(user);
         if (permissions.isEmpty()) return false;
         boolean isOwn = named.isEmpty() || session.id().isEmpty() || named.equals(session.id());
-        Optional<String> denial = RequestRules.attestationDenial(user, permissions.get(), table.name(), isOwn);
-        denial.ifPresent(why -> audit.record(AuditLog.Event.REQUEST_REFUSED, session.caller(), why));
+        Optional<String> denial =
+                RequestRules.attestationDenial(user, permissions.get(), table.name(), isOwn);
+        denial.ifPresent(
+                why -> audit.record(AuditLog.Event.REQUEST_REFUSED, session.caller(), why));
         return denial.isEmpty();
     }
 

@@ -84,8 +84,10 @@ final class RequestRules {
 
     /// The rule for the envelopes `SESSION_KEY` and `ROSTER`, which serve only to read and write
     /// rows. They get no refusal; the request that follows them does.
-    static Optional<String> attestationDenial(String user, Permissions permissions, String table, boolean isOwnSession) {
-        if (!isOwnSession) return Optional.of("the key has the id of another session; use your own");
+    static Optional<String> attestationDenial(
+            String user, Permissions permissions, String table, boolean isOwnSession) {
+        if (!isOwnSession)
+            return Optional.of("the key has the id of another session; use your own");
         return permissions.includeSomeKeys(READ, table) || permissions.includeSomeKeys(WRITE, table)
                 ? Optional.empty()
                 : Optional.of(Permissions.denial(user, Grant.on(READ, table)));

@@ -40,8 +40,10 @@ class CaughtLiarTest {
     @Test
     void oneWitnessIsNoProofHoweverOftenItAccuses() {
         assertThat(problems(node(1, 4, ""), node(2, 4, ACCUSES_N1 + "," + ACCUSES_N1)))
-                .singleElement().asString()
-                .startsWith("n1 gave a false answer in s2, by the word of n2 alone; either side may be the liar");
+                .singleElement()
+                .asString()
+                .startsWith(
+                        "n1 gave a false answer in s2, by the word of n2 alone; either side may be the liar");
     }
 
     @Test
@@ -53,6 +55,8 @@ class CaughtLiarTest {
                                 node(3, 4, ACCUSES_N1),
                                 node(4, 7, ""),
                                 node(5, 7, "")))
-                .singleElement().asString().contains("by the word of n2, n3 alone", "until 3 nodes");
+                .singleElement()
+                .asString()
+                .contains("by the word of n2, n3 alone", "until 3 nodes");
     }
 }

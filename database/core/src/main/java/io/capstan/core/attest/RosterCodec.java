@@ -20,7 +20,8 @@ public enum RosterCodec implements Codec<Roster> {
 
     @Override
     public void write(Roster value, WireWriter out) {
-        ListCodec.write(value.shards(), ShardDescriptorCodec.INSTANCE, out.i64(value.table().value()));
+        ListCodec.write(
+                value.shards(), ShardDescriptorCodec.INSTANCE, out.i64(value.table().value()));
         out.varint(value.agreementKeys().size());
         value.agreementKeys().forEach((node, key) -> out.i64(node.value()).bytes(key));
     }

@@ -19,6 +19,10 @@ public enum SessionKeyCodec implements Codec<SessionKey> {
 
     @Override
     public SessionKey read(WireReader in) {
-        return new SessionKey(new ClientId(in.i64()), new NodeId(in.i64()), new TableId(in.i64()), in.bytes().compact());
+        return new SessionKey(
+                new ClientId(in.i64()),
+                new NodeId(in.i64()),
+                new TableId(in.i64()),
+                in.bytes().compact());
     }
 }

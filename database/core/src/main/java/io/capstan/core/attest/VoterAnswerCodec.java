@@ -20,6 +20,12 @@ public enum VoterAnswerCodec implements Codec<VoterAnswer> {
 
     @Override
     public VoterAnswer read(WireReader in) {
-        return new VoterAnswer(RequestIdCodec.INSTANCE.read(in), in.bytes().compact(), OutcomeCodec.INSTANCE.read(in), in.bytes(), new NodeId(in.i64()), in.bytes());
+        return new VoterAnswer(
+                RequestIdCodec.INSTANCE.read(in),
+                in.bytes().compact(),
+                OutcomeCodec.INSTANCE.read(in),
+                in.bytes(),
+                new NodeId(in.i64()),
+                in.bytes());
     }
 }

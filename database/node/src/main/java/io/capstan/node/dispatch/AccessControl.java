@@ -28,7 +28,8 @@ public interface AccessControl {
 
     /// Whether the client may check the answers of this table's replicas itself: send the key of
     /// `session`, or without one ask who the replicas are.
-    default boolean allowsAttestations(NodeId client, Optional<ClientId> session, TableEntry table) {
+    default boolean allowsAttestations(
+            NodeId client, Optional<ClientId> session, TableEntry table) {
         return true;
     }
 

@@ -362,7 +362,9 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
 
     /// An envelope of the exchange with replicas that may lie.
     void attestationReceived(NodeId from, Envelope envelope) {
-        attestations.received(from, envelope, access::allowsAttestations).ifPresent(this::voteReceived);
+        attestations
+                .received(from, envelope, access::allowsAttestations)
+                .ifPresent(this::voteReceived);
     }
 
     private void voteReceived(Vote vote) {

@@ -95,17 +95,22 @@ public final class Attestations {
 
     /// A voter's catalog may be older than the router's, so it does not look for the table.
     private void keyReceived(NodeId from, SessionKey key, Rule rule) {
-        if (!from.isClient() || (from.equals(key.endpoint()) && isAllowed(from, Optional.of(key.session()), key.table(), rule)))
+        if (!from.isClient()
+                || (from.equals(key.endpoint())
+                        && isAllowed(from, Optional.of(key.session()), key.table(), rule)))
             sessions.put(from, key);
     }
 
     private boolean isAllowed(NodeId client, Optional<ClientId> session, TableId id, Rule rule) {
         TableEntry table = catalog.table(id).orElse(null);
-        return table != null && table.policy().has(Trait.BYZANTINE) && rule.allows(client, session, table);
+        return table != null
+                && table.policy().has(Trait.BYZANTINE)
+                && rule.allows(client, session, table);
     }
 
     private void sendRoster(NodeId client, TableId table, Rule rule) {
-        if (rosterShards >= MAX_ROSTER_SHARDS_PER_TURN || !isAllowed(client, Optional.empty(), table, rule)) return;
+        if (rosterShards >= MAX_ROSTER_SHARDS_PER_TURN
+                || !isAllowed(client, Optional.empty(), table, rule)) return;
         Roster roster = roster(table);
         rosterShards += roster.shards().size();
         network.accept(client, roster.toEnvelope());
@@ -167,13 +172,15 @@ public final class Attestations {
     public Optional<Vote> answer(NodeId router, Request request, Outcome outcome) {
         Statement statement = Statement.of(request, outcome);
         Bytes data = statement.bytes();
-        SessionKeys.Known known = outcome instanceof Outcome.Done ? sessions.of(router, request) : null;
+        SessionKeys.Known known =
+                outcome instanceof Outcome.Done ? sessions.of(router, request) : null;
         Bytes clientMac = known == null ? Bytes.EMPTY : known.mac(data);
         NodeId client = known == null ? NodeId.NONE : known.key.endpoint();
         Bytes mac =
                 router.equals(self) ? Bytes.EMPTY : keyring.mac(router, data).orElse(Bytes.EMPTY);
         VoterAnswer answer =
-                new VoterAnswer(request.id(), statement.question(), outcome, mac, client, clientMac);
+                new VoterAnswer(
+                        request.id(), statement.question(), outcome, mac, client, clientMac);
         if (router.equals(self)) return Optional.of(accept(self, statement, answer));
         if (!mac.isEmpty()) network.accept(router, answer.toEnvelope());
         return Optional.empty();

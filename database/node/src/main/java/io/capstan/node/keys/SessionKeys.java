@@ -63,7 +63,8 @@ final class SessionKeys {
 
     /// A session has one key for all routers and tables, and deriving is slow.
     private Optional<MacKeys> sharedWith(Bytes agreementKey) {
-        MacKeys keys = derived.computeIfAbsent(agreementKey, its -> keyring.sharedWith(its).orElse(null));
+        MacKeys keys =
+                derived.computeIfAbsent(agreementKey, its -> keyring.sharedWith(its).orElse(null));
         if (derived.size() > MAX_SESSIONS) derived.pollFirstEntry();
         return Optional.ofNullable(keys);
     }

@@ -79,6 +79,7 @@ public final class WitnessedLies {
     private static Optional<Circumstances> circumstances(Vote vote) {
         if (!(vote.outcome() instanceof Outcome.Done done) || RowExpiries.occurIn(done.result()))
             return Optional.empty();
-        return Optional.of(new Circumstances(vote.statement().question(), done.shard(), done.position()));
+        return Optional.of(
+                new Circumstances(vote.statement().question(), done.shard(), done.position()));
     }
 }

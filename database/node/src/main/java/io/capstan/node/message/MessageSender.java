@@ -45,8 +45,15 @@ public final class MessageSender {
 
     public static Envelope envelopeOf(Request request, HybridTime now) {
         long remaining = request.tag().expiry().millis() - now.millis();
-        return new Envelope(Envelope.REQUEST, request.shard(), ReplicaId.NONE, ReplicaId.NONE, request.epoch(), request.trace(),
-                Math.max(1, remaining), RequestCodec.INSTANCE.encode(request));
+        return new Envelope(
+                Envelope.REQUEST,
+                request.shard(),
+                ReplicaId.NONE,
+                ReplicaId.NONE,
+                request.epoch(),
+                request.trace(),
+                Math.max(1, remaining),
+                RequestCodec.INSTANCE.encode(request));
     }
 
     public void sendOutcome(NodeId to, RequestId id, Outcome outcome) {

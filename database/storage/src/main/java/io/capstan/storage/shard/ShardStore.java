@@ -437,7 +437,8 @@ public final class ShardStore {
 
                     @Override
                     public void scan(Bytes after, RowVisitor visitor) {
-                        all.scan(after, visitor::row);
+                        // Not the visitor itself, which would hear of deleted rows too.
+                        all.scan(after, row -> visitor.row(row));
                     }
                 });
     }

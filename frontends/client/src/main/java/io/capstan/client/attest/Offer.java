@@ -25,7 +25,8 @@ public final class Offer {
         int oldest = -1;
         int ofVoter = 0;
         for (int i = 0; i < attestations.size(); i++)
-            if (attestations.get(i).voter().equals(attestation.voter()) && ofVoter++ == 0) oldest = i;
+            if (attestations.get(i).voter().equals(attestation.voter()) && ofVoter++ == 0)
+                oldest = i;
         if (ofVoter == MAX_PER_VOTER) attestations.remove(oldest);
         if (attestations.size() < MAX_ATTESTATIONS) attestations.add(attestation);
     }

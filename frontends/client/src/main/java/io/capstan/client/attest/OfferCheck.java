@@ -51,7 +51,8 @@ public final class OfferCheck {
         for (Attestation each : offer.attestations())
             if (voters.contains(each.voter())
                     && !attesting.contains(each.voter())
-                    && attestsAny(each, statements, rosters.believed())) attesting.add(each.voter());
+                    && attestsAny(each, statements, rosters.believed()))
+                attesting.add(each.voter());
         if (attesting.size() < Statement.quorum(voters.size())) return Optional.empty();
         ReplicaEvidence evidence = new ReplicaEvidence(attesting, List.of(), Optional.empty());
         return Optional.of(new Proven(done.withEvidence(evidence), shard));

@@ -81,8 +81,13 @@ public final class Rosters {
     /// For the message of a request that ends without a proven answer.
     public String whyUnproven() {
         return shards.isEmpty()
-                ? "the answer could not be checked, because " + witnesses() + " of the client's " + contacts
+                ? "the answer could not be checked, because "
+                        + witnesses()
+                        + " of the client's "
+                        + contacts
                         + " addresses must name the replicas' keys; check that they are reachable"
-                : "the answer was not authenticated by " + Statement.quorum(replicas) + " replicas; see capstan status";
+                : "the answer was not authenticated by "
+                        + Statement.quorum(replicas)
+                        + " replicas; see capstan status";
     }
 }

@@ -112,7 +112,8 @@ final class FalseAnswers {
         }
         if (envelope.kind() != Envelope.OUTCOME) return List.of(envelope);
         MessageSender.RequestOutcome real = MessageSender.decodeOutcome(envelope.body());
-        MessageSender.RequestOutcome old = attested.containsKey(real.id()) ? lastProven.put(client, real) : null;
+        MessageSender.RequestOutcome old =
+                attested.containsKey(real.id()) ? lastProven.put(client, real) : null;
         if (old == null) return List.of(envelope);
         List<Envelope> replayed = new ArrayList<>();
         for (Attestation each : attested.getOrDefault(old.id(), List.of()))

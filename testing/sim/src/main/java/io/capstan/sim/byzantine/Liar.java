@@ -1,6 +1,7 @@
 package io.capstan.sim.byzantine;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.attest.Statement;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
@@ -15,7 +16,9 @@ import io.capstan.sim.world.SimNode;
 import io.capstan.sim.world.World;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /// Rewrites the frames of one node, by the faults that are in force.
@@ -36,6 +39,7 @@ final class Liar {
     private final Set<ShardId> shards = new TreeSet<>();
     private final List<Sent> recorded = new ArrayList<>();
     private final int generation;
+    private final Map<ShardId, List<NodeId>> shutOut = new TreeMap<>();
 
     Liar(World world, SimNode node, KnownKeys keys, Randomness random) {
         this.world = world;
@@ -55,9 +59,24 @@ final class Liar {
                 .toList();
     }
 
-    void begin(Fault fault) {
+    void begin(Fault fault, List<NodeId> allLiars) {
         faults.add(fault);
-        replicasOf(node).forEach(replica -> shards.add(replica.address().shard()));
+        for (NodeStatus.ReplicaStatus replica : replicasOf(node)) {
+            shards.add(replica.address().shard());
+            List<NodeId> voters = Statement.voters(replica.descriptor());
+            shutOut.put(
+                    replica.address().shard(),
+                    voters.stream()
+                            .filter(voter -> !allLiars.contains(voter))
+                            .limit(Statement.quorum(voters.size()) - 1)
+                            .toList());
+        }
+    }
+
+    /// Colluders keep f honest replicas behind, so that the true answer does not get f+1 votes
+    /// first.
+    private boolean isShutOut(NodeId to, ShardId shard) {
+        return shutOut.getOrDefault(shard, List.of()).contains(to);
     }
 
     private void send(NodeId to, Bytes bytes) {
@@ -75,7 +94,10 @@ final class Liar {
                     fault.kind() == FaultKind.SLOW_PRIMARY
                             && before.stream().anyMatch(this::isProposal);
             if (isLate) delay = (300 + fault.parameter() % 600) * MILLI;
-            if (isLate || !envelopes.equals(before)) world.countFault(fault.kind());
+            boolean isCounted =
+                    fault.kind() != FaultKind.CORRUPT_SNAPSHOT
+                            || before.stream().anyMatch(this::isSnapshot);
+            if (isLate || (isCounted && !envelopes.equals(before))) world.countFault(fault.kind());
         }
         Bytes told =
                 faults.isEmpty() ? bytes : FrameCodec.encode(new Frame(frame.header(), envelopes));
@@ -104,6 +126,10 @@ final class Liar {
         return isMessage(envelope) && PbftLies.isProposal(envelope);
     }
 
+    private boolean isSnapshot(Envelope envelope) {
+        return isMessage(envelope) && PbftLies.isSnapshot(envelope);
+    }
+
     private List<Envelope> rewrite(Fault fault, NodeId to, Envelope envelope) {
         // A fault divides the receivers into two sides, the same for all its messages.
         boolean isDeceived = new Randomness(fault.parameter()).stream(to.toString()).chance(0.5);
@@ -113,9 +139,15 @@ final class Liar {
                     isOfReplica(envelope) && (isDeceived || fault.parameter() % 2 == 0)
                             ? List.of()
                             : List.of(envelope);
-            case REPLAY -> isOfReplica(envelope) ? withReplay(to, envelope) : List.of(envelope);
+            case REPLAY ->
+                    isOfReplica(envelope)
+                            ? withReplay(to, envelope)
+                            : answers.withOldProof(to, envelope);
             case FALSE_ANSWER -> List.of(answers.asVoter(to, envelope, random.chance(0.7)));
-            case COLLUDE -> List.of(answers.asVoter(to, envelope, true));
+            case COLLUDE ->
+                    isMessage && isShutOut(to, envelope.shard())
+                            ? List.of()
+                            : List.of(answers.asVoter(to, envelope, true));
             case FORGE_ANSWER -> answers.asContact(to, envelope);
             case EQUIVOCATE ->
                     List.of(isMessage && isDeceived ? messages.equivocate(to, envelope) : envelope);
@@ -131,7 +163,9 @@ final class Liar {
     }
 
     private List<Envelope> withReplay(NodeId to, Envelope envelope) {
-        Sent old = random.pick(recorded);
-        return old.to.equals(to) ? List.of(envelope, old.envelope) : List.of(envelope);
+        List<Sent> earlier = recorded.stream().filter(old -> old.to.equals(to)).toList();
+        return earlier.isEmpty()
+                ? List.of(envelope)
+                : List.of(envelope, random.pick(earlier).envelope);
     }
 }

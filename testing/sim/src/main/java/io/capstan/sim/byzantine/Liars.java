@@ -6,6 +6,7 @@ import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.random.Randomness;
+import io.capstan.core.trace.CoverageMark;
 import io.capstan.node.host.NodeStatus;
 import io.capstan.node.keys.Accusation;
 import io.capstan.sim.fault.Fault;
@@ -17,7 +18,10 @@ import io.capstan.sim.world.World;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /// Chooses the lying nodes of a run, and gives its clients their keys.
 ///
@@ -26,6 +30,12 @@ import java.util.TreeMap;
 ///
 /// Law: no honest node accuses an honest replica.
 public final class Liars {
+    /// What a run with liars can come to.
+    public enum Mark implements CoverageMark {
+        /// f+1 honest nodes accuse the same liar, which is when `status` names it.
+        LIAR_NAMED
+    }
+
     private static final long CHECK_NANOS = 500_000_000L;
 
     /// Every so many clients, one has no key, like the released ones.
@@ -33,13 +43,16 @@ public final class Liars {
 
     private final World world;
     private final ViolationCollector violations;
+    private final Consumer<CoverageMark> marks;
     private final KnownKeys keys;
+    private final Set<NodeId> named = new TreeSet<>();
     private final List<Integer> places = new ArrayList<>();
     private final Map<NodeId, Liar> liars = new TreeMap<>();
     private int tolerated = Integer.MAX_VALUE;
     private boolean areTooMany;
 
-    public Liars(World world, ViolationCollector violations) {
+    public Liars(World world, ViolationCollector violations, Consumer<CoverageMark> marks) {
+        this.marks = marks;
         this.world = world;
         this.violations = violations;
         keys = new KnownKeys(world);
@@ -71,8 +84,17 @@ public final class Liars {
             liars.computeIfAbsent(
                             node.id(),
                             _ -> new Liar(world, node, keys, random.stream("liar" + place)))
-                    .begin(fault);
+                    .begin(fault, places.stream().map(each -> world.node(each).id()).toList());
         }
+    }
+
+    /// The replicas of one liar that could become primaries.
+    public List<NodeStatus.ReplicaStatus> backups() {
+        return places.stream()
+                .limit(1)
+                .flatMap(place -> Liar.replicasOf(world.node(place)).stream())
+                .filter(replica -> !replica.status().isLeader())
+                .toList();
     }
 
     /// Mostly a primary, which can do the most harm.
@@ -94,7 +116,7 @@ public final class Liars {
     private void checkAccusations() {
         if (areTooMany) return;
         for (SimNode node : world.nodes())
-            for (Accusation each : node.status().map(NodeStatus::accusations).orElse(List.of()))
+            for (Accusation each : accusationsOf(node))
                 if (!liars.containsKey(each.liar()))
                     violations.report(
                             ViolationCollector.ACCUSATION,
@@ -105,6 +127,20 @@ public final class Liars {
                                     + each.liar()
                                     + " "
                                     + each.lie().description());
+        for (NodeId liar : liars.keySet())
+            if (honestWitnesses(liar) > tolerated && named.add(liar)) marks.accept(Mark.LIAR_NAMED);
         world.scheduler().at(world.now() + CHECK_NANOS, this::checkAccusations);
+    }
+
+    private long honestWitnesses(NodeId liar) {
+        return world.nodes().stream()
+                .filter(node -> !places.contains(node.place()))
+                .filter(node ->
+                        accusationsOf(node).stream().anyMatch(its -> its.liar().equals(liar)))
+                .count();
+    }
+
+    private static List<Accusation> accusationsOf(SimNode node) {
+        return node.status().map(NodeStatus::accusations).orElse(List.of());
     }
 }

@@ -56,6 +56,10 @@ final class PbftLies {
         return payloadOf(envelope).filter(PrePrepare.class::isInstance).isPresent();
     }
 
+    static boolean isSnapshot(Envelope envelope) {
+        return payloadOf(envelope).filter(SnapshotReply.class::isInstance).isPresent();
+    }
+
     /// Tells the receiver a second history that is valid in itself, votes for it without waiting
     /// for anybody, and hides in a view change what it has prepared.
     Envelope equivocate(NodeId to, Envelope envelope) {

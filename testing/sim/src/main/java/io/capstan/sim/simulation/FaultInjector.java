@@ -25,6 +25,9 @@ final class FaultInjector {
     private final StaleSnapshotFault staleSnapshotFault;
     private final LeaderlessFaults leaderlessFaults;
     private final Liars liars;
+    private final ClientLoad workload;
+    private final ClusterAdmin admin;
+    private final FaultActions actions;
     private boolean stopped;
 
     FaultInjector(
@@ -35,9 +38,11 @@ final class FaultInjector {
             RunCounters counters,
             Liars liars) {
         this.liars = liars;
+        this.workload = workload;
         this.world = world;
         this.plan = plan;
-        FaultActions actions = new FaultActions(world, workload, this::isStopped);
+        this.admin = admin;
+        this.actions = new FaultActions(world, workload, this::isStopped);
         this.dataLoss = new DataLossFaults(world, plan, admin, this::isStopped);
         this.deviceFaults = new DeviceFaults(world, dataLoss);
         this.clusterChanges =
@@ -135,20 +140,29 @@ final class FaultInjector {
             case STALE_SNAPSHOT -> staleSnapshotFault.inject(fault);
             case LONG_ISOLATION -> leaderlessFaults.longIsolation(fault);
             case RESTART_LOOP -> leaderlessFaults.restartLoop(fault);
-            case EQUIVOCATE,
-                    FALSE_ANSWER,
-                    FORGE_ANSWER,
-                    REPLAY,
-                    FORGE_MESSAGE,
-                    CORRUPT_SNAPSHOT,
-                    SILENCE,
-                    SLOW_PRIMARY,
-                    COLLUDE ->
-                    liars.inject(fault);
+            case EQUIVOCATE, FALSE_ANSWER, FORGE_ANSWER, REPLAY, FORGE_MESSAGE, SILENCE, COLLUDE ->
+                    lie(fault);
+            case SLOW_PRIMARY -> {
+                liars.inject(fault);
+                liars.backups()
+                        .forEach(its ->
+                                admin.transferLeadership(its.descriptor(), its.address().node()));
+                actions.after(fault.durationNanos() / 2, workload::burst);
+            }
+            case CORRUPT_SNAPSHOT -> {
+                liars.inject(fault);
+                staleSnapshotFault.makeVoterNeedSnapshot(fault);
+            }
             case MEMBERSHIP -> clusterChanges.changeMembers(fault);
             case TRANSFER -> clusterChanges.transferLeadership(fault);
             case CREATE_TABLE -> clusterChanges.createTable();
         }
+    }
+
+    /// Between two bursts of requests there is nothing to lie about.
+    private void lie(Fault fault) {
+        liars.inject(fault);
+        workload.burst();
     }
 
     private SimNode target(Fault fault) {

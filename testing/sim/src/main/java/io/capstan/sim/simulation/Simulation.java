@@ -166,7 +166,7 @@ public final class Simulation {
                                                     new SiblingsCheck(
                                                             violations, allowedAnomalies)));
                 };
-        this.liars = new Liars(world, violations);
+        this.liars = new Liars(world, violations, counters::markReached);
         this.faults = new FaultInjector(world, plan, admin, workload, counters, liars);
         this.alterations = new TableAlterations(world, admin, plan.overrides().alter());
         this.resharding =

@@ -7,6 +7,7 @@ import io.capstan.sim.fault.FaultKind;
 import io.capstan.sim.world.World;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /// Sends a voter the same snapshot twice. The steps: the voter is cut off until the leader's log no
 /// longer reaches back to it; it receives a snapshot; it and the leader alone get the entries
@@ -49,6 +50,15 @@ final class StaleSnapshotFault {
     }
 
     void inject(Fault fault) {
+        isolate(fault, this::reconnect);
+    }
+
+    /// Only the first step.
+    void makeVoterNeedSnapshot(Fault fault) {
+        isolate(fault, away -> away.reconnect.run());
+    }
+
+    private void isolate(Fault fault, Consumer<IsolatedVoter> onceBehind) {
         Randomness random = RoleFaults.randomOf(fault);
         int retained = world.options().replication().retainedEntries();
         ShardLeaders.pickUserShard(world, random.below(1_000))
@@ -68,20 +78,22 @@ final class StaleSnapshotFault {
                                     fault.durationNanos(),
                                     back,
                                     random),
-                            world.now() + MAX_ISOLATION_NANOS);
+                            world.now() + MAX_ISOLATION_NANOS,
+                            onceBehind);
                 });
     }
 
-    private void isolateUntilBehind(IsolatedVoter away, long until) {
+    private void isolateUntilBehind(
+            IsolatedVoter away, long until, Consumer<IsolatedVoter> onceBehind) {
         boolean enough =
                 ShardLeaders.leaderOf(world, away.shard)
                         .filter(view -> view.applied() >= away.targetIndex)
                         .isPresent();
         if (enough) {
-            reconnect(away);
+            onceBehind.accept(away);
         } else if (world.now() < until) {
             actions.bursts(1, POLL_NANOS / 2, away.random);
-            actions.after(POLL_NANOS, () -> isolateUntilBehind(away, until));
+            actions.after(POLL_NANOS, () -> isolateUntilBehind(away, until, onceBehind));
         }
     }
 

@@ -46,7 +46,6 @@ public final class FaultScheduleGenerator {
                 FaultKind.Group.CLOCK);
         draw.addFaults("changes", CHANGE_GAP_MILLIS, FaultKind.Group.CHANGE);
         draw.addFaults("aimed", simulationConfig.roleFaultGapMillis(), FaultKind.Group.AIMED);
-        draw.addFaults("lies", simulationConfig.roleFaultGapMillis(), FaultKind.Group.BYZANTINE);
         draw.addFaults("lies", LIE_GAP_MILLIS, FaultKind.Group.BYZANTINE);
         return new FaultSchedule(draw.faults);
     }

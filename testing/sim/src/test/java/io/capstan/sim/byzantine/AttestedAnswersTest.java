@@ -228,7 +228,9 @@ class AttestedAnswersTest {
                     if (envelope.kind() != Envelope.ATTESTATION) return List.of(envelope);
                     RequestId id = AttestationCodec.INSTANCE.decode(envelope.body()).id();
                     List<Envelope> all = new ArrayList<>(List.of(envelope));
-                    all.addAll(Collections.nCopies(100, new Attestation(id, LIAR, Bytes.EMPTY).toEnvelope()));
+                    all.addAll(
+                            Collections.nCopies(
+                                    100, new Attestation(id, LIAR, Bytes.EMPTY).toEnvelope()));
                     return all;
                 };
         assertThat(read(GET)).containsExactly("a=true");
@@ -246,8 +248,15 @@ class AttestedAnswersTest {
     @Test
     void aKeyForAnotherTableDoesNotCutAScanShort() {
         cluster.client.requireAttestations(new TableId(8), NODES.size(), () -> 1);
-        cluster.node(cluster.contact).received(FourVoters.ENDPOINT,
-                new SessionKey(new ClientId(1), FourVoters.ENDPOINT, new TableId(8), FourVoters.keysOf(LIAR).agreementKey()).toEnvelope());
+        cluster.node(cluster.contact)
+                .received(
+                        FourVoters.ENDPOINT,
+                        new SessionKey(
+                                        new ClientId(1),
+                                        FourVoters.ENDPOINT,
+                                        new TableId(8),
+                                        FourVoters.keysOf(LIAR).agreementKey())
+                                .toEnvelope());
         assertThat(read(SCAN)).containsExactly("a=true", "m=true");
     }
 
@@ -255,17 +264,20 @@ class AttestedAnswersTest {
     void aClientSaysWhenTooFewContactsHaveNamedTheKeys() {
         cluster.unreachable = NODES.stream().filter(node -> !node.equals(cluster.contact)).toList();
         assertThat(cluster.withClientKey().run(Consistency.LINEARIZABLE, PUT))
-                .isInstanceOf(Outcome.Unknown.class).asString().contains("2 of the client's 4 addresses must name");
+                .isInstanceOf(Outcome.Unknown.class)
+                .asString()
+                .contains("2 of the client's 4 addresses must name");
     }
 
     @Test
     void aClientWithoutAGrantGetsNeitherRosterNorAttestations() {
         List<Integer> kinds = new ArrayList<>();
         cluster.allowsAttestations = false;
-        cluster.withClientKey().envelopesOfContact = envelope -> {
-            kinds.add(envelope.kind());
-            return List.of(envelope);
-        };
+        cluster.withClientKey().envelopesOfContact =
+                envelope -> {
+                    kinds.add(envelope.kind());
+                    return List.of(envelope);
+                };
         cluster.run(Consistency.LINEARIZABLE, GET);
         assertThat(kinds).containsOnly(Envelope.OUTCOME);
     }

@@ -217,7 +217,9 @@ final class FourVoters {
         void received(NodeId from, Envelope envelope) {
             attestations.startTurn();
             if (envelope.kind() != Envelope.REQUEST) {
-                attestations.received(from, envelope, (_, _, _) -> allowsAttestations).ifPresent(vote -> router.voted(now(), vote));
+                attestations
+                        .received(from, envelope, (_, _, _) -> allowsAttestations)
+                        .ifPresent(vote -> router.voted(now(), vote));
                 return;
             }
             Request request = RequestCodec.INSTANCE.decode(envelope.body());
@@ -247,7 +249,8 @@ final class FourVoters {
                             ++lamport);
             Bytes frame = FrameCodec.encode(new Frame(header, envelopes));
             client.received(id, frame, millis * 1_000_000);
-            if (id.equals(contact)) linkOfContact.ifPresent(link -> client.received(link, frame, millis * 1_000_000));
+            if (id.equals(contact))
+                linkOfContact.ifPresent(link -> client.received(link, frame, millis * 1_000_000));
         }
 
         @Override

@@ -130,7 +130,14 @@ final class FuzzFrames {
                 random.pick(
                         List.of(
                                 new SessionKey(id.client(), from, TABLE, key(32)).toEnvelope(),
-                                new VoterAnswer(id, key(32), new Outcome.Unknown(""), key(16), from, key(16)).toEnvelope(),
+                                new VoterAnswer(
+                                                id,
+                                                key(32),
+                                                new Outcome.Unknown(""),
+                                                key(16),
+                                                from,
+                                                key(16))
+                                        .toEnvelope(),
                                 new Attestation(id, from, key(16)).toEnvelope(),
                                 Roster.question(TABLE).toEnvelope()));
         return frame(from, valid.kind(), withRandomBytes(valid.body(), 2), isHeaderRandom());

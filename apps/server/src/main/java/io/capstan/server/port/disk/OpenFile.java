@@ -47,10 +47,17 @@ final class OpenFile {
     OpenFile(Path path) throws IOException {
         this.path = path;
         Set<StandardOpenOption> options =
-                EnumSet.of(StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.CREATE);
+                EnumSet.of(
+                        StandardOpenOption.READ,
+                        StandardOpenOption.WRITE,
+                        StandardOpenOption.CREATE);
         channel =
                 path.getFileName().toString().startsWith(NodeKeys.FILE)
-                        ? FileChannel.open(path, options, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))
+                        ? FileChannel.open(
+                                path,
+                                options,
+                                PosixFilePermissions.asFileAttribute(
+                                        PosixFilePermissions.fromString("rw-------")))
                         : FileChannel.open(path, options);
         isSegment = NodeLog.isSegment(path.getFileName().toString());
         size = channel.size();
