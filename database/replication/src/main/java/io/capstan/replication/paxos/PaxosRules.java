@@ -54,10 +54,9 @@ final class PaxosRules implements ProtocolRules {
 
     @Override
     public ProtocolSettings parse(OptionValues given, int replicas) {
-        Map<String, String> options =
-                valueOf(given, COLUMNS).isPresent()
-                        ? parseGrid(given, replicas)
-                        : parseSizes(given, replicas);
+        Map<String, String> options = new TreeMap<>();
+        if (valueOf(given, COLUMNS).isPresent()) options.put(COLUMNS, parseGrid(given, replicas));
+        else options.putAll(parseSizes(given, replicas));
         return new ProtocolSettings(Trait.ofConsensusLog(), options, Consistency.LINEARIZABLE);
     }
 
@@ -66,7 +65,7 @@ final class PaxosRules implements ProtocolRules {
         return given.value(key).filter(value -> !value.equals("off"));
     }
 
-    private static Map<String, String> parseGrid(OptionValues given, int replicas) {
+    private static String parseGrid(OptionValues given, int replicas) {
         for (String size : List.of(PHASE_ONE, PHASE_TWO))
             if (valueOf(given, size).isPresent())
                 throw given.refusal(
@@ -84,7 +83,7 @@ final class PaxosRules implements ProtocolRules {
                             + columns
                             + " columns",
                     "replicas=" + Math.max(2, replicas / columns) * columns);
-        return Map.of(COLUMNS, Integer.toString(columns));
+        return Integer.toString(columns);
     }
 
     /// Refusals advise only what `table alter` can change, too: `replicas` and phase one.
@@ -122,7 +121,10 @@ final class PaxosRules implements ProtocolRules {
         if (replicas > 1 && sizes.phaseTwoSize(replicas) == 1)
             given.note(
                     "a write is acknowledged by the leader alone, and is lost with the leader's disk");
-        return new TreeMap<>(Map.of(PHASE_ONE, one, PHASE_TWO, two));
+        Map<String, String> options = new TreeMap<>();
+        options.put(PHASE_ONE, one);
+        options.put(PHASE_TWO, two);
+        return options;
     }
 
     /// Phase two is settled when the table is created. If it followed phase one, a shard with a
