@@ -42,6 +42,11 @@ public interface ReplicationProtocol<M extends Message> {
         return () -> random.pick(simulatedPolicies());
     }
 
+    /// Whether followers keep entries that arrive after a gap. The simulator then aims at that.
+    default boolean acceptsOutOfOrder() {
+        return false;
+    }
+
     /// The faults, named as in `capstan sim --faults help`, that it does not claim to tolerate or
     /// that cannot happen to it, besides those that its traits rule out.
     default List<String> untoleratedFaults() {

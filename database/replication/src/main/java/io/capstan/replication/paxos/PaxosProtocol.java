@@ -38,6 +38,11 @@ public final class PaxosProtocol implements ReplicationProtocol<PaxosMessage> {
     }
 
     @Override
+    public boolean acceptsOutOfOrder() {
+        return true;
+    }
+
+    @Override
     public List<String> simulatedPolicies() {
         return List.of(
                 "",

@@ -39,6 +39,11 @@ final class RoleFaults {
                 .ifPresent(view -> {
                     world.countFault(fault.kind());
                     long nanos = fault.durationNanos();
+                    if (LogGapFault.suits(view) && random.chance(0.6)) {
+                        new LogGapFault(world, actions, triggers).inject(view, nanos, random);
+                        burstOnceLeaderElected(view, nanos, random);
+                        return;
+                    }
                     List<Integer> side = new ArrayList<>(List.of(view.leader().place()));
                     if (random.chance(0.7)) side.addAll(view.learners());
                     actions.partition(side.stream().distinct().sorted().toList(), nanos);
