@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.actor.ActorEvent;
+import io.capstan.core.actor.ReplicaRole;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.keys.Digests;
 import io.capstan.core.keys.Lie;
@@ -17,9 +18,11 @@ import io.capstan.replication.pbft.message.Batch;
 import io.capstan.replication.pbft.message.Chain;
 import io.capstan.replication.pbft.message.Checkpoint;
 import io.capstan.replication.pbft.message.Payload;
+import io.capstan.replication.pbft.message.Payload.NewView;
 import io.capstan.replication.pbft.message.Payload.PrePrepare;
 import io.capstan.replication.pbft.message.Payload.SnapshotReply;
 import io.capstan.replication.pbft.message.Payload.Suspect;
+import io.capstan.replication.pbft.message.Payload.ViewChange;
 import io.capstan.replication.pbft.message.Payload.Votes;
 import io.capstan.replication.pbft.message.PayloadCodec;
 import java.util.ArrayList;
@@ -83,6 +86,15 @@ final class PbftReplicaTest {
         group.write();
         assertThat(hasAccepted(1)).isFalse();
         assertThat(hasAccepted(3)).isTrue();
+    }
+
+    @Test
+    void aWriteThroughAVoterCostsOneProposalAndTwoRoundsOfVotes() {
+        group.router = new NodeId(4);
+        group.sent.clear();
+
+        assertApplied(write(1), 1, 2, 3, 4);
+        assertThat(group.sent).hasSizeLessThanOrEqualTo(3 + 2 * 4 * 3).noneMatch(sent -> sent.payload() instanceof Payload.Received);
     }
 
     @Test
@@ -244,6 +256,25 @@ final class PbftReplicaTest {
         group.run(2_000);
         assertThat(group.member(3).replica.status().isLeader()).isTrue();
         assertApplied(List.of(command), 1, 3, 4);
+    }
+
+    @Test
+    void aReportThatWasPassedOnNeedsItsSignature() {
+        group.lose(sent -> sent.from() == 2 || sent.to() == 2 || sent.payload() instanceof NewView);
+        group.write();
+        group.run(1_600);
+        NewView real = group.sent.stream().map(TestGroup.Sent::payload).filter(NewView.class::isInstance)
+                .map(NewView.class::cast).findFirst().orElseThrow();
+        List<ViewChange> unsigned = real.viewChanges().stream().map(each -> each.withSignature(Bytes.EMPTY)).toList();
+
+        group.lose(_ -> true);
+        group.deliver(3, 1, new NewView(1, 1, unsigned));
+        group.deliver(3, 2, real);
+        group.run(0);
+
+        assertThat(group.member(1).replica.status().role()).isEqualTo(ReplicaRole.CANDIDATE);
+        assertThat(group.member(2).replica.status().role()).isEqualTo(ReplicaRole.FOLLOWER);
+        assertThat(group.member(2).view()).isEqualTo(1);
     }
 
     @Test

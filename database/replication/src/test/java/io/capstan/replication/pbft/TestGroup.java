@@ -38,7 +38,7 @@ import java.util.stream.Stream;
 /// Four replicas with a network and disks that take no time. `r2` is the first primary.
 final class TestGroup {
     static final ShardId SHARD = new ShardId(1);
-    private static final NodeId ROUTER = new NodeId(9);
+    
     private static final long STEP_MILLIS = 20;
     private static final long START_MILLIS = 1_000_000;
 
@@ -50,6 +50,9 @@ final class TestGroup {
 
     /// What becomes of a message; empty if it is lost. A changed one gets a valid MAC.
     Function<Sent, Optional<Payload>> network = message -> Optional.of(message.payload());
+
+    /// The node that requests come from.
+    NodeId router = new NodeId(9);
 
     long millis;
     private final GroupInvariants<PbftMessage> invariants = new PbftGroupInvariants();
@@ -113,7 +116,7 @@ final class TestGroup {
                         new ActorInput.RequestReceived<>(
                                 new Request(
                                         command.tag(),
-                                        ROUTER,
+                                        router,
                                         new TableId(1),
                                         SHARD,
                                         1,
