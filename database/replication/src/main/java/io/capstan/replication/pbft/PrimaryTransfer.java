@@ -11,9 +11,11 @@ import io.capstan.replication.pbft.message.Checkpoint;
 import org.jspecify.annotations.Nullable;
 
 /// Makes a chosen voter the primary: every voter gets the request, and wants the next view that the
-/// voter leads.
+/// voter leads. It wants no later one if that fails, or two transfers would drive the views on and
+/// on.
 final class PrimaryTransfer {
-    private record Pending(RequestId id, ReplicaId target, long deadlineNanos) {}
+    private record Pending(
+            RequestId id, ReplicaId target, long epoch, long view, long deadlineNanos) {}
 
     private final PbftState state;
     private @Nullable Pending pending;
@@ -31,7 +33,14 @@ final class PrimaryTransfer {
         else if (pending != null) refuse(id, "is changing its primary already; retry");
         else if (state.isDead(target) || peer.committed() + Slots.WINDOW < state.committed())
             refuse(id, "cannot be led by " + target + ", which is down or behind");
-        else pending = new Pending(id, target, state.nanos() + 2 * state.timeoutNanos());
+        else
+            pending =
+                    new Pending(
+                            id,
+                            target,
+                            state.epoch(),
+                            state.members().nextViewOf(target, state.view),
+                            state.nanos() + 2 * state.timeoutNanos());
     }
 
     boolean isPending() {
@@ -40,9 +49,11 @@ final class PrimaryTransfer {
 
     /// 0 for none.
     long wantedView() {
-        return pending == null || state.primary().equals(pending.target())
+        return pending == null
+                        || pending.epoch() != state.epoch()
+                        || state.primary().equals(pending.target())
                 ? 0
-                : state.members().nextViewOf(pending.target(), state.view);
+                : pending.view();
     }
 
     void advance() {

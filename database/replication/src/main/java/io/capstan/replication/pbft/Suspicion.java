@@ -52,7 +52,8 @@ final class Suspicion {
         Members members = state.members();
         long entered = state.peers.reachedBy(members.weakQuorum(), this::viewOf);
         if (!state.isVoter() || entered > state.view) return Math.max(entered, state.view);
-        long own = Math.max(wish, hasReason() ? nextLiveView() : 0);
+        watchProgress();
+        long own = isRacing() ? 0 : Math.max(wish, hasReason() ? nextLiveView() : 0);
         long joined = Math.max(own, wantedBy(members.weakQuorum(), own));
         boolean isNew = joined > announced;
         announced = joined;
@@ -101,8 +102,14 @@ final class Suspicion {
         return state.view + 1;
     }
 
+    /// While replicas disagree on who is dead, each view may be given up at once. So when every
+    /// voter has had its turn, a view lasts at least a heartbeat.
+    private boolean isRacing() {
+        return state.failedViews > state.members().voters().size()
+                && state.nanos() - state.viewSinceNanos < state.heartbeatNanos;
+    }
+
     private boolean hasReason() {
-        watchProgress();
         Peer primary = state.primaryPeer();
         if (primary == null || state.isDead(primary) || wantedBy(primary) > state.view) return true;
         if (!state.active) return hasPassed(state.viewSinceNanos, state.timeoutNanos());

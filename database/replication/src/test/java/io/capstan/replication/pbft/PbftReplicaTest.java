@@ -94,7 +94,9 @@ final class PbftReplicaTest {
         group.sent.clear();
 
         assertApplied(write(1), 1, 2, 3, 4);
-        assertThat(group.sent).hasSizeLessThanOrEqualTo(3 + 2 * 4 * 3).noneMatch(sent -> sent.payload() instanceof Payload.Received);
+        assertThat(group.sent)
+                .hasSizeLessThanOrEqualTo(3 + 2 * 4 * 3)
+                .noneMatch(sent -> sent.payload() instanceof Payload.Received);
     }
 
     @Test
@@ -263,9 +265,15 @@ final class PbftReplicaTest {
         group.lose(sent -> sent.from() == 2 || sent.to() == 2 || sent.payload() instanceof NewView);
         group.write();
         group.run(1_600);
-        NewView real = group.sent.stream().map(TestGroup.Sent::payload).filter(NewView.class::isInstance)
-                .map(NewView.class::cast).findFirst().orElseThrow();
-        List<ViewChange> unsigned = real.viewChanges().stream().map(each -> each.withSignature(Bytes.EMPTY)).toList();
+        NewView real =
+                group.sent.stream()
+                        .map(TestGroup.Sent::payload)
+                        .filter(NewView.class::isInstance)
+                        .map(NewView.class::cast)
+                        .findFirst()
+                        .orElseThrow();
+        List<ViewChange> unsigned =
+                real.viewChanges().stream().map(each -> each.withSignature(Bytes.EMPTY)).toList();
 
         group.lose(_ -> true);
         group.deliver(3, 1, new NewView(1, 1, unsigned));
@@ -275,6 +283,25 @@ final class PbftReplicaTest {
         assertThat(group.member(1).replica.status().role()).isEqualTo(ReplicaRole.CANDIDATE);
         assertThat(group.member(2).replica.status().role()).isEqualTo(ReplicaRole.FOLLOWER);
         assertThat(group.member(2).view()).isEqualTo(1);
+    }
+
+    @Test
+    void aTransferMakesItsTargetThePrimary() {
+        for (int replica = 1; replica <= 4; replica++) group.transfer(replica, 1);
+        group.run(0);
+
+        assertThat(group.member(1).replica.status().isLeader()).isTrue();
+        assertThat(group.member(3).replies).singleElement().isInstanceOf(Outcome.Done.class);
+    }
+
+    @Test
+    void twoTransfersDoNotRaceThroughTheViews() {
+        for (int replica = 1; replica <= 4; replica++)
+            group.transfer(replica, replica <= 2 ? 3 : 1);
+        group.run(3_000);
+
+        assertThat(group.members).allMatch(member -> member.view() == 3);
+        assertApplied(write(1), 1, 2, 3, 4);
     }
 
     @Test

@@ -12,8 +12,10 @@ import io.capstan.core.id.RequestId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.protocol.GroupInvariants;
+import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Mutation;
+import io.capstan.core.request.Operation;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.RequestTag;
 import io.capstan.core.shard.Configuration;
@@ -38,7 +40,7 @@ import java.util.stream.Stream;
 /// Four replicas with a network and disks that take no time. `r2` is the first primary.
 final class TestGroup {
     static final ShardId SHARD = new ShardId(1);
-    
+
     private static final long STEP_MILLIS = 20;
     private static final long START_MILLIS = 1_000_000;
 
@@ -110,12 +112,20 @@ final class TestGroup {
     }
 
     void request(int to, Command command) {
+        request(to, command.tag(), command);
+    }
+
+    void transfer(int to, int target) {
+        request(to, command().tag(), new AdminOperation.TransferLeadership(new ReplicaId(target)));
+    }
+
+    private void request(int to, RequestTag tag, Operation operation) {
         member(to)
                 .inputs
                 .add(
                         new ActorInput.RequestReceived<>(
                                 new Request(
-                                        command.tag(),
+                                        tag,
                                         router,
                                         new TableId(1),
                                         SHARD,
@@ -123,7 +133,7 @@ final class TestGroup {
                                         Consistency.LINEARIZABLE,
                                         SessionToken.NONE,
                                         TraceContext.NONE,
-                                        command)));
+                                        operation)));
     }
 
     void transmit(Sent message) {
