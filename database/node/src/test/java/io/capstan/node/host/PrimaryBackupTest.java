@@ -96,6 +96,23 @@ class PrimaryBackupTest {
     }
 
     @Test
+    void aReplicaThatHasMissedWritesSaysWhomItsShardWaitsFor() {
+        TableId table = create("replicas=2 min_in_sync=1");
+        TestNode primary = primaryOf(table);
+        TestNode backup = backupOf(table);
+        world.kill(backup.name);
+        put(table, "k", "missed");
+        NodeId awaited = primary.id();
+        world.kill(primary.name);
+        world.start(backup.name);
+        world.run(Duration.ofSeconds(10));
+
+        Outcome read = client.ask(backup, client.read(table, "k", Consistency.LINEARIZABLE));
+
+        assertThat(((Outcome.Refused) read).message()).contains("in sync, on [" + awaited + "]");
+    }
+
+    @Test
     void aPrimaryThatWasRestoredFromAnOldCopyIsReplacedFromItsOnlyBackup() {
         TableId table = create("replicas=2");
         TestNode primary = primaryOf(table);

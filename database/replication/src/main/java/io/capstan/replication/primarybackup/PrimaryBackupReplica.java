@@ -18,6 +18,8 @@ import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.consistency.Consistency;
+import io.capstan.core.request.Query;
 import io.capstan.core.request.Request;
 import io.capstan.core.shard.Member;
 import io.capstan.core.time.CurrentTime;
@@ -168,12 +170,17 @@ final class PrimaryBackupReplica extends LogReplica<PrimaryBackupMessage> {
         Outcome.Refused refusal =
                 state.role instanceof Leader leader
                         ? refusal(primary(leader).inSync(), request.operation())
-                        : null;
+                        : needsPrimary(request) ? takeover.refusalWithoutCandidate() : null;
         if (refusal != null) state.out.reply(request.id(), refusal);
         else if (own.table.canLoseWrites()
                 && !state.uninitialized
                 && SessionReads.concerns(request)) sessionReads.read(request);
         else super.requested(request);
+    }
+
+    private static boolean needsPrimary(Request request) {
+        return !(request.operation() instanceof Query)
+                || request.level() instanceof Consistency.Linearizable;
     }
 
     private Outcome.@Nullable Refused refusal(InSyncSet inSync, Operation operation) {

@@ -6,6 +6,9 @@ import io.capstan.core.actor.Timer;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.shard.Member;
 import io.capstan.replication.log.Leader;
+import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Outcome;
+import org.jspecify.annotations.Nullable;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -63,6 +66,25 @@ final class Takeover {
             state.tell(other, new PrimaryBackupMessage.LogEndRequest(state.term()));
             if (state.livenessOf(other) == Liveness.ALIVE) unanswered.add(other);
         }
+    }
+
+    /// Why a request that needs a primary would wait in vain; null if one may come.
+    Outcome.@Nullable Refused refusalWithoutCandidate() {
+        if (!state.row.exists() || state.uninitialized || state.isInSync()) return null;
+        SortedSet<ReplicaId> inSync = state.row.inSync();
+        if (replica.electionTimer.isBoundToLeader()
+                || inSync.stream().anyMatch(other -> state.livenessOf(other) != Liveness.DEAD))
+            return null;
+        return new Outcome.Refused(
+                ErrorCode.NO_LEADER,
+                "shard "
+                        + state.shard()
+                        + " has no primary: its replicas in sync, on "
+                        + inSync.stream().map(state::nodeOf).toList()
+                        + ", are down, and the one on "
+                        + state.node
+                        + " may have missed writes. Start one of those nodes; if they are lost"
+                        + " for good, see capstan recover --help");
     }
 
     /// The primary hands over.
