@@ -4,13 +4,13 @@ import io.capstan.core.actor.ActorAddress;
 import io.capstan.core.actor.Liveness;
 import io.capstan.core.actor.Timer;
 import io.capstan.core.id.ReplicaId;
-import io.capstan.core.shard.Member;
-import io.capstan.replication.log.Leader;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
-import org.jspecify.annotations.Nullable;
+import io.capstan.core.shard.Member;
+import io.capstan.replication.log.Leader;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /// Makes a backup ask the system group for the next epoch when its primary is silent. It first asks
 /// the others, so that a replica with a bad link does not depose a primary that works. Safety does
