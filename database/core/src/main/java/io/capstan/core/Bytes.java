@@ -5,9 +5,11 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.zip.Checksum;
+import javax.crypto.Mac;
 
 /// An immutable byte string, ordered as unsigned bytes from left to right. Used for keys, values
 /// and encoded records.
@@ -150,6 +152,16 @@ public final class Bytes implements Comparable<Bytes> {
     /// Adds the bytes to a checksum, without copying them.
     public void addTo(Checksum checksum) {
         checksum.update(array, offset, length);
+    }
+
+    @Internal
+    public void addTo(MessageDigest digest) {
+        digest.update(array, offset, length);
+    }
+
+    @Internal
+    public void addTo(Mac mac) {
+        mac.update(array, offset, length);
     }
 
     /// A read-only view, big-endian, positioned at the first byte.

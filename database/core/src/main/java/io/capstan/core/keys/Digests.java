@@ -15,7 +15,7 @@ public final class Digests {
     public static Bytes sha256(Bytes... parts) {
         try {
             MessageDigest digest = MessageDigest.getInstance("SHA-256");
-            for (Bytes part : parts) digest.update(part.asBuffer());
+            for (Bytes part : parts) part.addTo(digest);
             return Bytes.wrap(digest.digest());
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("this Java has no SHA-256", e);

@@ -34,7 +34,7 @@ public final class MacKeys {
     }
 
     private static byte[] compute(Mac key, Bytes data) {
-        key.update(data.asBuffer());
+        data.addTo(key);
         return Arrays.copyOf(key.doFinal(), MAC_BYTES);
     }
 
