@@ -136,7 +136,8 @@ present=$capstan
 table=ordered_$second_release
 capstan=${program[$second_release]}
 printf 'put row10/n first\nput row49/n last\ncommit\n' | on 1 kv txn --table "$table" >/dev/null
-on 1 backup create "$work/backups" >/dev/null
+# That release reads every table without quorum options as of one time, which ack=async and PBFT refuse.
+on 1 backup create "$work/backups" --table "$table,tenants_$second_release" >/dev/null
 on 1 table drop "$table" >/dev/null
 on 1 backup restore "$work/backups" --table "$table" >/dev/null
 must_export_all "$second_release" "$table"
