@@ -48,6 +48,9 @@ final class RoutedRequest {
     /// Whether a weak read is asked as a linearizable one, because the votes on it differed.
     boolean isOrdered;
 
+    /// Whether this node did not know the table, so that the [RequestValidator] could not judge.
+    boolean isUnchecked;
+
     int attempts;
     int redirects;
     long hintTag;

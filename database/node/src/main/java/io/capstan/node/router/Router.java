@@ -209,7 +209,13 @@ public final class Router implements HostPart {
 
     private void retry(CurrentTime now, RoutedRequest each) {
         each.outcomeUnknown();
-        route(now, each);
+        Optional<Outcome.Refused> invalid =
+                each.isUnchecked
+                        ? RequestValidator.refusal(each.request, catalog)
+                        : Optional.empty();
+        each.isUnchecked = false;
+        if (invalid.isPresent()) finish(each, RefusalRules.truthfulOutcome(each, invalid.get()));
+        else route(now, each);
     }
 
     /// Finds the request's shard in the newest catalog and asks there.
@@ -229,6 +235,7 @@ public final class Router implements HostPart {
             case RouteResolution.NotInCatalog missing -> {
                 context.catalogIsStale();
                 each.lastRefusal = missing.refusal();
+                each.isUnchecked = each.shard == null && each.request.origin().isClient();
                 long waited = each.attempts * (MIN_PAUSE_NANOS << MAX_DOUBLINGS);
                 each.attempts++;
                 if (waited < CATALOG_WAIT_NANOS)

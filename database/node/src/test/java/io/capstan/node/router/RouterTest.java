@@ -480,6 +480,19 @@ class RouterTest {
         assertThat(router.pending()).isZero();
     }
 
+    @Test
+    void aRequestThatCameBeforeItsTableIsCheckedAgainstIt() {
+        router.requested(
+                now(),
+                inTable(Consistency.LINEARIZABLE, _ -> new Query.Get(List.of(Bytes.utf8("a")))),
+                0);
+        addQuorumTable();
+        advance(500);
+        assertThat(sentRequests).isEmpty();
+        assertThat(((Outcome.Refused) outcomes.getFirst()).code())
+                .isEqualTo(ErrorCode.LEVEL_UNAVAILABLE);
+    }
+
     private static SessionToken wasIn(ShardId shard, long boundsVersion, long atMillis) {
         ReadPosition position = ReadPosition.atIndex(57, HybridTime.ofMillis(atMillis));
         return SessionToken.NONE.advance(
