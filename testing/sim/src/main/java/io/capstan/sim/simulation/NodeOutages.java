@@ -30,8 +30,8 @@ import java.util.Optional;
 /// them, moves replicas, and pauses and cancels jobs at random. Afterwards it cuts one more node
 /// off until the cluster has healed it or asks for a decision, or else the run violates `liveness`.
 ///
-/// Laws: no two unfinished jobs name one shard, and in the end each shard of a table has three
-/// voters and no other member.
+/// Laws: no two unfinished jobs name one shard, and in the end each shard of a table has as many
+/// voters as its policy asks for, and no other member.
 final class NodeOutages {
     private static final long SECOND = 1_000 * FaultActions.MILLI;
 
@@ -180,10 +180,12 @@ final class NodeOutages {
     }
 
     private void finish(Catalog catalog) {
-        for (ShardDescriptor shard : catalog.shards())
-            if (!shard.shard().equals(ShardId.SYSTEM)
-                    && (shard.members().size() != 3 || shard.configuration().voters().size() != 3))
+        for (ShardDescriptor shard : catalog.shards()) {
+            if (shard.shard().equals(ShardId.SYSTEM)) continue;
+            int wanted = catalog.replicaPolicy(shard.table()).orElseThrow().replicas();
+            if (shard.members().size() != wanted || shard.configuration().voters().size() != wanted)
                 report("the jobs have left " + shard);
+        }
         admin.readCatalog(read -> {
             if (read) phase = Phase.DONE;
         });
