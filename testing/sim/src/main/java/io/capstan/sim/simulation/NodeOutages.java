@@ -30,8 +30,8 @@ import java.util.Optional;
 /// them, moves replicas, and pauses and cancels jobs at random. Afterwards it cuts one more node
 /// off until the cluster has healed it or asks for a decision, or else the run violates `liveness`.
 ///
-/// Laws: no two unfinished jobs name one shard, and in the end each shard of a table has as many
-/// voters as its policy asks for, and no other member.
+/// Laws: no two unfinished jobs name one shard, and in the end each shard has as many voters as its
+/// table's policy says, and no other member.
 final class NodeOutages {
     private static final long SECOND = 1_000 * FaultActions.MILLI;
 
@@ -170,7 +170,11 @@ final class NodeOutages {
     }
 
     private void awaitHealing(Catalog catalog) {
-        boolean mayAsk = writesAtOne || world.nodes().size() == 3;
+        boolean mayAsk =
+                writesAtOne
+                        || shardsOfTables(catalog).stream()
+                                .anyMatch(
+                                        shard -> replicas(catalog, shard) == world.nodes().size());
         if (Jobs.ofKind(catalog, HealJob.KIND).stream()
                 .filter(job -> job.id() > lastJobBeforeOutage)
                 .noneMatch(job -> job.state() == Job.State.DONE || (mayAsk && job.needsDecision())))
@@ -180,15 +184,23 @@ final class NodeOutages {
     }
 
     private void finish(Catalog catalog) {
-        for (ShardDescriptor shard : catalog.shards()) {
-            if (shard.shard().equals(ShardId.SYSTEM)) continue;
-            int wanted = catalog.replicaPolicy(shard.table()).orElseThrow().replicas();
-            if (shard.members().size() != wanted || shard.configuration().voters().size() != wanted)
+        for (ShardDescriptor shard : shardsOfTables(catalog))
+            if (shard.members().size() != replicas(catalog, shard)
+                    || shard.configuration().voters().size() != replicas(catalog, shard))
                 report("the jobs have left " + shard);
-        }
         admin.readCatalog(read -> {
             if (read) phase = Phase.DONE;
         });
+    }
+
+    private static List<ShardDescriptor> shardsOfTables(Catalog catalog) {
+        return catalog.shards().stream()
+                .filter(shard -> !shard.shard().equals(ShardId.SYSTEM))
+                .toList();
+    }
+
+    private static int replicas(Catalog catalog, ShardDescriptor shard) {
+        return catalog.table(shard.table()).orElseThrow().policy().replicas();
     }
 
     private void mark(Job job) {
