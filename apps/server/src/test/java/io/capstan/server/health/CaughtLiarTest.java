@@ -3,6 +3,15 @@ package io.capstan.server.health;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.client.net.Address;
+import io.capstan.core.actor.Liveness;
+import io.capstan.core.actor.ResourcePressure;
+import io.capstan.core.id.ClusterId;
+import io.capstan.core.id.NodeId;
+import io.capstan.core.id.ShardId;
+import io.capstan.core.keys.Lie;
+import io.capstan.node.host.NodeStatus;
+import io.capstan.node.host.VersionStatus;
+import io.capstan.node.keys.Accusation;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -21,6 +30,32 @@ class CaughtLiarTest {
                                 + "\"accusations\":["
                                 + accusations
                                 + "]}");
+        return node(number, report);
+    }
+
+    /// By way of the page that the node serves.
+    private static ClusterReport.Node witnessOfN1(int number) {
+        NodeId liar = new NodeId(1);
+        NodeStatus status =
+                new NodeStatus(
+                        new NodeId(number),
+                        "n" + number,
+                        new ClusterId(9),
+                        1,
+                        1,
+                        "",
+                        ResourcePressure.Level.NORMAL,
+                        List.of(),
+                        List.of(),
+                        List.of(
+                                new NodeStatus.PeerStatus(
+                                        liar, "n1", "", "", Liveness.ALIVE, Optional.empty(), "")),
+                        VersionStatus.FIRST,
+                        List.of(new Accusation(new ShardId(2), liar, Lie.FALSE_ANSWER)));
+        return node(number, NodeReport.parse(StatusJson.of(status)));
+    }
+
+    private static ClusterReport.Node node(int number, NodeReport report) {
         return new ClusterReport.Node(
                 "n" + number, "", new Address("127.0.0.1", 1), Optional.of(report), "", "alive");
     }
@@ -31,7 +66,7 @@ class CaughtLiarTest {
 
     @Test
     void twoWitnessesNameOneOfFourReplicas() {
-        assertThat(problems(node(1, 4, ""), node(2, 4, ACCUSES_N1), node(3, 4, ACCUSES_N1)))
+        assertThat(problems(node(1, 4, ""), witnessOfN1(2), witnessOfN1(3)))
                 .containsExactly(
                         "n1 was caught lying in s2: it gave a false answer, as n2, n3 have seen;"
                                 + " stop n1, then: capstan node replace n1 --with NEW");
