@@ -9,13 +9,12 @@ import io.capstan.core.catalog.Job;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
-import io.capstan.core.request.AdminOperation.DrainNode;
 import io.capstan.core.request.AdminOperation.MoveLeader;
 import io.capstan.core.request.AdminOperation.ReplaceNode;
 import io.capstan.core.request.Outcome;
-import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.control.balance.BalanceReport;
+import io.capstan.node.control.job.HealJob;
 import io.capstan.node.control.job.Jobs;
 import io.capstan.node.control.job.MoveJob;
 import io.capstan.node.control.job.NodeStates;
@@ -58,6 +57,13 @@ class BalancerTest {
         return Jobs.ofKind(catalog, MoveJob.KIND);
     }
 
+    private static List<String> tablesOn(Catalog catalog, NodeId node) {
+        return catalog.shardsOn(node).values().stream()
+                .map(shard -> catalog.table(shard.table()).orElseThrow().name())
+                .distinct()
+                .toList();
+    }
+
     private static void assertNothingStarts(JobCluster cluster, int seconds) {
         List<Job> before = Jobs.all(cluster.catalog());
         cluster.world.run(Duration.ofSeconds(seconds));
@@ -97,7 +103,7 @@ class BalancerTest {
     }
 
     @Test
-    void tablesOfEveryProtocolAreBalancedAndDrained() {
+    void tablesOfEveryProtocolAreBalancedAndHealedUnlessTheyMayLoseWrites() {
         var cluster = new JobCluster(4, "replication=primary_backup shards=3");
         for (String options : List.of("paxos", "pbft", "multi_primary conflict=lww"))
             cluster.client.createTable(
@@ -110,20 +116,18 @@ class BalancerTest {
         cluster.set(ON);
         cluster.await(
                 "n5 has a replica of each table",
-                catalog ->
-                        catalog.shardsOn(newcomer).values().stream()
-                                        .map(ShardDescriptor::table)
-                                        .distinct()
-                                        .count()
-                                == 4);
+                catalog -> tablesOn(catalog, newcomer).size() == 4);
 
         assertThat(awaitCalm(cluster).plan().shares())
                 .extracting(share -> share.leaders().actual())
                 .allMatch(leaders -> leaders >= 1 && leaders <= 3);
-        cluster.start(new DrainNode(newcomer));
-        cluster.await("n5 is empty", catalog -> catalog.shardsOn(newcomer).isEmpty());
-        assertThat(Jobs.all(cluster.catalog())).noneMatch(job -> job.state() == Job.State.FAILED);
-        cluster.assertNothingIsLost("n5");
+        cluster.set("healing=on node.replace_after=1s");
+        cluster.world.kill("n5");
+        cluster.await(
+                "only one table is left on n5", catalog -> tablesOn(catalog, newcomer).size() == 1);
+        cluster.awaitJob(HealJob.KIND, Job::needsDecision);
+        assertThat(tablesOn(cluster.catalog(), newcomer)).containsExactly("multi_primary");
+        cluster.assertNothingIsLost("n4");
     }
 
     @Test
