@@ -15,6 +15,7 @@ import io.capstan.core.quorum.ReplicaCount;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Query;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.Row;
 import io.capstan.core.trace.TraceContext;
@@ -44,6 +45,11 @@ public final class CrdtLoad implements ClientLoad {
     private static final long MILLI = 1_000_000;
     private static final double SWITCH_SHARE = 0.3;
     private static final double ID_SHARE = 0.1;
+
+    /// A row may forget an update after its deadline, and the usual one outlasts most partitions.
+    private static final long SHORT_DEADLINE_MILLIS = 300;
+
+    private static final double SHORT_DEADLINE_SHARE = 0.4;
 
     private enum Shape {
         COUNTER,
@@ -323,7 +329,10 @@ public final class CrdtLoad implements ClientLoad {
             Operation operation,
             Consumer<Outcome> done) {
         boolean overlaps = key.pending++ > 0;
-        Duration deadline = Duration.ofMillis(options.deadlineMillis());
+        boolean isRead = operation instanceof Query;
+        boolean isShort = !isRead && random.chance(SHORT_DEADLINE_SHARE);
+        Duration deadline =
+                Duration.ofMillis(isShort ? SHORT_DEADLINE_MILLIS : options.deadlineMillis());
         clients.get(client)
                 .submit(
                         new ClientRequest(
@@ -336,10 +345,7 @@ public final class CrdtLoad implements ClientLoad {
                                 deadline),
                         outcome -> {
                             key.pending--;
-                            counts.transactionEnded(
-                                    operation.equals(Requests.get(key.name)),
-                                    resultOf(outcome),
-                                    overlaps);
+                            counts.transactionEnded(isRead, resultOf(outcome), overlaps);
                             done.accept(outcome);
                         });
     }
