@@ -55,6 +55,6 @@ on 1 backup restore "$work/backups" --replace --yes
 must_show 2 q ann "$ann"
 must_show 2 m ann '{"tags":["java"]}'
 
-on 1 user create eve
+on 1 user create eve --no-password
 "$capstan" cert create-client eve >/dev/null
 must_refuse CAP-1903 crdt increment likes --table q --user eve

@@ -145,6 +145,15 @@ class CapstanTest {
     }
 
     @Test
+    void anUpdateOfACrdtNamesItselfInErrors(@TempDir Path folder) {
+        run("crdt", "increment", "k", "-2", "--session", folder.resolve("no/file").toString());
+        run("crdt", "add", "k", "x", "--field", "$mixed");
+        assertThat(err.toString())
+                .contains("capstan crdt increment: cannot create the session file")
+                .contains("capstan crdt add: no field may be named $mixed");
+    }
+
+    @Test
     void aCommandWithoutItsGroupIsAnsweredWithTheWholeOne() {
         run("put", "k", "v");
         run("list");

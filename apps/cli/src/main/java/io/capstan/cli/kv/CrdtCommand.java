@@ -46,14 +46,15 @@ public final class CrdtCommand implements Runnable {
         this.terminal = terminal;
     }
 
+    /// The options of the connection are no part of [UpdateOptions]: a mixin within a mixin does not
+    /// know the name of its command.
+    private record Target(
+            ServerOptions server, TableOptions common, ResponseOptions answers, String key) {}
+
     /// What all updates take.
-    static final class Target {
+    static final class UpdateOptions {
         @Spec(Spec.Target.MIXEE)
         private CommandSpec mixee = CommandSpec.create();
-
-        @Mixin private ServerOptions server = new ServerOptions();
-        @Mixin private TableOptions common = new TableOptions();
-        @Mixin private ResponseOptions answers = new ResponseOptions();
 
         @Option(
                 names = "--field",
@@ -67,6 +68,15 @@ public final class CrdtCommand implements Runnable {
                 description =
                         "The same update with the same id takes effect once, so it can be repeated after an unknown outcome, within the table's version_age.")
         private String id = "";
+
+        CrdtUpdate build(Bytes context, Supplier<CrdtUpdate> changes) {
+            try {
+                CrdtUpdate update = changes.get().in(fields.toArray(String[]::new)).withId(id);
+                return context.isEmpty() ? update : update.withContext(context);
+            } catch (IllegalArgumentException e) {
+                throw new ParameterException(mixee.commandLine(), e.getMessage());
+            }
+        }
     }
 
     @Override
@@ -127,7 +137,10 @@ public final class CrdtCommand implements Runnable {
             description = "Adds to a counter.",
             mixinStandardHelpOptions = true)
     int increment(
-            @Mixin Target target,
+            @Mixin ServerOptions server,
+            @Mixin TableOptions common,
+            @Mixin ResponseOptions answers,
+            @Mixin UpdateOptions options,
             @Parameters(paramLabel = "KEY", description = "The row's key.") String key,
             @Parameters(
                             paramLabel = "AMOUNT",
@@ -135,12 +148,16 @@ public final class CrdtCommand implements Runnable {
                             defaultValue = "1",
                             description = "How much; it may be negative (default: 1).")
                     long amount) {
-        return update(target, key, Bytes.EMPTY, () -> CrdtUpdate.increment(amount));
+        Target target = new Target(server, common, answers, key);
+        return update(target, options.build(Bytes.EMPTY, () -> CrdtUpdate.increment(amount)));
     }
 
     @Command(name = "add", description = "Adds elements to a set.", mixinStandardHelpOptions = true)
     int add(
-            @Mixin Target target,
+            @Mixin ServerOptions server,
+            @Mixin TableOptions common,
+            @Mixin ResponseOptions answers,
+            @Mixin UpdateOptions options,
             @Parameters(index = "0", paramLabel = "KEY", description = "The row's key.") String key,
             @Parameters(
                             index = "1..*",
@@ -148,7 +165,8 @@ public final class CrdtCommand implements Runnable {
                             paramLabel = "ELEMENT",
                             description = "The elements.")
                     List<String> elements) {
-        return update(target, key, Bytes.EMPTY, () -> forAll(elements, CrdtUpdate::add));
+        Target target = new Target(server, common, answers, key);
+        return update(target, options.build(Bytes.EMPTY, () -> forAll(elements, CrdtUpdate::add)));
     }
 
     @Command(
@@ -160,7 +178,10 @@ public final class CrdtCommand implements Runnable {
             },
             mixinStandardHelpOptions = true)
     int remove(
-            @Mixin Target target,
+            @Mixin ServerOptions server,
+            @Mixin TableOptions common,
+            @Mixin ResponseOptions answers,
+            @Mixin UpdateOptions options,
             @Mixin ContextOption context,
             @Parameters(index = "0", paramLabel = "KEY", description = "The row's key.") String key,
             @Parameters(
@@ -169,15 +190,20 @@ public final class CrdtCommand implements Runnable {
                             paramLabel = "ELEMENT",
                             description = "The elements.")
                     List<String> elements) {
-        return update(target, key, context.bytes(), () -> forAll(elements, CrdtUpdate::remove));
+        Target target = new Target(server, common, answers, key);
+        return update(target, options.build(context.bytes(), () -> forAll(elements, CrdtUpdate::remove)));
     }
 
     @Command(name = "assign", description = "Sets a register.", mixinStandardHelpOptions = true)
     int assign(
-            @Mixin Target target,
+            @Mixin ServerOptions server,
+            @Mixin TableOptions common,
+            @Mixin ResponseOptions answers,
+            @Mixin UpdateOptions options,
             @Parameters(paramLabel = "KEY", description = "The row's key.") String key,
             @Parameters(paramLabel = "TEXT", description = "The new text.") String text) {
-        return update(target, key, Bytes.EMPTY, () -> CrdtUpdate.assign(text));
+        Target target = new Target(server, common, answers, key);
+        return update(target, options.build(Bytes.EMPTY, () -> CrdtUpdate.assign(text)));
     }
 
     @Command(
@@ -189,24 +215,28 @@ public final class CrdtCommand implements Runnable {
             },
             mixinStandardHelpOptions = true)
     int delete(
-            @Mixin Target target,
+            @Mixin ServerOptions server,
+            @Mixin TableOptions common,
+            @Mixin ResponseOptions answers,
+            @Mixin UpdateOptions options,
             @Mixin ContextOption context,
             @Parameters(paramLabel = "KEY", description = "The row's key.") String key) {
-        return update(target, key, context.bytes(), CrdtUpdate::delete);
+        Target target = new Target(server, common, answers, key);
+        return update(target, options.build(context.bytes(), CrdtUpdate::delete));
     }
 
     private static CrdtUpdate forAll(List<String> elements, Function<String, CrdtUpdate> change) {
         return elements.stream().map(change).reduce(CrdtUpdate::and).orElseThrow();
     }
 
-    private int update(Target target, String key, Bytes context, Supplier<CrdtUpdate> changes) {
-        CrdtUpdate update = build(target, context, changes);
+    private int update(Target target, CrdtUpdate update) {
+        Bytes key = Bytes.utf8(target.key);
         return target.answers.withSession(
                 target.server,
                 terminal,
                 client -> {
                     Receipt receipt =
-                            target.common.openTable(client).crdts().update(Bytes.utf8(key), update);
+                            target.common.openTable(client).crdts().update(key, update);
                     if (target.common.json())
                         terminal.out()
                                 .println(
@@ -217,15 +247,5 @@ public final class CrdtCommand implements Runnable {
                     else target.answers.printReceipt(terminal, receipt);
                     return ExitCode.OK;
                 });
-    }
-
-    private static CrdtUpdate build(Target target, Bytes context, Supplier<CrdtUpdate> changes) {
-        try {
-            CrdtUpdate update =
-                    changes.get().in(target.fields.toArray(String[]::new)).withId(target.id);
-            return context.isEmpty() ? update : update.withContext(context);
-        } catch (IllegalArgumentException e) {
-            throw new ParameterException(target.mixee.commandLine(), e.getMessage());
-        }
     }
 }
