@@ -46,8 +46,8 @@ public final class CrdtCommand implements Runnable {
         this.terminal = terminal;
     }
 
-    /// The options of the connection are no part of [UpdateOptions]: a mixin within a mixin does not
-    /// know the name of its command.
+    /// The options of the connection are no part of [UpdateOptions]: a mixin within a mixin does
+    /// not know the name of its command.
     private record Target(
             ServerOptions server, TableOptions common, ResponseOptions answers, String key) {}
 
@@ -191,7 +191,8 @@ public final class CrdtCommand implements Runnable {
                             description = "The elements.")
                     List<String> elements) {
         Target target = new Target(server, common, answers, key);
-        return update(target, options.build(context.bytes(), () -> forAll(elements, CrdtUpdate::remove)));
+        return update(
+                target, options.build(context.bytes(), () -> forAll(elements, CrdtUpdate::remove)));
     }
 
     @Command(name = "assign", description = "Sets a register.", mixinStandardHelpOptions = true)
@@ -235,8 +236,7 @@ public final class CrdtCommand implements Runnable {
                 target.server,
                 terminal,
                 client -> {
-                    Receipt receipt =
-                            target.common.openTable(client).crdts().update(key, update);
+                    Receipt receipt = target.common.openTable(client).crdts().update(key, update);
                     if (target.common.json())
                         terminal.out()
                                 .println(
