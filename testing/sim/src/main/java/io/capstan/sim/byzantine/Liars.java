@@ -44,14 +44,16 @@ public final class Liars {
     private final World world;
     private final ViolationCollector violations;
     private final Consumer<CoverageMark> marks;
-    private final KnownKeys keys;
+    private final List<List<SimClient>> clientGroups;
+ private final KnownKeys keys;
     private final Set<NodeId> named = new TreeSet<>();
     private final List<Integer> places = new ArrayList<>();
     private final Map<NodeId, Liar> liars = new TreeMap<>();
     private int tolerated = Integer.MAX_VALUE;
     private boolean areTooMany;
 
-    public Liars(World world, ViolationCollector violations, Consumer<CoverageMark> marks) {
+    public Liars(World world, ViolationCollector violations, Consumer<CoverageMark> marks, List<List<SimClient>> clientGroups) {
+ this.clientGroups = clientGroups;
         this.marks = marks;
         this.world = world;
         this.violations = violations;
@@ -59,12 +61,12 @@ public final class Liars {
     }
 
     /// Does nothing unless the table tolerates lies.
-    public void addTable(TableId table, TablePolicy policy, List<SimClient> clients) {
+    public void addTable(TableId table, TablePolicy policy) {
         if (!policy.has(Trait.BYZANTINE)) return;
         tolerated = Math.min(tolerated, Statement.quorum(policy.replicas()) - 1);
         // A client needs several contacts to learn of new members, also when founders are replaced.
         world.letClientsFollowPlaces();
-        for (int i = 0; i < clients.size(); i++)
+        for (List<SimClient> clients : clientGroups) for (int i = 0; i < clients.size(); i++)
             if (i % CLIENTS_PER_KEYLESS != CLIENTS_PER_KEYLESS - 1)
                 clients.get(i)
                         .requireAttestations(

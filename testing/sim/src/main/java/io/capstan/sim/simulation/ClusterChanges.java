@@ -4,6 +4,7 @@ import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.shard.Member;
 import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.sim.byzantine.Liars;
 import io.capstan.sim.fault.Fault;
 import io.capstan.sim.fault.FaultKind;
 import io.capstan.sim.swarm.TableSpec;
@@ -23,6 +24,7 @@ final class ClusterChanges {
     private final ClientLoad workload;
     private final DataLossFaults dataLoss;
     private final BooleanSupplier stopped;
+    private final Liars liars;
     private final TableSpec template;
     private int tables;
 
@@ -30,13 +32,13 @@ final class ClusterChanges {
             World world,
             ClusterAdmin admin,
             ClientLoad workload,
-            DataLossFaults dataLoss,
-            TableSpec template,
+            DataLossFaults dataLoss, Liars liars, TableSpec template,
             BooleanSupplier stopped) {
         this.world = world;
         this.admin = admin;
         this.workload = workload;
         this.dataLoss = dataLoss;
+ this.liars = liars;
         this.template = template;
         this.stopped = stopped;
     }
@@ -97,6 +99,7 @@ final class ClusterChanges {
                 table,
                 id -> {
                     workload.addTable(table, id, table.guarantees());
+ liars.addTable(id, table.policy());
                     world.countFault(FaultKind.CREATE_TABLE);
                     world.logEvent(0, "table " + table.name() + " is " + id);
                 });

@@ -50,7 +50,7 @@ final class FaultInjector {
                         world,
                         admin,
                         workload,
-                        dataLoss,
+                        dataLoss, liars,
                         plan.config().tables().getFirst(),
                         this::isStopped);
         EventTriggers triggers = new EventTriggers(world, this::isStopped);

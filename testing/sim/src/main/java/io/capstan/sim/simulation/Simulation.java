@@ -166,7 +166,7 @@ public final class Simulation {
                                                     new SiblingsCheck(
                                                             violations, allowedAnomalies)));
                 };
-        this.liars = new Liars(world, violations, counters::markReached);
+        this.liars = new Liars(world, violations, counters::markReached, List.of(clients, readers));
         this.faults = new FaultInjector(world, plan, admin, workload, counters, liars);
         this.alterations = new TableAlterations(world, admin, plan.overrides().alter());
         this.resharding =
@@ -301,8 +301,7 @@ public final class Simulation {
                                 table,
                                 id,
                                 plan.overrides().asClaimed(table, config.protocol()).guarantees());
-                        liars.addTable(id, table.policy(), clients);
-                        liars.addTable(id, table.policy(), readers);
+                        liars.addTable(id, table.policy());
                         tablesMade++;
                     });
         }
