@@ -41,6 +41,12 @@ public final class PbftProtocol implements ReplicationProtocol<PbftMessage> {
         return List.of(PbftMark.values());
     }
 
+    /// One batch changes all members at once, so no configuration is ever joint.
+    @Override
+    public List<String> untoleratedFaults() {
+        return List.of("partition-joint-config");
+    }
+
     @Override
     public List<String> simulatedPolicies() {
         return List.of("replicas=4", "replicas=7");

@@ -436,10 +436,17 @@ final class PbftReplica implements Replica<PbftMessage> {
                 state.view,
                 Math.max(state.log.committed().index(), execution.applied()),
                 execution.applied(),
-                Math.max(state.log.last().index(), execution.applied()),
+                Math.max(lastOfView().index(), execution.applied()),
                 state.members().nodeOf(state.leader()),
                 detail,
                 state.leads() ? progress() : List.of());
+    }
+
+    /// A batch that a view change has dropped stays in the log until another takes its place.
+    private Checkpoint lastOfView() {
+        Checkpoint end =
+                state.log.endOf(Math.max(state.slots.head().sequence(), state.committed()));
+        return end != null ? end : state.log.last();
     }
 
     private ReplicaRole role() {

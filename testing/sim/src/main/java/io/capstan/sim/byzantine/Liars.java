@@ -45,15 +45,19 @@ public final class Liars {
     private final ViolationCollector violations;
     private final Consumer<CoverageMark> marks;
     private final List<List<SimClient>> clientGroups;
- private final KnownKeys keys;
+    private final KnownKeys keys;
     private final Set<NodeId> named = new TreeSet<>();
     private final List<Integer> places = new ArrayList<>();
     private final Map<NodeId, Liar> liars = new TreeMap<>();
     private int tolerated = Integer.MAX_VALUE;
     private boolean areTooMany;
 
-    public Liars(World world, ViolationCollector violations, Consumer<CoverageMark> marks, List<List<SimClient>> clientGroups) {
- this.clientGroups = clientGroups;
+    public Liars(
+            World world,
+            ViolationCollector violations,
+            Consumer<CoverageMark> marks,
+            List<List<SimClient>> clientGroups) {
+        this.clientGroups = clientGroups;
         this.marks = marks;
         this.world = world;
         this.violations = violations;
@@ -66,11 +70,12 @@ public final class Liars {
         tolerated = Math.min(tolerated, Statement.quorum(policy.replicas()) - 1);
         // A client needs several contacts to learn of new members, also when founders are replaced.
         world.letClientsFollowPlaces();
-        for (List<SimClient> clients : clientGroups) for (int i = 0; i < clients.size(); i++)
-            if (i % CLIENTS_PER_KEYLESS != CLIENTS_PER_KEYLESS - 1)
-                clients.get(i)
-                        .requireAttestations(
-                                table, policy.replicas(), keys.entropyOf(clients.get(i)));
+        for (List<SimClient> clients : clientGroups)
+            for (int i = 0; i < clients.size(); i++)
+                if (i % CLIENTS_PER_KEYLESS != CLIENTS_PER_KEYLESS - 1)
+                    clients.get(i)
+                            .requireAttestations(
+                                    table, policy.replicas(), keys.entropyOf(clients.get(i)));
     }
 
     public void inject(Fault fault) {

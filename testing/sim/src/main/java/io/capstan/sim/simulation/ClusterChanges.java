@@ -32,13 +32,15 @@ final class ClusterChanges {
             World world,
             ClusterAdmin admin,
             ClientLoad workload,
-            DataLossFaults dataLoss, Liars liars, TableSpec template,
+            DataLossFaults dataLoss,
+            Liars liars,
+            TableSpec template,
             BooleanSupplier stopped) {
         this.world = world;
         this.admin = admin;
         this.workload = workload;
         this.dataLoss = dataLoss;
- this.liars = liars;
+        this.liars = liars;
         this.template = template;
         this.stopped = stopped;
     }
@@ -99,7 +101,7 @@ final class ClusterChanges {
                 table,
                 id -> {
                     workload.addTable(table, id, table.guarantees());
- liars.addTable(id, table.policy());
+                    liars.addTable(id, table.policy());
                     world.countFault(FaultKind.CREATE_TABLE);
                     world.logEvent(0, "table " + table.name() + " is " + id);
                 });

@@ -50,7 +50,8 @@ final class FaultInjector {
                         world,
                         admin,
                         workload,
-                        dataLoss, liars,
+                        dataLoss,
+                        liars,
                         plan.config().tables().getFirst(),
                         this::isStopped);
         EventTriggers triggers = new EventTriggers(world, this::isStopped);
