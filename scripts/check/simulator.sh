@@ -30,6 +30,34 @@ alter         3   40 raft --ops 400 --alter replicas=5,commit_wait=on
 alter         3   40 quorum --ops 400 --alter replicas=5 --policy conditional=on
 alter         3   40 quorum --ops 400 --alter replicas=5 --policy consistency=linearizable
 alter         3   40 quorum --ops 400 --alter replicas=5 --policy conflict=siblings
+paxos         3  300 paxos --ops 300
+paxos         3   50 paxos --ops 300 --policy replicas=5,phase_two_quorum=2
+paxos         3   50 paxos --ops 300 --policy replicas=4,grid_columns=2
+paxos         2   30 paxos --ops 400 --reshard --workload transactions
+paxos         1    8 paxos --ops 400 --reshard --workload sql
+paxos         2   10 paxos --ops 400 --alter replicas=5,commit_wait=on --policy replicas=3
+paxos         2   10 paxos --ops 400 --alter replicas=5 --policy replicas=4,phase_two_quorum=2
+paxos         2   10 paxos --ops 400 --workload nodes-healing
+primary       3  300 primary_backup --ops 300
+primary       3   50 primary_backup --ops 300 --policy ack=semi_sync
+primary       3   50 primary_backup --ops 300 --policy ack=async
+primary       3   50 primary_backup --ops 300 --policy replicas=2,min_in_sync=1
+primary       1   30 primary_backup --ops 300 --policy ack=sync --reshard --workload transactions
+primary       1    8 primary_backup --ops 200 --policy ack=sync --workload sql
+primary       2   10 primary_backup --ops 300 --policy ack=sync --alter replicas=5
+primary       2   10 primary_backup --ops 300 --policy replicas=2,min_in_sync=1 --workload nodes-healing
+multi-primary 3  300 multi_primary --ops 300
+multi-primary 3   50 multi_primary --ops 300 --policy conflict=lww
+multi-primary 3   50 multi_primary --ops 300 --policy conflict=siblings
+multi-primary 1   10 multi_primary --ops 400 --alter replicas=5
+crdt          2   50 quorum --ops 300 --policy conflict=crdt
+crdt          2    8 quorum --ops 300 --policy conflict=crdt,read_quorum=one,write_quorum=one,version_age=5s
+crdt          2    8 quorum --ops 300 --policy conflict=crdt,sloppy=on
+crdt          2    8 quorum --ops 300 --policy conflict=crdt --alter replicas=5
+crdt          2   50 multi_primary --ops 300 --policy conflict=crdt
+crdt          2    8 multi_primary --ops 300 --policy conflict=crdt,version_age=5s --faults partition,one-way,long-isolation
+pbft          1  300 pbft --ops 200
+pbft          1   30 pbft --ops 300 --faults byzantine
 END
     ./capstan sim quorum --policy help | sed 's/^/corners 3 100 quorum --ops 1000 --policy /'
 }
@@ -43,8 +71,13 @@ reshard       /node/control/split/ /storage/shard/ /node/router/ /transaction/co
 directory     /node/control/directory/ /core/directory/
 regions       /core/locality/ /replication/quorum/ /node/router/
 corners       /replication/quorum/ /core/quorum/
-raft          /replication/raft/ database/storage/ /node/host/ /node/router/
-quorum        /replication/quorum/ /core/version/
+raft          /replication/raft/ /replication/log/ database/storage/ /node/host/ /node/router/
+quorum        /replication/quorum/ /replication/merge/ /core/version/
+paxos         /replication/paxos/ /replication/log/
+primary       /replication/primarybackup/ /node/control/epoch/
+multi-primary /replication/multiprimary/ /replication/merge/
+crdt          /core/crdt/ /replication/merge/
+pbft          /replication/pbft/ /node/keys/ /core/attest/ /sim/byzantine/
 transactions  /transaction/
 sql           /sql/table/ /sql/ddl/ frontends/sqlstore/ frontends/backup/ testing/sqlsim/
 END

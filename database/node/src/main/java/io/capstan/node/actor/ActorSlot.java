@@ -65,8 +65,7 @@ public final class ActorSlot<M extends Message> {
     }
 
     /// Why the actor has stopped for good; null while it runs.
-    @Nullable
-    public Throwable failure() {
+    public @Nullable Throwable failure() {
         return failure;
     }
 
