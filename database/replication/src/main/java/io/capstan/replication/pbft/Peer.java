@@ -38,6 +38,7 @@ final class Peer {
     /// For the replica itself: the last ones that are durable.
     Votes votes = SILENT;
 
+    private long votedNanos;
     boolean wantsVotes;
     @Nullable Suspect suspect;
     long suspectNanos;
@@ -78,9 +79,12 @@ final class Peer {
         requests.clear();
     }
 
-    /// Older votes, late or replayed, change nothing.
-    void voted(Votes newer) {
-        if (AGE.compare(newer, votes) >= 0) votes = newer;
+    /// Older votes, late or replayed, change nothing for `keptNanos`. Then they count again, or one
+    /// false message from the far future would silence its sender for ever.
+    void voted(Votes latest, long nanos, long keptNanos) {
+        if (AGE.compare(latest, votes) < 0 && nanos - votedNanos < keptNanos) return;
+        votes = latest;
+        votedNanos = nanos;
     }
 
     long committed() {

@@ -32,7 +32,7 @@ final class VoteExchange {
     }
 
     void on(Peer from, Votes votes) {
-        from.voted(votes);
+        from.voted(votes, state.nanos(), 4 * state.timeoutNanos());
         from.wantsVotes |= votes.asks();
         Checkpoint own = state.log.committed();
         Bytes theirs = votes.committed().at(own.sequence());

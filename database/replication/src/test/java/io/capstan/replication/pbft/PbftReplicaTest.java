@@ -305,6 +305,15 @@ final class PbftReplicaTest {
     }
 
     @Test
+    void aReplicaCountsAgainAfterOneFalseMessage() {
+        group.deliver(4, 1, new Votes(9, 9, true, 0, Chain.EMPTY, Chain.EMPTY, 0, false));
+        group.lose(sent -> sent.from() == 3 || sent.to() == 3);
+        group.run(5_000);
+
+        assertApplied(write(1), 1, 2, 4);
+    }
+
+    @Test
     void oneLiarCannotDeposeThePrimary() {
         for (int replica : List.of(1, 2, 3)) {
             group.deliver(4, replica, new Suspect(1, 9));
