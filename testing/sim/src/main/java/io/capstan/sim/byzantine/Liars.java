@@ -78,6 +78,12 @@ public final class Liars {
                                     table, policy.replicas(), keys.entropyOf(clients.get(i)));
     }
 
+    /// The tables will at times have this many replicas, and may then tolerate fewer liars.
+    public void tablesAreAlteredTo(int replicas) {
+        if (tolerated != Integer.MAX_VALUE)
+            tolerated = Math.min(tolerated, Statement.quorum(replicas) - 1);
+    }
+
     public void inject(Fault fault) {
         if (tolerated == Integer.MAX_VALUE) return;
         Randomness random = new Randomness(fault.parameter());

@@ -318,6 +318,8 @@ public final class Simulation {
     private void runWorkload() {
         workload.start(config.faultPeriodMillis() * MILLI);
         faults.start();
+        String alteredReplicas = plan.overrides().alter().get("replicas");
+        if (alteredReplicas != null) liars.tablesAreAlteredTo(Integer.parseInt(alteredReplicas));
         alterations.start(config.tables());
         resharding.ifPresent(Resharding::start);
         long horizon = Math.max(config.faultPeriodMillis() * MILLI, lastFaultNanos() - world.now());
