@@ -58,6 +58,9 @@ crdt          2   50 multi_primary --ops 300 --policy conflict=crdt
 crdt          2    8 multi_primary --ops 300 --policy conflict=crdt,version_age=5s --faults partition,one-way,long-isolation
 pbft          1  300 pbft --ops 200
 pbft          1   30 pbft --ops 300 --faults byzantine
+pbft          1   50 pbft --ops 200 --policy replicas=7
+pbft          1    8 pbft --ops 200 --policy replicas=7 --alter replicas=4
+pbft          1   16 pbft --ops 200 --workload nodes-healing
 END
     ./capstan sim quorum --policy help | sed 's/^/corners 3 100 quorum --ops 1000 --policy /'
 }
