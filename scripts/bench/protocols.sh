@@ -1,17 +1,17 @@
 #!/usr/bin/env bash
 # What each replication protocol costs: one table of each, with one shard, on one cluster of four processes. Prints a table.
 #   scripts/bench/protocols.sh [OPTION...]
-#     --rounds N           rounds of puts without a delay; every second one takes the protocols in reverse order (4)
+#     --rounds N           rounds of puts without a delay; every second one takes the protocols in reverse order (8)
 #     --delay MS           the second distance between nodes, one way; the first is 0 (20)
 #     --in-flight N        calls in flight (64)
 #     --warm MS            load before each measurement (200)
-#     --count MS           the length of a measurement (1000)
+#     --count MS           the length of a measurement (1500)
 #     --watch S            how long to watch one client's puts after the leader is killed (5)
 #     --keys N             so many keys (1000)
 #
-# Values have 256 bytes, fsync is on. Gets use each table's own level. With the defaults it takes some four minutes.
+# Values have 256 bytes, fsync is on. Gets use each table's own level. With the defaults it takes some six minutes.
 set -eu
-declare -A option=([rounds]=4 [delay]=20 [in-flight]=64 [warm]=200 [count]=1000 [watch]=5 [keys]=1000)
+declare -A option=([rounds]=8 [delay]=20 [in-flight]=64 [warm]=200 [count]=1500 [watch]=5 [keys]=1000)
 . "$(dirname "${BASH_SOURCE[0]}")/rounds.sh"
 read_options "$@"
 
@@ -26,6 +26,13 @@ create_tables() {
     done
 }
 
+# Requests to tables without a leader go to the client's contact, and take a further hop unless that node has a replica.
+node_with_leaderless_replicas() {
+    local table
+    for table in multi_primary quorum; do on 1 shard list "$table" | grep -ow 'n[1-4]' | sort -u; done |
+        sort | uniq -d | sed -n '1s/n//p'
+}
+
 bench() { # TABLE OPTION...
     timeout 900 "$capstan" bench kv --table "$1" --json --keys "${option[keys]}" "${@:2}"
 }
@@ -33,7 +40,7 @@ bench() { # TABLE OPTION...
 # All tables take turns in one client, whose compiler is then as warm for each. Prints a line of JSON for each turn.
 in_turns() { # OPTION...
     local others=${protocols[*]:1}
-    bench "${protocols[0]}" --beside "${others// /,}" --server "$servers" --in-flight "${option[in-flight]}" "$@"
+    bench "${protocols[0]}" --beside "${others// /,}" --server "127.0.0.1:${native[$contact]}" --in-flight "${option[in-flight]}" "$@"
 }
 
 # Appends the throughput and the median latency of each turn to $work/TABLE.DELAY.OP. The first round only warms up.
@@ -88,7 +95,8 @@ kill_leader() { # TABLE
 founders=4 begin_measured
 on 1 cluster set splitting=off balancing=off >/dev/null
 create_tables
-in_turns --op put --rounds 2 --warm 0s --count 3s >/dev/null
+contact=$(node_with_leaderless_replicas)
+in_turns --op put --rounds 3 --warm 0s --count 3s >/dev/null
 machine
 measure 0 put "${option[rounds]}"
 measure 0 get 1
