@@ -69,7 +69,25 @@ public enum Feature {
     MORE_PROTOCOLS(9),
 
     /// Tables with `conflict=crdt`, and their operations. An older node could not merge their rows.
-    CRDTS(9);
+    CRDTS(9),
+
+    /// Sagas and their table. An older node would neither run them nor guard the table.
+    SAGAS(10),
+
+    /// The requests, log entries and stored records of three-phase commits.
+    THREE_PHASE_COMMIT(10),
+
+    /// The requests with which clients follow the changes of a table.
+    FEEDS(10),
+
+    /// Online copies, and the fences that end them. An older replica would go on accepting writes.
+    TABLE_COPIES(10),
+
+    /// Tables with `durability=memory`. An older node would neither evict rows nor refill them.
+    MEMORY_TABLES(10),
+
+    /// Refusals that say when to retry, and the settings that limit users and tables.
+    OVERLOAD_PROTECTION(10);
 
     private final int since;
 
