@@ -17,6 +17,7 @@
     <module>database/replication</module>
     <module>database/placement</module>
     <module>database/membership</module>
+    <module>database/overload</module>
     <module>database/transaction</module>
     <module>database/node</module>
     <module>frontends/client</module>
@@ -87,6 +88,7 @@
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-core</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-placement</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-membership</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.capstan</groupId><artifactId>capstan-overload</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-storage</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-replication</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-transaction</artifactId><version>${project.version}</version></dependency>

@@ -13,6 +13,7 @@
   <name>Capstan node: a complete node without I/O</name>
   <dependencies>
     <dependency><groupId>io.capstan</groupId><artifactId>capstan-core</artifactId></dependency>
+    <dependency><groupId>io.capstan</groupId><artifactId>capstan-overload</artifactId></dependency>
     <dependency><groupId>io.capstan</groupId><artifactId>capstan-placement</artifactId></dependency>
     <dependency><groupId>io.capstan</groupId><artifactId>capstan-membership</artifactId></dependency>
     <dependency><groupId>io.capstan</groupId><artifactId>capstan-storage</artifactId></dependency>

@@ -46,6 +46,7 @@ class ArchitectureTest {
                             "io.capstan.core..",
                             "io.capstan.placement..",
                             "io.capstan.membership..",
+                            "io.capstan.overload..",
                             "io.capstan.storage..",
                             "io.capstan.replication..",
                             "io.capstan.transaction..",
