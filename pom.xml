@@ -25,6 +25,7 @@
     <module>frontends/sqlstore</module>
     <module>frontends/gateway</module>
     <module>frontends/backup</module>
+    <module>frontends/saga</module>
     <module>frontends/transfer</module>
     <module>apps/server</module>
     <module>apps/console</module>
@@ -98,6 +99,7 @@
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-sqlstore</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-gateway</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-backup</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.capstan</groupId><artifactId>capstan-saga</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-transfer</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-checker</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-recording</artifactId><version>${project.version}</version></dependency>

@@ -15,6 +15,7 @@
     <dependency><groupId>io.capstan</groupId><artifactId>capstan-node</artifactId></dependency>
     <dependency><groupId>io.capstan</groupId><artifactId>capstan-client</artifactId></dependency>
     <dependency><groupId>io.capstan</groupId><artifactId>capstan-sqlstore</artifactId></dependency>
+    <dependency><groupId>io.capstan</groupId><artifactId>capstan-saga</artifactId></dependency>
     <dependency><groupId>io.capstan</groupId><artifactId>capstan-gateway</artifactId></dependency>
     <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-handler</artifactId></dependency>

@@ -14,6 +14,7 @@
   <dependencies>
     <dependency><groupId>io.capstan</groupId><artifactId>capstan-sim</artifactId></dependency>
     <dependency><groupId>io.capstan</groupId><artifactId>capstan-sqlstore</artifactId></dependency>
+    <dependency><groupId>io.capstan</groupId><artifactId>capstan-saga</artifactId></dependency>
     <dependency><groupId>io.capstan</groupId><artifactId>capstan-backup</artifactId></dependency>
   </dependencies>
 </project>

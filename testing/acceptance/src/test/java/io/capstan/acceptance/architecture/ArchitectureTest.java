@@ -162,6 +162,8 @@ class ArchitectureTest {
                 .that()
                 .resideInAnyPackage(
                         "io.capstan.sqlstore..",
+                        "io.capstan.saga.engine..",
+                        "io.capstan.saga.store..",
                         "io.capstan.backup.job..",
                         "io.capstan.backup.cluster..")
                 .and()

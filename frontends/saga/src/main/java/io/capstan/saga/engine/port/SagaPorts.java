@@ -1,0 +1,11 @@
+package io.capstan.saga.engine.port;
+
+import java.util.concurrent.Executor;
+
+/// All that the engine needs beside its client, which must be one that may do everything.
+///
+/// @param node the name of this node, for timelines
+/// @param threads starts each task at once on a thread that may wait. The engine bounds their
+///   number itself. It must not throw while the engine is open.
+public record SagaPorts(
+        String node, Executor threads, HttpCaller http, SqlSessions sql, Grants grants) {}

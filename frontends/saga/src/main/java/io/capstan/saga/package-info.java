@@ -1,0 +1,6 @@
+/// Stores and runs sagas, as a client of the cluster. Start with
+/// [io.capstan.saga.engine.SagaEngine]; `docs/internals/sagas.md` explains the protocol.
+@NullMarked
+package io.capstan.saga;
+
+import org.jspecify.annotations.NullMarked;
