@@ -157,6 +157,14 @@ public final class ClientAccess implements AccessControl {
     }
 
     @Override
+    public String user(NodeId client) {
+        List<Session> logins = sessions.get(client);
+        if (logins == null) return "";
+        Caller caller = logins.getLast().caller();
+        return caller.equals(Caller.INTERNAL) ? "" : caller.user();
+    }
+
+    @Override
     public boolean allowsAttestations(NodeId client, Optional<ClientId> named, TableEntry table) {
         List<Session> logins = sessions.get(client);
         if (logins == null) return false;

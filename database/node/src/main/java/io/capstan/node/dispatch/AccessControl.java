@@ -26,6 +26,11 @@ public interface AccessControl {
 
     Optional<Outcome.Refused> refusal(Request request, Catalog catalog);
 
+    /// The user as whom this client has logged in; empty if the node has no users.
+    default String user(NodeId client) {
+        return "";
+    }
+
     /// Whether the client may check the answers of this table's replicas itself: send the key of
     /// `session`, or without one ask who the replicas are.
     default boolean allowsAttestations(

@@ -232,7 +232,7 @@ public final class MessageDispatcher implements IncomingFrames.Receiver {
         if (!request.origin().equals(from))
             throw new MalformedDataException(
                     "a request of " + request.origin() + " came from " + from);
-        requests.requestReceived(request, envelope.remainingMillis(), envelope.epoch());
+        requests.requestReceived(request, envelope);
     }
 
     private void toReplica(NodeId from, Envelope envelope) {

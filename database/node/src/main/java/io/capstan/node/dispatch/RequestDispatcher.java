@@ -22,6 +22,7 @@ import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.CurrentTime;
 import io.capstan.core.wire.Envelope;
 import io.capstan.core.wire.LeaderHint;
+import io.capstan.core.wire.RequestMarks;
 import io.capstan.node.actor.ActorOutbox;
 import io.capstan.node.actor.ActorSlot;
 import io.capstan.node.actor.HostObserver;
@@ -81,6 +82,7 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
     private CurrentTime now;
     private boolean stopping;
     private AccessControl access = AccessControl.INSECURE;
+    private AdmissionGate gate = (entering, _) -> admit(entering);
 
     public RequestDispatcher(
             NodeId self,
@@ -140,6 +142,10 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
         access = control;
     }
 
+    public void admitThrough(AdmissionGate admission) {
+        gate = admission;
+    }
+
     CurrentTime now() {
         return now;
     }
@@ -157,39 +163,70 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
 
     // ---- requests ---------------------------------------------------------------------------
 
-    /// A request arrived in a frame: from a client, or relayed by another node's router. Only a
-    /// client's `hintTag` has a meaning.
-    void requestReceived(Request request, long remainingMillis, long hintTag) {
-        Optional<Outcome.Refused> denied = admissionRefusal(request);
-        if (denied.isPresent()) {
-            refuse(request, denied.get());
-        } else if (request.operation() instanceof AdminOperation.StatisticsRequest wanted) {
-            statistics.answer(wanted, now, outcome -> answer(request, outcome));
-        } else if (request.operation() instanceof AdminOperation.ClusterAdminOperation) {
-            if (actorRequests.add(request, now.monotonicNanos(), Long.MAX_VALUE))
-                actors.operationsSlot.offer(new ActorInput.RequestReceived<>(request));
-        } else if (request.origin().isClient()) {
-            Optional<Outcome.Refused> refused =
-                    RequestValidator.refusal(request, catalog)
-                            .or(() -> RequestValidator.expiryRefusal(request, now.hybrid()));
-            if (refused.isPresent()) refuse(request, refused.get());
-            else if (TransactionCoordinator.coordinates(request))
-                toCoordinator(request, tracer::requestRouted);
-            else route(request, remainingMillis, hintTag);
+    /// A request arrived in this envelope: from a client, or relayed by another node's router.
+    void requestReceived(Request request, Envelope envelope) {
+        if (request.origin().isClient())
+            enter(
+                    new EnteringRequest(
+                            request,
+                            envelope.remainingMillis(),
+                            envelope.epoch(),
+                            access.user(request.origin()),
+                            RequestMarks.of(envelope)));
+        else if (!isTakenByNode(request)) toReplica(request);
+    }
+
+    /// The one way in for the requests of clients.
+    void enter(EnteringRequest entering) {
+        Request request = entering.request();
+        Optional<Outcome.Refused> denied =
+                stopping ? Optional.of(nodeStopping()) : access.refusal(request, catalog);
+        if (denied.isPresent()) reply(request, denied.get());
+        else gate.entered(entering, now);
+    }
+
+    /// The [AdmissionGate] lets the request in.
+    public void admit(EnteringRequest entering) {
+        Request request = entering.request();
+        if (isTakenByNode(request)) return;
+        Optional<Outcome.Refused> refused =
+                RequestValidator.refusal(request, catalog)
+                        .or(() -> RequestValidator.expiryRefusal(request, now.hybrid()));
+        if (refused.isPresent()) refuse(request, refused.get());
+        else if (TransactionCoordinator.coordinates(request))
+            toCoordinator(request, tracer::requestRouted);
+        else route(request, entering.remainingMillis(), entering.hintTag());
+    }
+
+    /// The [AdmissionGate] turns the request away. A client that does not read `retryAfterMillis`
+    /// knows no code for overload but `CAP-1103`, and gets that.
+    public void shed(EnteringRequest entering, Outcome.Refused why, long retryAfterMillis) {
+        Request request = entering.request();
+        access.finished(request, why);
+        if (entering.marks().readsRetryAfter()) {
+            reply(request, why);
+            messages.sendRetryAfter(request.origin(), retryAfterMillis);
         } else {
-            toReplica(request);
+            reply(request, new Outcome.Refused(ErrorCode.OVERLOADED, why.message()));
         }
+    }
+
+    /// Takes a request that concerns no shard; false for any other.
+    private boolean isTakenByNode(Request request) {
+        if (request.operation() instanceof AdminOperation.StatisticsRequest wanted) {
+            statistics.answer(wanted, now, outcome -> answer(request, outcome));
+            return true;
+        }
+        if (!(request.operation() instanceof AdminOperation.ClusterAdminOperation)) return false;
+        if (actorRequests.add(request, now.monotonicNanos(), Long.MAX_VALUE))
+            actors.operationsSlot.offer(new ActorInput.RequestReceived<>(request));
+        return true;
     }
 
     private void route(Request request, long remainingMillis, long hintTag) {
         Optional<Outcome> fromCopy = catalogCopy.answer(request);
         if (fromCopy.isPresent()) answer(request, fromCopy.get());
         else router.requested(now, tracer.requestRouted(request), remainingMillis, hintTag);
-    }
-
-    private Optional<Outcome.Refused> admissionRefusal(Request request) {
-        if (!request.origin().isClient()) return Optional.empty();
-        return stopping ? Optional.of(nodeStopping()) : access.refusal(request, catalog);
     }
 
     @Override
@@ -216,6 +253,11 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
     }
 
     private void answer(Request request, Outcome outcome) {
+        if (request.origin().isClient()) gate.finished(request, outcome, now);
+        reply(request, outcome);
+    }
+
+    private void reply(Request request, Outcome outcome) {
         observer.requestAnswered(request, outcome, now.monotonicNanos());
         replicaAnswered(request.origin(), request.id(), outcome);
     }
@@ -410,6 +452,7 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
         if (!request.origin().isClient()) return;
         observer.requestAnswered(request, outcome, begunNanos);
         access.finished(request, outcome);
+        gate.finished(request, outcome, now);
     }
 
     /// An actor of the node itself answers a request that it was given.
