@@ -90,10 +90,6 @@ public record Envelope(
     /// older clients can decode. They skip this.
     public static final int CAUSAL_PAST = 17;
 
-    /// The milliseconds, as a varint, after which the request of the refused [#OUTCOME] before it
-    /// may be sent again. Only for a client whose [RequestMarks] ask for it.
-    public static final int RETRY_AFTER = 18;
-
     /// A `SessionKey` for the requests that follow. It and the next three kinds are sent only for
     /// tables whose replicas may lie.
     public static final int SESSION_KEY = 20;
@@ -109,7 +105,7 @@ public record Envelope(
 
     /// Whether it completes the [#OUTCOME] before it, and so must be in the same frame.
     public boolean completesOutcome() {
-        return kind == ROW_EXPIRIES || kind == CAUSAL_PAST || kind == RETRY_AFTER;
+        return kind == ROW_EXPIRIES || kind == CAUSAL_PAST;
     }
 
     /// A message that concerns no shard and no request.

@@ -17,6 +17,7 @@ import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Request;
+import io.capstan.core.request.RetryAfter;
 import io.capstan.core.shard.Member;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.CurrentTime;
@@ -203,12 +204,11 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
     public void shed(EnteringRequest entering, Outcome.Refused why, long retryAfterMillis) {
         Request request = entering.request();
         access.finished(request, why);
-        if (entering.marks().readsRetryAfter()) {
-            reply(request, why);
-            messages.sendRetryAfter(request.origin(), retryAfterMillis);
-        } else {
-            reply(request, new Outcome.Refused(ErrorCode.OVERLOADED, why.message()));
-        }
+        reply(
+                request,
+                entering.marks().readsRetryAfter()
+                        ? RetryAfter.addTo(why, retryAfterMillis)
+                        : new Outcome.Refused(ErrorCode.OVERLOADED, why.message()));
     }
 
     /// Takes a request that concerns no shard; false for any other.

@@ -83,12 +83,6 @@ public final class MessageSender {
         send(to, Envelope.OUTCOME, ShardId.NONE, 0, TraceContext.NONE, 0, scratch.bytes());
     }
 
-    /// Completes the refusal that was just sent to this client.
-    public void sendRetryAfter(NodeId client, long millis) {
-        scratch.clear();
-        send(client, Envelope.ofNode(Envelope.RETRY_AFTER, scratch.varint(millis).bytes()));
-    }
-
     public void send(NodeId to, Envelope envelope) {
         outgoing.add(to, Priority.DATA, envelope);
     }
