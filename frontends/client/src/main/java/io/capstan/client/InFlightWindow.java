@@ -10,6 +10,7 @@ import io.capstan.core.id.RequestId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.FeedPoll;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Request;
@@ -35,7 +36,8 @@ import java.util.stream.Stream;
 /// 2. The newest number in flight is less than [ClientOptions#WINDOW] above the lowest.
 ///
 /// Requests of transactions leave no dedup records, and pass the window. Otherwise a request that
-/// waits for a lock could hold back the commit that releases it.
+/// waits for a lock could hold back the commit that releases it. The polls of feeds pass it too.
+/// They count against no limit and have numbers of their own, because a feed has one at each shard.
 final class InFlightWindow {
     private static final Query TIME_QUERY = Requests.get(Bytes.utf8("time"));
 
@@ -50,7 +52,9 @@ final class InFlightWindow {
     private final TreeMap<Long, PendingRequest> inFlight = new TreeMap<>();
     private final ArrayDeque<PendingRequest> waitingOutside = new ArrayDeque<>();
     private final Map<Long, PendingRequest> inFlightOutside = new LinkedHashMap<>();
+    private final Map<Long, PendingRequest> polls = new LinkedHashMap<>();
     private long lastNumber;
+    private long lastPollNumber = 1L << 62;
 
     /// The last update of a CRDT that is over and may have reached two coordinators.
     private long lastRetriedUpdate;
@@ -103,10 +107,15 @@ final class InFlightWindow {
     }
 
     private ArrayDeque<PendingRequest> queueOf(PendingRequest pending) {
-        return pending.operation().isTransactional() ? waitingOutside : waiting;
+        return pending.operation().isTransactional() || isPoll(pending) ? waitingOutside : waiting;
+    }
+
+    private static boolean isPoll(PendingRequest pending) {
+        return pending.operation() instanceof FeedPoll;
     }
 
     private Map<Long, PendingRequest> sentLike(PendingRequest pending) {
+        if (isPoll(pending)) return polls;
         return pending.operation().isTransactional() ? inFlightOutside : inFlight;
     }
 
@@ -116,7 +125,7 @@ final class InFlightWindow {
         PendingRequest pending =
                 !waiting.isEmpty() && hasRoom() ? waiting.poll() : waitingOutside.poll();
         if (pending == null) return Optional.empty();
-        pending.number = ++lastNumber;
+        pending.number = isPoll(pending) ? ++lastPollNumber : ++lastNumber;
         sentLike(pending).put(pending.number, pending);
         pending.encoded = encoded(pending, seen);
         return Optional.of(pending);
@@ -198,12 +207,14 @@ final class InFlightWindow {
         return request.client().equals(id)
                 ? Optional.ofNullable(inFlight.get(request.number()))
                         .or(() -> Optional.ofNullable(inFlightOutside.get(request.number())))
+                        .or(() -> Optional.ofNullable(polls.get(request.number())))
                 : Optional.empty();
     }
 
     /// The requests that wait for an answer from this contact.
     List<PendingRequest> awaiting(NodeId contact) {
-        return Stream.concat(inFlight.values().stream(), inFlightOutside.values().stream())
+        return Stream.of(inFlight, inFlightOutside, polls)
+                .flatMap(sent -> sent.values().stream())
                 .filter(pending -> pending.awaiting && pending.contact.equals(contact))
                 .toList();
     }

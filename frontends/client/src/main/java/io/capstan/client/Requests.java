@@ -7,6 +7,7 @@ import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.CommitRequest;
 import io.capstan.core.request.Condition;
+import io.capstan.core.request.FeedPoll;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.Query;
@@ -90,6 +91,7 @@ public final class Requests {
             case Query.Scan scan ->
                     scan.from().length() + scan.until().length() + scan.after().length();
             case Query.Digest digest -> digest.after().length();
+            case FeedPoll unused -> 0;
             case CommitRequest commit -> commit.bytes();
             case AdminOperation unused -> 0;
             case TransactionQuery unused -> 0;

@@ -1,6 +1,7 @@
 package io.capstan.client;
 
 import io.capstan.core.random.Randomness;
+import io.capstan.core.request.FeedPoll;
 import java.time.Duration;
 import java.util.List;
 import java.util.TreeSet;
@@ -74,7 +75,8 @@ final class RetrySchedule {
                                     options.backOff().toNanos(),
                                     (pending.deadlineNanos - now) / 2));
         long most = isDirect ? (pending.levelDeadlineNanos - now) / 2 : Long.MAX_VALUE;
-        schedule(pending, now + Math.min(most, jittered(timeoutNanos)));
+        long waitNanos = FeedPoll.waitNanos(pending.operation());
+        schedule(pending, now + Math.min(most, waitNanos + jittered(timeoutNanos)));
     }
 
     /// The attempt failed; the request is sent again after a pause.

@@ -22,6 +22,7 @@ import io.capstan.core.request.AdminOperation.StatisticsRequest.ReadStatistics;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.CommitRequest;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.FeedPoll;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
@@ -140,6 +141,7 @@ final class RequestRules {
         switch (query) {
             case Query.Get get -> get.keys().forEach(key -> require(READ, table, key));
             case Query.Scan scan -> requireRange(table, scan.from(), scan.until());
+            case FeedPoll poll -> requireRange(table, poll.keys().from(), poll.keys().until());
             case Query.Digest _, TransactionQuery.ListActivity _ ->
                     require(Grant.on(READ, table.name()));
             case TransactionQuery.Read read -> read(table, read);

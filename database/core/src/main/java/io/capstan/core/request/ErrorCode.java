@@ -303,7 +303,22 @@ public enum ErrorCode {
             1905,
             Retry.NEVER,
             "A user or role with this name already exists.",
-            "Choose another name, or drop the existing one.");
+            "Choose another name, or drop the existing one."),
+    FEED_BEHIND(
+            2101,
+            Retry.NEVER,
+            "The feed has fallen so far behind that changes which it still needs may be gone.",
+            "Start a new feed with a first scan. A longer version_age allows longer pauses."),
+    FEED_UNSUPPORTED(
+            2102,
+            Retry.NEVER,
+            "The table's replication cannot keep the promises of a feed.",
+            "Use a table whose guarantee card offers a feed: `capstan table show`."),
+    FEED_ENDED(
+            2103,
+            Retry.NEVER,
+            "The feed was closed, or its table was dropped, renamed or replaced.",
+            "Watch again with the cursor if it is still the same table, else with a first scan.");
 
     /// Whether the same request may be sent again.
     public enum Retry {

@@ -11,6 +11,8 @@ public enum OperationKind {
     GET,
     SCAN,
     DIGEST,
+    /// A long poll of a feed. Its duration is mostly a wait for changes.
+    FEED,
     /// An administrative operation on a shard or the cluster: tables, members, leaders.
     ADMINISTER,
     /// A read or lock request of a transaction.
@@ -30,6 +32,7 @@ public enum OperationKind {
             case TransactionCommand unused -> COMMIT;
             case Query.Scan unused -> SCAN;
             case Query.Digest unused -> DIGEST;
+            case FeedPoll unused -> FEED;
             case AdminOperation unused -> ADMINISTER;
         };
     }

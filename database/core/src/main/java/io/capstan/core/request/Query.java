@@ -8,7 +8,7 @@ import java.util.List;
 /// A read of a shard's state. Answers are bounded in rows and bytes; a continuation leads to the
 /// rest.
 public sealed interface Query extends Operation
-        permits Query.Get, Query.Scan, Query.Digest, TransactionQuery {
+        permits Query.Get, Query.Scan, Query.Digest, TransactionQuery, FeedPoll {
     /// The most rows in one answer.
     int MAX_ROWS = 4096;
 

@@ -53,6 +53,7 @@ public final class RequestLimits {
                             "only coordinators send merges; send a put instead");
             case Query.Get(List<Bytes> keys) -> get(keys);
             case Query.Scan scan -> scan(scan);
+            case FeedPoll poll -> poll.refusal();
             case Query.Digest digest -> digest(digest);
             case TransactionQuery.Read read -> read(read);
             case CommitRequest commit -> commit(commit);

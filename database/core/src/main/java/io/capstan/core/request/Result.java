@@ -19,7 +19,8 @@ public sealed interface Result
                 Result.Rows,
                 Result.RowsDigest,
                 Result.AdminCompleted,
-                TransactionResult {
+                TransactionResult,
+                FeedPage {
     /// The command took effect.
     record Written() implements Result {}
 

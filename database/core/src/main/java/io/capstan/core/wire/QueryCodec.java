@@ -1,6 +1,7 @@
 package io.capstan.core.wire;
 
 import io.capstan.core.id.ReplicaId;
+import io.capstan.core.request.FeedPoll;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.TransactionQuery;
 
@@ -12,12 +13,14 @@ public enum QueryCodec implements Codec<Query> {
     private static final int SCAN = 2;
     private static final int DIGEST = 3;
     private static final int TRANSACTION = 4;
+    private static final int FEED = 5;
 
     @Override
     public void write(Query value, WireWriter out) {
         switch (value) {
             case TransactionQuery query ->
                     TransactionQueryCodec.INSTANCE.write(query, out.u8(TRANSACTION));
+            case FeedPoll poll -> FeedCodecs.POLL.write(poll, out.u8(FEED));
             case Query.Get get -> {
                 out.u8(GET);
                 ListCodec.write(get.keys(), BytesCodec.INSTANCE, out);
@@ -49,6 +52,7 @@ public enum QueryCodec implements Codec<Query> {
                             in.bytes(),
                             in.varintAsInt());
             case TRANSACTION -> TransactionQueryCodec.INSTANCE.read(in);
+            case FEED -> FeedCodecs.POLL.read(in);
             default -> throw new MalformedDataException("unknown kind of query: " + kind);
         };
     }

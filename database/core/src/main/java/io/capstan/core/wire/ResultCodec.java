@@ -1,5 +1,6 @@
 package io.capstan.core.wire;
 
+import io.capstan.core.request.FeedPage;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.TransactionResult;
 
@@ -19,6 +20,7 @@ public enum ResultCodec implements Codec<Result> {
     private static final int EXPIRING = 8;
 
     private static final int WRITTEN_BY_RETRY = 9;
+    private static final int FEED_PAGE = 10;
 
     @Override
     public void write(Result value, WireWriter out) {
@@ -27,6 +29,7 @@ public enum ResultCodec implements Codec<Result> {
         switch (value) {
             case TransactionResult result ->
                     TransactionResultCodec.INSTANCE.write(result, out.u8(TRANSACTION));
+            case FeedPage page -> FeedCodecs.PAGE.write(page, out.u8(FEED_PAGE));
             case Result.Written() -> out.u8(WRITTEN);
             case Result.WrittenByRetry() -> out.u8(WRITTEN_BY_RETRY);
             case Result.NewestTimestamp() -> out.u8(PRECEDED);
@@ -71,6 +74,7 @@ public enum ResultCodec implements Codec<Result> {
             case ADMINISTERED -> new Result.AdminCompleted(in.varint());
             case DIGESTED -> new Result.RowsDigest(in.varint(), in.bytes(), in.bytes());
             case TRANSACTION -> TransactionResultCodec.INSTANCE.read(in);
+            case FEED_PAGE -> FeedCodecs.PAGE.read(in);
             default -> throw new MalformedDataException("unknown kind of result: " + kind);
         };
     }

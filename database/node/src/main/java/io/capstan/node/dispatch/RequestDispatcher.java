@@ -15,6 +15,7 @@ import io.capstan.core.keys.Keyring;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.FeedPoll;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.RetryAfter;
@@ -337,6 +338,8 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
                             + " requests wait at "
                             + slot.actor.address
                             + "; try again later");
+        if (request.operation() instanceof FeedPoll)
+            return new Outcome.Refused(ErrorCode.FEED_UNSUPPORTED, "nodes serve no feeds yet");
         if (request.operation().isTransactional()
                 && (!slot.policy().has(Trait.TRANSACTIONS) || slot.shard().equals(ShardId.SYSTEM)))
             return TransactionValidator.notTransactional(slot.shard());

@@ -3,6 +3,7 @@ package io.capstan.node.router;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.catalog.VersionHold;
 import io.capstan.core.consistency.Trait;
+import io.capstan.core.feed.FeedRules;
 import io.capstan.core.format.Feature;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
@@ -13,6 +14,7 @@ import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.AdminOperation.MemberChange;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.FeedPoll;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
@@ -52,6 +54,8 @@ public final class RequestValidator {
                     catalog.versionRefusal(Feature.ROW_EXPIRY, "a row's own expiry");
             if (tooEarly.isPresent()) return tooEarly;
         }
+        if (request.operation() instanceof FeedPoll poll)
+            return pollRefusal(request, poll, catalog);
         Optional<Outcome.Refused> miscounted =
                 catalog.table(request.table())
                         .flatMap(table -> replicaCountRefusal(table, request));
@@ -73,6 +77,18 @@ public final class RequestValidator {
         if (!atALevel) return Optional.empty();
         return catalog.table(request.table())
                 .flatMap(table -> levelRefusal(table, request, catalog));
+    }
+
+    private static Optional<Outcome.Refused> pollRefusal(
+            Request request, FeedPoll poll, Catalog catalog) {
+        if (!request.shard().isNone())
+            return Optional.of(
+                    new Outcome.Refused(
+                            ErrorCode.MALFORMED, "a poll of a feed names no shard; leave it out"));
+        return catalog.versionRefusal(Feature.FEEDS, "a feed")
+                .or(() ->
+                        catalog.table(request.table())
+                                .flatMap(table -> FeedRules.refusal(table, poll)));
     }
 
     private static boolean hasExpiringPut(Command command) {

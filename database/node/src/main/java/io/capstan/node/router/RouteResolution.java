@@ -10,6 +10,7 @@ import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.CommitRequest;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.FeedPoll;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Request;
@@ -41,6 +42,7 @@ sealed interface RouteResolution {
         if (shards.isEmpty()) return new NotInCatalog(unknownTable(request, catalog));
         return switch (request.operation()) {
             case Query.Scan scan -> resolveScan(scan, request, shards, catalog);
+            case FeedPoll poll -> resolveRoutingKey(poll.range().from(), request, catalog);
             case Query.Get get -> resolveKeys(get.keys(), request, shards, catalog);
             case Command command -> resolveKeys(command.keys(), request, shards, catalog);
             case Query.Digest ignored ->

@@ -9,6 +9,7 @@ import io.capstan.core.id.ShardId;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.FeedPoll;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Request;
@@ -283,7 +284,7 @@ public final class Router implements HostPart {
         }
         NodeId node = selector.select(each, shard);
         each.attemptStarted(node);
-        checkAfter(now, each, ATTEMPT_TIMEOUT_NANOS);
+        checkAfter(now, each, ATTEMPT_TIMEOUT_NANOS + FeedPoll.waitNanos(each.request.operation()));
         Request routed =
                 SessionPositions.forShard(each.request, shard.shard(), catalog)
                         .withShard(shard.shard(), shard.epoch())

@@ -20,6 +20,7 @@ import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.CommitRequest;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.FeedPoll;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.ReplicaEvidence;
@@ -241,6 +242,7 @@ final class MultiPrimaryReplica implements Replica<MultiPrimaryMessage> {
                             request.id(),
                             ErrorCode.LEVEL_UNAVAILABLE,
                             "a transaction needs a table with one order of all writes; use one with replication=raft");
+            case FeedPoll _ -> throw Invariant.violation("the node answers polls itself");
             case Query.Digest digest when digest.replica().equals(state.self) ->
                     state.out.answerQuery(
                             request.id(),

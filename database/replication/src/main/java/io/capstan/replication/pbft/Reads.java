@@ -1,11 +1,13 @@
 package io.capstan.replication.pbft;
 
+import io.capstan.core.Invariant;
 import io.capstan.core.consistency.BoundsVersion;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.ReadPosition;
 import io.capstan.core.consistency.SessionToken;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.FeedPoll;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.TransactionQuery;
@@ -52,6 +54,7 @@ final class Reads {
                                     index -> pool.answer(request.id(), index),
                                     () -> pool.addRead(request));
             case Query.Digest digest -> digest(request.id(), digest);
+            case FeedPoll _ -> throw Invariant.violation("the node answers polls itself");
             case TransactionQuery _ ->
                     state.refuse(
                             request.id(),

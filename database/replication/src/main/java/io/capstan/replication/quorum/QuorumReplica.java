@@ -1,5 +1,6 @@
 package io.capstan.replication.quorum;
 
+import io.capstan.core.Invariant;
 import io.capstan.core.actor.ActorAddress;
 import io.capstan.core.actor.ActorInput;
 import io.capstan.core.actor.ActorStatus;
@@ -20,6 +21,7 @@ import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.CommitRequest;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.FeedPoll;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.ReplicaEvidence;
@@ -321,6 +323,7 @@ final class QuorumReplica implements Replica<QuorumMessage> {
                             ErrorCode.LEVEL_UNAVAILABLE,
                             "a transaction needs a table with one order of all writes; use one"
                                     + " with replication=raft");
+            case FeedPoll _ -> throw Invariant.violation("the node answers polls itself");
             case Query.Digest digest -> digest(request, digest);
             case Query.Get get
                     when state.sizes.isConditional()

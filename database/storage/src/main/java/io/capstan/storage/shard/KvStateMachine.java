@@ -8,6 +8,7 @@ import io.capstan.core.protocol.RowWrites;
 import io.capstan.core.protocol.StateMachine;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Condition;
+import io.capstan.core.request.FeedPoll;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Result;
@@ -74,7 +75,8 @@ public final class KvStateMachine implements StateMachine {
             case Query.Get get -> get(get, state);
             case Query.Scan scan -> scan(scan, state);
             case Query.Digest digest -> new RowDigest(partitioning, digest).of(state);
-            case TransactionQuery _ -> throw Invariant.violation("%s is not a plain read", query);
+            case TransactionQuery _, FeedPoll _ ->
+                    throw Invariant.violation("%s is not a plain read", query);
         };
     }
 

@@ -3,6 +3,7 @@ package io.capstan.storage.shard;
 import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
 import io.capstan.core.log.FetchResult;
+import io.capstan.core.request.FeedPoll;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.TransactionQuery;
 import io.capstan.core.shard.Partitioning;
@@ -25,7 +26,8 @@ final class VersionedRowPages {
         return switch (query) {
             case Query.Get get -> get(get);
             case Query.Scan scan -> new ScanPage(scan).read();
-            case TransactionQuery _ -> throw Invariant.violation("%s in a leaderless table", query);
+            case TransactionQuery _, FeedPoll _ ->
+                    throw Invariant.violation("%s in a leaderless table", query);
             case Query.Digest digest ->
                     new ScanPage(
                                     new Query.Scan(

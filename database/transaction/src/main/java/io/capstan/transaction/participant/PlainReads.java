@@ -2,6 +2,7 @@ package io.capstan.transaction.participant;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.consistency.Consistency;
+import io.capstan.core.request.FeedPoll;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.ReplicaEvidence;
@@ -72,7 +73,7 @@ final class PlainReads {
         return switch (query) {
             case Query.Get get -> prepared.writerOf(get.keys(), time);
             case Query.Scan scan -> prepared.writerIn(scan.from(), scan.until(), time);
-            case Query.Digest _, TransactionQuery _ ->
+            case Query.Digest _, TransactionQuery _, FeedPoll _ ->
                     prepared.writerIn(Bytes.EMPTY, Bytes.EMPTY, time);
         };
     }

@@ -21,6 +21,8 @@ import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.consistency.Trait;
+import io.capstan.core.feed.FeedOptions;
+import io.capstan.core.format.Feature;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.ShardId;
@@ -203,6 +205,24 @@ public final class CapstanClient implements AutoCloseable {
         connection.requireAttestations(entry.get());
         return new Table(
                 this, entry, TraceContext.NONE, deadline, ReplicaCount.AS_TABLE, Expiry.NONE);
+    }
+
+    /// Follows the changes of a table from now on. Every write that begins after the call has
+    /// returned is delivered.
+    public Feed watch(String table) {
+        return watch(table, FeedOptions.DEFAULT);
+    }
+
+    /// Follows a table as the options say. A table without a feed is refused with `CAP-2102`.
+    public Feed watch(String table, FeedOptions options) {
+        return await(watchAsync(table, options));
+    }
+
+    public CompletionStage<Feed> watchAsync(String table, FeedOptions options) {
+        return new FeatureCheck(this, Feature.FEEDS)
+                .requireAsync("a feed")
+                .thenCompose(unused -> tableAsync(table))
+                .thenCompose(found -> Feed.open(connection, found.entry(), options, deadline));
     }
 
     /// Creates a table; an existing name is refused with `CAP-1302`.

@@ -97,7 +97,7 @@ final class ClientEventLoop
     private final ArrayDeque<RequestResult> finished = new ArrayDeque<>();
     private int unsentReads;
     private boolean drainScheduled;
-    private boolean closed;
+    private volatile boolean closed;
     private long timerNanos = Long.MAX_VALUE;
     private Runnable cancelTimer = () -> {};
 
@@ -221,6 +221,11 @@ final class ClientEventLoop
         } catch (RejectedExecutionException e) {
             // The client is closed.
         }
+    }
+
+    /// From any thread.
+    boolean isClosed() {
+        return closed;
     }
 
     ClientRuntime runtime() {

@@ -5,6 +5,9 @@ import io.capstan.core.Bytes;
 import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.format.Feature;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Row;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 
 /// Asks whether the cluster's version has a feature. A node of an earlier release would not answer
 /// a request of that feature at all.
@@ -21,8 +24,20 @@ record FeatureCheck(CapstanClient client, Feature feature) {
 
     /// Throws unless [#isUnderstood]. `what` names the feature for people.
     void require(String what) {
-        if (isUnderstood()) return;
-        throw CapstanException.refused(
+        if (!isUnderstood()) throw tooEarly(what);
+    }
+
+    /// Like [#require].
+    CompletionStage<Void> requireAsync(String what) {
+        return client.systemTable()
+                .getAsync(CatalogKeys.WANTED_VERSION, ReadOptions.DEFAULT)
+                .thenAccept(row -> {
+                    if (!reaches(row)) throw tooEarly(what);
+                });
+    }
+
+    private CapstanException tooEarly(String what) {
+        return CapstanException.refused(
                 ErrorCode.INCOMPATIBLE_VERSION,
                 what
                         + " needs cluster version "
@@ -31,9 +46,10 @@ record FeatureCheck(CapstanClient client, Feature feature) {
     }
 
     private boolean reaches(Bytes versionKey, ReadOptions options) {
-        return client.systemTable()
-                .get(versionKey, options)
-                .filter(row -> row.value().longAt(0) >= feature.since())
-                .isPresent();
+        return reaches(client.systemTable().get(versionKey, options));
+    }
+
+    private boolean reaches(Optional<Row> version) {
+        return version.filter(row -> row.value().longAt(0) >= feature.since()).isPresent();
     }
 }

@@ -32,14 +32,18 @@ public final class HeldVersions implements AutoCloseable {
 
     /// Holds each snapshot of the transaction for as long as it uses it.
     public void follow(Transaction transaction) {
-        SnapshotInUse snapshot = transaction.snapshotInUse();
-        port.run(() -> holder.follow(snapshot));
+        add(transaction.snapshotInUse());
     }
 
     /// Holds this time until [#close].
     public void add(HybridTime time) {
         SnapshotInUse snapshot = new SnapshotInUse();
         snapshot.set(time);
+        add(snapshot);
+    }
+
+    /// Holds whatever time the reader uses, until it has ended.
+    void add(SnapshotInUse snapshot) {
         port.run(() -> holder.follow(snapshot));
     }
 

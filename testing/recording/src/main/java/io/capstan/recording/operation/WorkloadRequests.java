@@ -3,6 +3,7 @@ package io.capstan.recording.operation;
 import io.capstan.client.Requests;
 import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
+import io.capstan.core.request.FeedPage;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Result;
@@ -74,7 +75,10 @@ public final class WorkloadRequests {
                 operation.complete(ClientOperation.Result.OK, value(rows), version(rows), nanos);
                 operation.readValues(rows.stream().map(row -> row.value().utf8()).toList());
             }
-            case Result.NewestTimestamp _, Result.RowsDigest _, Result.AdminCompleted _ -> {
+            case Result.NewestTimestamp _,
+                    Result.RowsDigest _,
+                    FeedPage _,
+                    Result.AdminCompleted _ -> {
                 return withoutResult(
                         operation,
                         ClientOperation.Result.REFUSED,

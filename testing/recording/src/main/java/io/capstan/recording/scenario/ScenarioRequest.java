@@ -6,6 +6,7 @@ import io.capstan.core.Invariant;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.quorum.ReplicaCount;
+import io.capstan.core.request.FeedPage;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Result;
@@ -122,7 +123,7 @@ public record ScenarioRequest(
                                 rows.isEmpty() ? "-" : rows.getFirst().value().toString();
                         case Result.RowsDigest(long rows, var hash, var more) ->
                                 rows + " rows, digest " + hash.hex();
-                        case Result.AdminCompleted _ -> "done";
+                        case Result.AdminCompleted _, FeedPage _ -> "done";
                     };
             case Outcome.Refused refused -> "refused " + refused.code();
             case Outcome.Redirected to -> "redirected to " + to.leader();

@@ -10,6 +10,7 @@ import io.capstan.core.id.TableId;
 import io.capstan.core.policy.Guarantees;
 import io.capstan.core.quorum.ReplicaCount;
 import io.capstan.core.random.Randomness;
+import io.capstan.core.request.FeedPage;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Result;
@@ -296,6 +297,7 @@ public final class OperationRunner {
             }
             case Result.WrittenByRetry _,
                     Result.NewestTimestamp _,
+                    FeedPage _,
                     Result.RowsDigest _,
                     Result.AdminCompleted _ ->
                     operation.complete(ClientOperation.Result.REFUSED, now);
