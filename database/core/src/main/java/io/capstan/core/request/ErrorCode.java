@@ -304,6 +304,26 @@ public enum ErrorCode {
             Retry.NEVER,
             "A user or role with this name already exists.",
             "Choose another name, or drop the existing one."),
+    UNKNOWN_SAGA(
+            2001,
+            Retry.NEVER,
+            "No saga has this id. A saga is removed seven days after its end.",
+            "`capstan saga list` shows the existing sagas."),
+    SAGA_EXISTS(
+            2002,
+            Retry.NEVER,
+            "A saga with this id has another definition, input or owner.",
+            "Choose another id."),
+    INVALID_SAGA(
+            2003,
+            Retry.NEVER,
+            "The saga or its input cannot be used. No step has run.",
+            "Correct what the message names."),
+    SAGA_CANNOT_CHANGE(
+            2004,
+            Retry.AFTER_CHECK,
+            "In its present state the saga cannot be resumed or compensated.",
+            "`capstan saga show ID` shows how far it has come."),
     FEED_BEHIND(
             2101,
             Retry.NEVER,

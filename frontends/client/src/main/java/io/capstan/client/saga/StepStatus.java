@@ -23,10 +23,10 @@ public record StepStatus(
         /// It has started, and may have taken effect.
         RUNNING,
         DONE,
-        /// It has not taken effect, and never will.
+        /// It was given up, and has not taken effect. Only of a request without a compensation that
+        /// can remain unknown, and the error then says so.
         FAILED,
         COMPENSATING,
-        /// Its compensation is done, or it has none.
         COMPENSATED
     }
 }

@@ -1,5 +1,6 @@
 package io.capstan.sql.api;
 
+import io.capstan.sql.store.KvTransaction;
 import io.capstan.sql.type.TypeContext;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +34,12 @@ public interface SqlSession {
     void fail();
 
     TransactionStatus transactionStatus();
+
+    /// The store's transaction of the open block. What the caller reads and writes there commits
+    /// together with the block's statements, and is not checked against the user's grants.
+    default KvTransaction storeTransaction() {
+        throw new UnsupportedOperationException("this session has no store");
+    }
 
     /// The settings that reading and printing values depends on, such as the time zone.
     TypeContext typeContext();

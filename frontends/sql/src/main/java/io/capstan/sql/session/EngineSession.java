@@ -1,5 +1,6 @@
 package io.capstan.sql.session;
 
+import io.capstan.core.Invariant;
 import io.capstan.sql.api.ParsedStatement;
 import io.capstan.sql.api.PreparedStatement;
 import io.capstan.sql.api.SqlClient;
@@ -7,6 +8,7 @@ import io.capstan.sql.api.SqlSession;
 import io.capstan.sql.api.TransactionStatus;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.session.setting.ParsedSettings;
+import io.capstan.sql.store.KvTransaction;
 import io.capstan.sql.syntax.Command;
 import io.capstan.sql.syntax.Statement;
 import io.capstan.sql.table.transaction.SqlTransaction;
@@ -99,6 +101,12 @@ final class EngineSession implements SqlSession {
     @Override
     public TransactionStatus transactionStatus() {
         return context.state().status();
+    }
+
+    @Override
+    public KvTransaction storeTransaction() {
+        Invariant.check(context.state().isInBlock(), "no transaction block is open");
+        return context.state().start(StatementRunner.Mode.ONE_OF_SEVERAL).store();
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.capstan.sqlsim.process;
 
 import io.capstan.sql.api.Portal;
 import io.capstan.sql.api.PreparedStatement;
+import io.capstan.sql.api.SilentClient;
 import io.capstan.sql.api.SqlSession;
 import io.capstan.sql.api.TransactionStatus;
 import io.capstan.sql.error.SqlException;
@@ -49,7 +50,7 @@ public final class SqlConnection {
         this.number = number;
         this.prepares = prepares;
         this.trace = trace;
-        session = process.open(database, new SilentClient());
+        session = process.open(database, new SilentClient(() -> false));
     }
 
     public SqlProcess process() {

@@ -257,7 +257,7 @@ public final class SqlTransaction {
         return writesOrLocks() || !tableLocks.isEmpty();
     }
 
-    KvTransaction store() {
+    public KvTransaction store() {
         return store;
     }
 

@@ -1,12 +1,12 @@
-package io.capstan.sqlsim.process;
+package io.capstan.sql.api;
 
 import io.capstan.core.Bytes;
-import io.capstan.sql.api.SqlClient;
 import io.capstan.sql.error.Notice;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// The client of a session that ignores notices, never cancels and does not copy.
-final class SilentClient implements SqlClient {
+/// The client of a session that ignores notices and does not copy.
+public record SilentClient(BooleanSupplier cancels) implements SqlClient {
     @Override
     public void notice(Notice notice) {}
 
@@ -15,7 +15,7 @@ final class SilentClient implements SqlClient {
 
     @Override
     public boolean isCancelled() {
-        return false;
+        return cancels.getAsBoolean();
     }
 
     @Override

@@ -1,0 +1,138 @@
+package io.capstan.saga.engine;
+
+import io.capstan.client.net.CapstanClient;
+import io.capstan.client.net.CapstanException;
+import io.capstan.client.saga.SagaDefinition;
+import io.capstan.client.saga.SagaStatus;
+import io.capstan.client.saga.SagaValue;
+import io.capstan.core.Bytes;
+import io.capstan.core.request.ErrorCode;
+import io.capstan.saga.engine.port.SagaPorts;
+import io.capstan.saga.engine.rules.Takeover;
+import io.capstan.saga.store.SagaPage;
+import io.capstan.saga.store.SagaPlan;
+import io.capstan.saga.store.SagaReader;
+import io.capstan.saga.store.SagaRecord;
+import io.capstan.saga.store.SagaTable;
+import io.capstan.saga.store.StoredSaga;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+
+/// The sagas of a cluster, as one node serves and runs them. Every node has one, and any can answer
+/// any call. The calls wait, and throw a `CapstanException`.
+///
+/// The caller has authenticated the user, and decides who may see and change which saga.
+public final class SagaEngine implements AutoCloseable {
+    /// A saga whose definition and input are larger is refused.
+    private static final int MAX_PLAN_BYTES = 256 << 10;
+
+    private static final Pattern ID = Pattern.compile("[A-Za-z0-9._:-]{1,128}");
+
+    private final SagaTable table;
+    private final SagaReader reader;
+    private final Runner runner;
+    private final RunnerWatch watch;
+
+    public SagaEngine(CapstanClient client, SagaPorts ports) {
+        table = new SagaTable(client);
+        reader = new SagaReader(table);
+        runner = new Runner(client, table, ports);
+        watch = new RunnerWatch(runner, table, ports.threads());
+    }
+
+    /// From now on the node takes over the sagas of dead ones. It does not wait.
+    public void start() {
+        watch.start();
+    }
+
+    /// Checks and stores a saga, and returns while it runs. The same call again returns the same
+    /// saga, so it is safe after an unknown outcome.
+    public SagaStatus run(
+            String owner, String id, SagaDefinition definition, SagaValue.Fields input) {
+        var plan = new SagaPlan(id, runner.runtime().randomLong(), owner, definition, input);
+        requireValid(plan);
+        Optional<StoredSaga> existing = find(id).flatMap(_ -> runner.store().read(id));
+        StoredSaga saga = existing.orElseGet(() -> create(plan));
+        if (!saga.plan().isRepeatedBy(plan))
+            throw CapstanException.refused(
+                    ErrorCode.SAGA_EXISTS,
+                    "the id " + id + " belongs to another saga; choose another id");
+        return saga.record().status();
+    }
+
+    private static void requireValid(SagaPlan plan) {
+        if (!ID.matcher(plan.id()).matches())
+            throw invalid("an id has 1 to 128 letters, digits and the characters . _ : -");
+        if (plan.definition().steps().isEmpty()) throw invalid("the saga has no steps");
+        if (plan.bytes() > MAX_PLAN_BYTES)
+            throw invalid("a saga and its input can have at most " + MAX_PLAN_BYTES + " bytes");
+    }
+
+    private StoredSaga create(SagaPlan plan) {
+        requireRoom();
+        runner.steps().check(plan);
+        table.createUnlessExists();
+        StoredSaga saga = runner.store().create(new StoredSaga(plan, runner.firstRecord(plan)));
+        if (saga.plan().instance() == plan.instance()) runner.adopt(saga);
+        return saga;
+    }
+
+    public Optional<SagaStatus> find(String id) {
+        return ID.matcher(id).matches() ? reader.find(id) : Optional.empty();
+    }
+
+    /// `after` is empty, or [SagaPage#next] of the page before.
+    public SagaPage list(Optional<String> owner, boolean unfinishedOnly, Bytes after, int limit) {
+        return reader.list(owner, unfinishedOnly, after, limit);
+    }
+
+    /// See [Takeover#resume].
+    public SagaStatus resume(String id, String user, boolean skips) {
+        return change(id, takeover -> takeover.resume(user, skips));
+    }
+
+    /// See [Takeover#compensate].
+    public SagaStatus compensate(String id, String user, boolean forces) {
+        return change(id, takeover -> takeover.compensate(user, forces));
+    }
+
+    /// Reading the saga first makes the transaction's snapshot include its last change.
+    private SagaStatus change(String id, Function<Takeover, SagaRecord> change) {
+        if (find(id).isEmpty()) throw unknown(id);
+        if (!runner.has(id)) requireRoom();
+        StoredSaga saga =
+                runner.store()
+                        .change(id, found -> change.apply(runner.takeover(found)))
+                        .orElseThrow(() -> unknown(id));
+        if (saga.record().needsRunner()) runner.adopt(saga);
+        return saga.record().status();
+    }
+
+    private void requireRoom() {
+        if (runner.isFull())
+            throw CapstanException.refused(
+                    ErrorCode.OVERLOADED,
+                    "this node runs as many sagas as it can; retry later, or ask another node");
+    }
+
+    public SagaCounts counts() {
+        return runner.counts();
+    }
+
+    public static CapstanException unknown(String id) {
+        return CapstanException.refused(
+                ErrorCode.UNKNOWN_SAGA, "there is no saga " + id + "; see: capstan saga list");
+    }
+
+    private static CapstanException invalid(String why) {
+        return CapstanException.refused(ErrorCode.INVALID_SAGA, why);
+    }
+
+    /// Starts nothing more. Other nodes take its sagas over within seconds.
+    @Override
+    public void close() {
+        watch.close();
+        runner.close();
+    }
+}

@@ -1,0 +1,29 @@
+package io.capstan.saga.engine.step;
+
+import io.capstan.saga.engine.rules.AttemptOutcome;
+
+/// Ends an attempt early, and carries its outcome.
+final class StepFailure extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    private final AttemptOutcome.Kind kind;
+
+    StepFailure(AttemptOutcome.Kind kind, String reason) {
+        super(reason, null, false, false);
+        this.kind = kind;
+    }
+
+    /// The data do not allow the step.
+    static StepFailure refused(String reason) {
+        return new StepFailure(AttemptOutcome.Kind.REFUSED, reason);
+    }
+
+    /// The step cannot run, whatever the data are.
+    static StepFailure denied(String reason) {
+        return new StepFailure(AttemptOutcome.Kind.DENIED, reason);
+    }
+
+    AttemptOutcome.Failure outcome() {
+        return kind.because(String.valueOf(getMessage()));
+    }
+}
