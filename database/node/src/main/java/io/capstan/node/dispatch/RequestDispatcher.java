@@ -33,6 +33,7 @@ import io.capstan.node.catalog.Catalog;
 import io.capstan.node.catalog.CatalogChangeReads;
 import io.capstan.node.catalog.CatalogCopyReads;
 import io.capstan.node.catalog.CatalogFetcher;
+import io.capstan.node.feed.Feeds;
 import io.capstan.node.keys.Accusation;
 import io.capstan.node.keys.Attestations;
 import io.capstan.node.keys.Vote;
@@ -78,6 +79,7 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
     private final LeaderHints hints;
     private final StatisticsCollector statistics;
     private final Participants participants;
+    private final Feeds feeds;
     private final Map<RequestId, ActorSlot<?>> callers = new LinkedHashMap<>();
     private final FullDisks fullDisks = new FullDisks();
     private final WaitingRequests actorRequests = new WaitingRequests();
@@ -122,6 +124,7 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
                         messages::send);
         router = new Router(this, catalog, random, attestations);
         hints = new LeaderHints(self, catalog);
+        feeds = new Feeds(self, new ClientId(random.stream("feeds").nextLong()), catalog, replicas, this);
         participants =
                 new Participants(
                         this,
@@ -129,6 +132,10 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
                         replicas,
                         catalog,
                         new ClientId(random.stream("empty entries").nextLong()));
+    }
+
+    public Feeds feeds() {
+        return feeds;
     }
 
     public Participants participants() {
@@ -311,7 +318,8 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
         if (slot.waiting.add(request, now.monotonicNanos(), remaining)) {
             statistics.count(slot, request.operation(), now);
             catalogChanges.requested(request);
-            slot.requested(request);
+            if (request.operation() instanceof FeedPoll poll) feeds.requested(slot, request.id(), poll, now);
+            else slot.requested(request);
         }
     }
 
@@ -338,8 +346,6 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
                             + " requests wait at "
                             + slot.actor.address
                             + "; try again later");
-        if (request.operation() instanceof FeedPoll)
-            return new Outcome.Refused(ErrorCode.FEED_UNSUPPORTED, "nodes serve no feeds yet");
         if (request.operation().isTransactional()
                 && (!slot.policy().has(Trait.TRANSACTIONS) || slot.shard().equals(ShardId.SYSTEM)))
             return TransactionValidator.notTransactional(slot.shard());
@@ -397,6 +403,7 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
     @Override
     public void replicaAnswered(
             ReplicaSlot<?> slot, NodeId relay, Request request, Outcome answer) {
+        if (feeds.takesOutcome(slot, request.id(), answer)) return;
         if (slot.policy().has(Trait.BYZANTINE) && Attestations.goesToAllVoters(request)) {
             if (!tracer.isIdle()) tracer.replicaAnswered(request.id(), answer);
             attestations.answer(relay, request, answer).ifPresent(this::voteReceived);
@@ -448,6 +455,15 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
         }
         ActorSlot<?> caller = callers.remove(id);
         if (caller != null) caller.offer(new ActorInput.CallAnswered<>(id, outcome));
+    }
+
+    /// A poll waits long, and must not bring changes to a user who has lost its grant meanwhile.
+    @Override
+    public Outcome permitted(Request request, Outcome outcome) {
+        if (!(request.operation() instanceof FeedPoll) || !request.origin().isClient()) return outcome;
+        return outcome instanceof Outcome.Done
+                ? access.refusal(request, catalog).map(Outcome.class::cast).orElse(outcome)
+                : outcome;
     }
 
     @Override

@@ -350,6 +350,8 @@ final class HostWiring {
                 snapshotInstalls,
                 versionGc,
                 applier,
+                // Feeds read what the applier has just written.
+                requests.feeds(),
                 // 6. Send what all parts have queued, in as few frames as possible.
                 runner::runCoordinator,
                 frameSender);

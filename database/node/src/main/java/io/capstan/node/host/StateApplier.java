@@ -57,6 +57,7 @@ final class StateApplier implements HostPart {
         store.apply(nanos, requests, events, touched);
         for (ReplicaSlot<?> replica : touched) {
             replica.answerDueReads(requests);
+            requests.feeds().touched(replica);
             if (replica.takeChangedFlag()) versionGc.changed(replica, nanos);
             Throwable failure = replica.failure();
             if (failure != null && replica.runs()) events.failed(replica, failure);

@@ -4,6 +4,7 @@ import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.request.Command;
+import io.capstan.core.request.FeedPoll;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.ReplicaEvidence;
@@ -130,7 +131,7 @@ public final class DelayedAnswers {
     /// entry.
     private HybridTime revealedStamp(Request request, Outcome.Done done) {
         if (request.operation().isTransactional()) return HybridTime.ZERO;
-        if (request.operation() instanceof Command) return done.stamp();
+        if (request.operation() instanceof Command || request.operation() instanceof FeedPoll) return done.stamp();
         if (!(request.level() instanceof Consistency.Linearizable)
                 || !(done.result() instanceof Result.Rows found)) return HybridTime.ZERO;
         boolean foundAll =

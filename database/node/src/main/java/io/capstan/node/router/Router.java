@@ -419,7 +419,8 @@ public final class Router implements HostPart {
         pendingBytes -= each.bytes;
     }
 
-    private void finish(RoutedRequest each, Outcome outcome) {
+    private void finish(RoutedRequest each, Outcome answer) {
+        Outcome outcome = context.permitted(each.request, answer);
         remove(each);
         context.finished(each.request, each.startNanos, outcome);
         for (NodeId origin : each.origins) context.deliver(origin, each.request.id(), outcome);

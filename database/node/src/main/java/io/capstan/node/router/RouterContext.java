@@ -32,6 +32,11 @@ public interface RouterContext {
     /// The replica on `node` has carried out the request, which came with this tag of a hint.
     void served(Request request, long hintTag, ShardDescriptor shard, NodeId node);
 
+    /// The outcome, or a refusal if the request's user may no longer see it.
+    default Outcome permitted(Request request, Outcome outcome) {
+        return outcome;
+    }
+
     /// Delivers a request's outcome to one of its origins.
     void deliver(NodeId origin, RequestId id, Outcome outcome);
 

@@ -120,7 +120,8 @@ final class PointInTimeView implements RowView {
         return newest;
     }
 
-    private Optional<Row> lookUp(Bytes routingKey, HybridTime time) {
+    /// The stored version of that time, also if it has expired.
+    Optional<Row> lookUp(Bytes routingKey, HybridTime time) {
         Bytes from = StoreKeys.version(span.section(), routingKey, time);
         Bytes until = StoreKeys.afterVersions(span.section(), routingKey);
         try (KvStore.Cursor cursor = store.scan(from, until)) {
@@ -194,14 +195,18 @@ final class PointInTimeView implements RowView {
     }
 
     private Optional<Row> row(Bytes routingKey, KvStore.Cursor cursor) {
-        Bytes stored = cursor.value();
+        return row(partitioning.key(routingKey), StoreKeys.stamp(cursor.key()), cursor.value());
+    }
+
+    /// The row of a stored version; empty for a deletion.
+    static Optional<Row> row(Bytes key, HybridTime time, Bytes stored) {
         if (isDeleted(stored)) return Optional.empty();
         return Optional.of(
                 new Row(
-                        partitioning.key(routingKey),
+                        key,
                         stored.slice(
                                 stored.at(0) == EXPIRING ? 1 + Long.BYTES : 1, stored.length()),
-                        StoreKeys.stamp(cursor.key()),
+                        time,
                         Bytes.EMPTY,
                         expiry(stored)));
     }

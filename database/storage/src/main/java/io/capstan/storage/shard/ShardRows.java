@@ -36,6 +36,7 @@ public final class ShardRows {
     private final Partitioning partitioning;
     private final UnflushedVersions changes;
     private final MergedRows merged;
+    private final ShardChanges feeds;
     private StateLayout layout;
     private boolean mergesConcurrentWrites;
 
@@ -51,6 +52,7 @@ public final class ShardRows {
         partitioning = descriptor.partitioning();
         span = new VersionSpan(layout.versions(), descriptor.range());
         changes = new UnflushedVersions(span, partitioning, cache.newPartition());
+        feeds = new ShardChanges(new StoredChanges(store, span, partitioning, time -> changes.viewOver(store.latest(), time)));
         merged =
                 new MergedRows(
                         store,
@@ -135,6 +137,11 @@ public final class ShardRows {
         return new TransactionReader(changes.snapshotOver(store.latest(), asOf), partitioning);
     }
 
+    /// The changes of the rows, for feeds. Everything applied must be in the store when they read.
+    public ShardChanges changes() {
+        return feeds;
+    }
+
     /// A section of records beside the rows.
     RecordSection records(byte kind) {
         return new RecordSection(store, section(kind));
@@ -190,6 +197,7 @@ public final class ShardRows {
 
     /// The store now contains the changes.
     void written() {
+        changes.reportTo(feeds);
         changes.clear(store.latest());
         merged.clear();
     }

@@ -83,6 +83,7 @@ public final class ShardStore {
         rows = new ShardRows(store, layout, descriptor, cache);
         rows.advanceTo(applied.stamp());
         rows.writtenUntil(applied.stamp());
+        rows.changes().openedAt(applied.stamp());
         transactions = new TransactionStateMachine(rows, descriptor.partitioning());
     }
 

@@ -83,6 +83,12 @@ final class UnflushedVersions {
         for (Version each : versions) batch.put(each.storeKey(), each.stored());
     }
 
+    /// Tells the shard's feeds of the versions, which the store holds now.
+    void reportTo(ShardChanges feeds) {
+        for (Version each : versions)
+            feeds.written(each.routingKey(), StoreKeys.stamp(each.storeKey()), each.stored());
+    }
+
     /// The store holds the changes now. `store`: to look for ranges of deleted rows there.
     void clear(KvStore.View store) {
         for (Version each : versions) cache.update(each.routingKey(), each.row());

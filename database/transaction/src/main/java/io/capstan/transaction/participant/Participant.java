@@ -121,7 +121,13 @@ public final class Participant {
         else context.submit(request);
     }
 
-    private Optional<Outcome> futureRefusal(HybridTime time) {
+    /// Whether the replica can still read as of this time, and has all later versions.
+    public boolean hasVersionsSince(HybridTime time) {
+        return snapshotReads.isReadable(time);
+    }
+
+    /// Refuses a time that no correct clock can have given yet.
+    public Optional<Outcome> futureRefusal(HybridTime time) {
         TimeInterval wall = context.now().wall();
         if (time.millis() <= latestStampMillis(wall)
                 || !time.isAfter(context.store().appliedStamp())) return Optional.empty();

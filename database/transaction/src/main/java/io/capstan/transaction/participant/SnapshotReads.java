@@ -166,7 +166,7 @@ final class SnapshotReads {
         }
     }
 
-    private boolean isReadable(HybridTime time) {
+    boolean isReadable(HybridTime time) {
         return !context.store().appliedStamp().isAfter(time)
                 || !context.oldestReadableTime().isAfter(time);
     }

@@ -1,0 +1,6 @@
+/// Answers the long polls of change feeds at this node's replicas. `docs/internals/feeds.md` has
+/// the protocol.
+@NullMarked
+package io.capstan.node.feed;
+
+import org.jspecify.annotations.NullMarked;
