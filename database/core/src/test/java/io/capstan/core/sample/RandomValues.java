@@ -19,6 +19,8 @@ import io.capstan.core.policy.PolicyChange;
 import io.capstan.core.quorum.ReplicaCount;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.request.Expiry;
+import io.capstan.core.request.FeedPage;
+import io.capstan.core.request.FeedPoll;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.shard.ShardDescriptor;
@@ -73,6 +75,8 @@ public final class RandomValues {
         generators.put(TableId.class, r -> new TableId(r.nextLong()));
         generators.put(TraceContext.class, RandomValues::trace);
         generators.put(KeyRange.class, RandomValues::range);
+        generators.put(FeedPoll.class, new RandomFeeds(this)::poll);
+        generators.put(FeedPage.class, new RandomFeeds(this)::page);
         generators.put(SessionToken.class, this::token);
         generators.put(
                 WriterIncarnation.class,

@@ -124,7 +124,13 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
                         messages::send);
         router = new Router(this, catalog, random, attestations);
         hints = new LeaderHints(self, catalog);
-        feeds = new Feeds(self, new ClientId(random.stream("feeds").nextLong()), catalog, replicas, this);
+        feeds =
+                new Feeds(
+                        self,
+                        new ClientId(random.stream("feeds").nextLong()),
+                        catalog,
+                        replicas,
+                        this);
         participants =
                 new Participants(
                         this,
@@ -318,7 +324,8 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
         if (slot.waiting.add(request, now.monotonicNanos(), remaining)) {
             statistics.count(slot, request.operation(), now);
             catalogChanges.requested(request);
-            if (request.operation() instanceof FeedPoll poll) feeds.requested(slot, request.id(), poll, now);
+            if (request.operation() instanceof FeedPoll poll)
+                feeds.requested(slot, request.id(), poll, now);
             else slot.requested(request);
         }
     }
@@ -460,7 +467,8 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
     /// A poll waits long, and must not bring changes to a user who has lost its grant meanwhile.
     @Override
     public Outcome permitted(Request request, Outcome outcome) {
-        if (!(request.operation() instanceof FeedPoll) || !request.origin().isClient()) return outcome;
+        if (!(request.operation() instanceof FeedPoll) || !request.origin().isClient())
+            return outcome;
         return outcome instanceof Outcome.Done
                 ? access.refusal(request, catalog).map(Outcome.class::cast).orElse(outcome)
                 : outcome;

@@ -91,8 +91,8 @@ public final class Feeds implements HostPart {
         ready.addAll(shard.polls.values());
     }
 
-    /// A replica has answered a request. Returns whether that was a [proof][ResolvedTime]. The polls
-    /// that wait for a proof share its failure, and so find the new leader.
+    /// A replica has answered a request. Returns whether that was a [proof][ResolvedTime]. The
+    /// polls that wait for a proof share its failure, and so find the new leader.
     public boolean takesOutcome(ReplicaSlot<?> slot, RequestId id, Outcome outcome) {
         if (!id.client().equals(proofs)) return false;
         ShardFeed shard = shards.get(slot);
@@ -158,7 +158,8 @@ public final class Feeds implements HostPart {
         for (ShardFeed shard : List.copyOf(shards.values())) {
             boolean isClosed = replicas.running(shard.slot.shard()) != shard.slot;
             if (isClosed) List.copyOf(shard.polls.values()).forEach(this::remove);
-            if (isClosed || (shard.polls.isEmpty() && nowNanos - shard.lastPollNanos > IDLE_NANOS)) {
+            if (isClosed
+                    || (shard.polls.isEmpty() && nowNanos - shard.lastPollNanos > IDLE_NANOS)) {
                 shard.slot.store.rows().changes().forgetRecent();
                 shards.remove(shard.slot);
             } else {
@@ -177,6 +178,8 @@ public final class Feeds implements HostPart {
 
     @Override
     public long nextTimerNanos() {
-        return notDue.isEmpty() ? nextSweepNanos : Math.min(nextSweepNanos, notDue.first().dueNanos);
+        return notDue.isEmpty()
+                ? nextSweepNanos
+                : Math.min(nextSweepNanos, notDue.first().dueNanos);
     }
 }

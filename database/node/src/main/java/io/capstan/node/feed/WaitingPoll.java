@@ -13,7 +13,7 @@ final class WaitingPoll {
     static final Comparator<WaitingPoll> BY_DUE_TIME =
             Comparator.<WaitingPoll>comparingLong(each -> each.dueNanos)
                     .thenComparing(each -> each.id)
-.thenComparing(each -> each.shard.slot.shard());
+                    .thenComparing(each -> each.shard.slot.shard());
 
     final ShardFeed shard;
     final RequestId id;

@@ -52,7 +52,13 @@ public final class ShardRows {
         partitioning = descriptor.partitioning();
         span = new VersionSpan(layout.versions(), descriptor.range());
         changes = new UnflushedVersions(span, partitioning, cache.newPartition());
-        feeds = new ShardChanges(new StoredChanges(store, span, partitioning, time -> changes.viewOver(store.latest(), time)));
+        feeds =
+                new ShardChanges(
+                        new StoredChanges(
+                                store,
+                                span,
+                                partitioning,
+                                time -> changes.viewOver(store.latest(), time)));
         merged =
                 new MergedRows(
                         store,
