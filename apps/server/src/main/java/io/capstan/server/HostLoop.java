@@ -3,8 +3,10 @@ package io.capstan.server;
 import io.capstan.core.Bytes;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.port.Clock;
+import io.capstan.core.request.RequestPort;
 import io.capstan.node.host.Host;
 import io.capstan.node.host.NodeExcluded;
+import io.capstan.node.host.WakingPort;
 import io.capstan.server.port.CompletionListener;
 import io.capstan.server.port.network.FrameInbox;
 import io.capstan.server.telemetry.LatestStatus;
@@ -91,6 +93,11 @@ public final class HostLoop implements CompletionListener, FrameInbox {
             this.onIdle = atRest;
             turn();
         });
+    }
+
+    /// The request port of `host`, for code that runs on this loop.
+    public RequestPort requestPort(Host host) {
+        return new WakingPort(host.requestPort(), this::requestTurn);
     }
 
     /// Bytes of frames that wait for the host.

@@ -3,7 +3,6 @@ package io.capstan.client;
 import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
 import io.capstan.core.consistency.Consistency;
-import io.capstan.core.consistency.LevelChoice;
 import io.capstan.core.id.ClientId;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
@@ -24,9 +23,7 @@ import java.util.Optional;
 ///
 /// It owns no thread, clock or socket: time and frames come in as arguments, frames and results
 /// leave through [#drainFrames] and [#drainResults]. One thread at a time.
-///
-/// Invariant: every submitted request is finished exactly once, at its deadline at the latest.
-public final class ClientCore {
+public final class ClientCore implements SessionCore {
     /// The most bytes of keys and values in one request; a larger one is refused without being
     /// sent.
     public static final int MAX_REQUEST_BYTES = 4 << 20;
@@ -34,10 +31,10 @@ public final class ClientCore {
     private final Contacts contacts;
     private final DirectRoutes routes;
     private final FramePacker frames;
-    private final Session session = new Session();
+    private final OpenRequests open;
     private final AttestedTables attested;
     private final PendingRequests requests;
-    private long lastTicket;
+    
     private final ClusterClock clock = new ClusterClock();
 
     /// `endpoint` and `id` are drawn for this session and never reused. `contacts`: the nodes to
@@ -63,19 +60,12 @@ public final class ClientCore {
         Invariant.check(endpoint.isClient(), "%s is no client's endpoint", endpoint);
         this.contacts = new Contacts(contacts, random);
         this.routes = new DirectRoutes(isDirect, random);
-        InFlightWindow window = new InFlightWindow(endpoint, id, options);
+        this.open = new OpenRequests(endpoint, id, options, random);
         this.frames = new FramePacker(endpoint);
         this.attested = new AttestedTables(endpoint, id, contacts, frames);
         this.requests =
                 new PendingRequests(
-                        this.contacts,
-                        routes,
-                        frames,
-                        window,
-                        new RetrySchedule(options, random),
-                        session,
-                        clock,
-                        attested);
+                        open, this.contacts, routes, frames, clock, attested);
     }
 
     /// The table's replicas may lie: from now on an answer counts only if f+1 of them have
@@ -84,8 +74,15 @@ public final class ClientCore {
         attested.add(table, replicas, entropy);
     }
 
+    /// From now on it retries as the first releases do, without a budget or `retry_after`. The
+    /// simulator shows with it what those are for.
+    public void retryWithoutLimits() {
+        requests.isUnlimited = true;
+    }
+
+    @Override
     public Session session() {
-        return session;
+        return open.session;
     }
 
     /// The contact that the next request is sent to.
@@ -93,37 +90,35 @@ public final class ClientCore {
         return contacts.current();
     }
 
-    /// What this session has seen, as text that another session can [import][#importSession].
+    @Override
     public String exportSession() {
         return SessionTokenText.print(
-                new SessionTokenText.ClusterToken(frames.cluster(), session.token()));
+                new SessionTokenText.ClusterToken(frames.cluster(), open.session.token()));
     }
 
-    /// Takes in what another session has seen. Why that cannot be, where it cannot; then nothing
-    /// has changed. Ask a node something first: what a token may claim is judged by what nodes say.
+    @Override
     public Optional<Outcome.Refused> importSession(SessionTokenText.ClusterToken carried) {
-        return session.merge(carried, frames.cluster(), clock.newest());
+        return open.session.merge(carried, frames.cluster(), clock.newest());
     }
 
-    /// The cluster's time, as its nodes report it; before their first frame, the wall clock's.
+    @Override
     public HybridTime clusterTime(long monotonicNanos, long wallMillis) {
         return clock.at(monotonicNanos, wallMillis);
     }
 
-    /// Whether a node has reported the cluster's time.
+    @Override
     public boolean hasHeardFromNode() {
         return !clock.newest().equals(HybridTime.ZERO);
     }
 
-    /// Ends every request that is not finished: one that may have taken effect as unknown, any
-    /// other as refused.
+    @Override
     public void close(long monotonicNanos) {
-        requests.close(monotonicNanos);
+        open.close(monotonicNanos);
     }
 
     /// The number of unfinished requests, waiting or in flight.
     public int unfinished() {
-        return requests.unfinished();
+        return open.size();
     }
 
     /// The number of received frames that were malformed or from another cluster.
@@ -160,30 +155,19 @@ public final class ClientCore {
 
     /// Sends this request.
     public long submit(long monotonicNanos, long wallMillis, ClientRequest request) {
-        long ticket = ++lastTicket;
-        Optional<Outcome.Refused> objection =
-                SessionRequestCheck.validate(request).or(requests::overload);
-        if (objection.isPresent()) {
-            Consistency level =
-                    request.levels().isEmpty() ? Consistency.EVENTUAL : request.levels().getFirst();
-            requests.refuse(ticket, level, objection.get());
-            return ticket;
-        }
-        requests.start(pendingRequest(ticket, monotonicNanos, wallMillis, request), monotonicNanos);
-        return ticket;
+        return submit(monotonicNanos, wallMillis, request, Requester.FOREGROUND);
     }
 
-    private PendingRequest pendingRequest(
-            long ticket, long monotonicNanos, long wallMillis, ClientRequest request) {
-        HybridTime begun = clock.at(monotonicNanos, wallMillis);
-        long late = monotonicNanos + request.deadline().toNanos();
-        LevelChoice levels = new LevelChoice(request.levels());
-        PendingRequest pending =
-                new PendingRequest(ticket, request, levels, begun, monotonicNanos, late);
+    @Override
+    public long submit(
+            long monotonicNanos, long wallMillis, ClientRequest request, Requester requester) {
         // A read may go out with a wrong time: it is refused at most, and goes out again.
-        boolean isRead = request.ask() instanceof Query;
-        if (!isRead && !clock.isKnown(monotonicNanos, wallMillis)) pending.askTime();
-        return pending;
+        boolean asksTime =
+                !(request.ask() instanceof Query) && !clock.isKnown(monotonicNanos, wallMillis);
+        HybridTime begun = clock.at(monotonicNanos, wallMillis);
+        long ticket = open.start(request, requester, begun, asksTime, monotonicNanos);
+        requests.sendWaiting(monotonicNanos);
+        return ticket;
     }
 
     /// A frame has arrived from a contact, or over a link.
@@ -191,6 +175,7 @@ public final class ClientCore {
         FramePacker.ReceivedFrame delivery = frames.unpack(frame);
         delivery.refusal().ifPresent(why -> requests.connectionRefused(from, why));
         contacts.nodeIdLearned(delivery.node(), from);
+        contacts.heard(from, delivery.lamport());
         routes.received(delivery, contacts.contains(from) ? from : NodeId.NONE, monotonicNanos);
         clock.observe(delivery.hybrid(), monotonicNanos);
         requests.proofsReceived(from, delivery, monotonicNanos);
@@ -232,29 +217,29 @@ public final class ClientCore {
         requests.connectionLost(link, monotonicNanos);
     }
 
-    /// Time has passed: repeats requests that are due and ends those past their deadline.
+    @Override
     public void elapsed(long monotonicNanos) {
         requests.elapsed(monotonicNanos);
     }
 
     /// Whether [#elapsed] would give up an attempt at this time.
     public boolean givesUp(long monotonicNanos) {
-        return requests.givesUp(monotonicNanos);
+        return open.hasAttemptDue(monotonicNanos);
     }
 
-    /// When [#elapsed] must be called next; `Long.MAX_VALUE` if it need not be.
+    @Override
     public long nextTimerNanos() {
-        return requests.nextTimerNanos();
+        return open.nextTimerNanos();
     }
 
     /// The frames to send now, one per contact if they fit.
     public List<OutboundFrame> drainFrames() {
-        return frames.drainFrames(HybridTime.max(session.token().seen(), requests.expired()));
+        return frames.drainFrames(open.seen());
     }
 
-    /// The requests finished since the last call, in that order.
+    @Override
     public List<RequestResult> drainResults() {
-        return requests.drainResults();
+        return open.drainResults();
     }
 
     /// @deprecated use [#MAX_REQUEST_BYTES]

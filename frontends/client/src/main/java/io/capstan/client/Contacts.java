@@ -15,6 +15,7 @@ import java.util.TreeMap;
 final class Contacts {
     private final List<NodeId> nodes;
     private final TreeMap<NodeId, NodeId> contactOfNode = new TreeMap<>();
+    private final TreeMap<NodeId, Long> heardAtLamport = new TreeMap<>();
     private int current;
 
     Contacts(List<NodeId> inTurn, Randomness random) {
@@ -44,6 +45,17 @@ final class Contacts {
 
     void nodeIdLearned(NodeId node, NodeId contact) {
         if (nodes.contains(contact)) contactOfNode.put(node, contact);
+    }
+
+    void heard(NodeId contact, long lamport) {
+        if (nodes.contains(contact)) heardAtLamport.merge(contact, lamport, Math::max);
+    }
+
+    /// Whether the contact has sent nothing after this Lamport time, and there is another one.
+    boolean canReplaceSilent(NodeId contact, long lamport) {
+        return nodes.size() > 1
+                && nodes.contains(contact)
+                && heardAtLamport.getOrDefault(contact, 0L) <= lamport;
     }
 
     Optional<NodeId> ofNode(NodeId node) {

@@ -12,8 +12,8 @@ import io.capstan.core.id.RequestId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.port.Network;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Request;
 import io.capstan.core.time.HybridTime;
-import io.capstan.core.trace.TraceContext;
 import io.capstan.core.wire.Codec;
 import io.capstan.core.wire.Envelope;
 import io.capstan.core.wire.Frame;
@@ -23,9 +23,12 @@ import io.capstan.core.wire.LeaderHintCodec;
 import io.capstan.core.wire.MalformedDataException;
 import io.capstan.core.wire.OutcomeCodec;
 import io.capstan.core.wire.ReadPositionCodec;
+import io.capstan.core.wire.RequestCodec;
 import io.capstan.core.wire.RequestIdCodec;
+import io.capstan.core.wire.RequestMarks;
 import io.capstan.core.wire.RowExpiries;
 import io.capstan.core.wire.WireReader;
+import io.capstan.core.wire.WireWriter;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -42,6 +45,9 @@ import java.util.Set;
 final class FramePacker {
     /// A frame is closed at this size.
     private static final int FRAME_BYTES = 1 << 20;
+
+    /// What most requests need at most, besides their keys and values.
+    private static final int USUAL_HEADER_BYTES = 224;
 
     /// Each session draws its own endpoint, which has only one incarnation.
     private static final long INCARNATION = 1;
@@ -75,18 +81,27 @@ final class FramePacker {
         this.endpoint = endpoint;
     }
 
-    void add(NodeId to, Bytes request, TraceContext trace, long remainingMillis, long hintTag) {
+    /// Adds an attempt of the request. All attempts under its number have the same bytes.
+    void add(NodeId to, PendingRequest pending, RequestMarks marks, long remainingMillis) {
+        if (pending.encoded.isEmpty()) pending.encoded = encode(pending.numbered());
         Envelope envelope =
                 new Envelope(
                         Envelope.REQUEST,
                         ShardId.NONE,
+                        marks.asField(),
                         ReplicaId.NONE,
-                        ReplicaId.NONE,
-                        hintTag,
-                        trace,
-                        Math.max(1, remainingMillis),
-                        request);
+                        pending.hintTag(),
+                        pending.request.trace(),
+                        remainingMillis,
+                        pending.encoded);
         add(to, envelope);
+    }
+
+    private static Bytes encode(Request request) {
+        WireWriter out =
+                new WireWriter(USUAL_HEADER_BYTES + (int) Requests.sizeBytes(request.operation()));
+        RequestCodec.INSTANCE.write(request, out);
+        return out.take();
     }
 
     void add(NodeId to, Envelope envelope) {

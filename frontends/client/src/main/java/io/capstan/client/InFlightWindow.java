@@ -18,8 +18,6 @@ import io.capstan.core.request.RequestTag;
 import io.capstan.core.request.Result;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.trace.TraceContext;
-import io.capstan.core.wire.RequestCodec;
-import io.capstan.core.wire.WireWriter;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -41,8 +39,7 @@ import java.util.stream.Stream;
 final class InFlightWindow {
     private static final Query TIME_QUERY = Requests.get(Bytes.utf8("time"));
 
-    /// What most requests need at most, besides their keys and values.
-    private static final int USUAL_HEADER_BYTES = 224;
+    
 
     private final NodeId endpoint;
     private final ClientId id;
@@ -119,7 +116,7 @@ final class InFlightWindow {
         return pending.operation().isTransactional() ? inFlightOutside : inFlight;
     }
 
-    /// The next request that can be sent, with its number and the encoded form that its attempts
+    /// The next request that can be sent, with its number and the form that its attempts
     /// repeat; empty if none waits or the window is full.
     Optional<PendingRequest> next(SessionToken seen) {
         PendingRequest pending =
@@ -127,7 +124,7 @@ final class InFlightWindow {
         if (pending == null) return Optional.empty();
         pending.number = isPoll(pending) ? ++lastPollNumber : ++lastNumber;
         sentLike(pending).put(pending.number, pending);
-        pending.encoded = encoded(pending, seen);
+        pending.number(pending.asksTime() ? timeQuery(pending) : request(pending, seen));
         return Optional.of(pending);
     }
 
@@ -142,17 +139,14 @@ final class InFlightWindow {
                         || lastNumber + 1 - inFlight.firstKey() < ClientOptions.WINDOW);
     }
 
-    private Bytes encoded(PendingRequest pending, SessionToken seen) {
-        return pending.asksTime() ? encodedTimeQuery(pending) : encodedRequest(pending, seen);
-    }
+    
 
     /// A read that has already expired: every node refuses it at once, and its frame tells the
     /// time.
-    private Bytes encodedTimeQuery(PendingRequest pending) {
+    private Request timeQuery(PendingRequest pending) {
         RequestTag tag =
                 new RequestTag(new RequestId(id, pending.number), lowestAwaited(), HybridTime.ZERO);
-        return encode(
-                new Request(
+        return new Request(
                         tag,
                         endpoint,
                         TableId.SYSTEM,
@@ -161,10 +155,10 @@ final class InFlightWindow {
                         Consistency.EVENTUAL,
                         SessionToken.NONE,
                         TraceContext.NONE,
-                        TIME_QUERY));
+                        TIME_QUERY);
     }
 
-    private Bytes encodedRequest(PendingRequest pending, SessionToken seen) {
+    private Request request(PendingRequest pending, SessionToken seen) {
         // A read may be sent with the time of a wrong clock, which later writes must not inherit.
         HybridTime startTime =
                 pending.operation() instanceof Query
@@ -177,8 +171,7 @@ final class InFlightWindow {
                         startTime,
                         pending.isStartTimeConfirmed(),
                         pending.expiry());
-        Request request =
-                new Request(
+        return new Request(
                         tag,
                         endpoint,
                         pending.request.table(),
@@ -192,14 +185,7 @@ final class InFlightWindow {
                                 UpdateRetries.withLastRetried(
                                         pending.operation(), lastRetriedUpdate),
                                 tag));
-        return encode(request);
-    }
-
-    private static Bytes encode(Request request) {
-        WireWriter out =
-                new WireWriter(USUAL_HEADER_BYTES + (int) Requests.sizeBytes(request.operation()));
-        RequestCodec.INSTANCE.write(request, out);
-        return out.take();
+        
     }
 
     /// The request in flight under this id; empty if it is another session's, or finished.

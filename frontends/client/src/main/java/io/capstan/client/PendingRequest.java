@@ -10,10 +10,12 @@ import io.capstan.core.id.ShardId;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.Request;
 import io.capstan.core.scan.MultiShardScan;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.wire.LeaderHint;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -60,7 +62,12 @@ final class PendingRequest {
     /// 0 until first sent at this level.
     long number;
 
+    /// The request as it is sent under its number, and its bytes once a frame has needed them.
+    private @Nullable Request numbered;
+
     Bytes encoded = Bytes.EMPTY;
+
+    Requester requester = Requester.FOREGROUND;
 
     /// How often it was sent, at all levels together.
     int attempts;
@@ -124,6 +131,15 @@ final class PendingRequest {
 
     Operation operation() {
         return request.ask();
+    }
+
+    /// From now on every attempt repeats this request.
+    void number(Request sent) {
+        numbered = sent;
+    }
+
+    Request numbered() {
+        return Objects.requireNonNull(numbered, "the request has no number");
     }
 
     Map<NodeId, Offer> offers() {

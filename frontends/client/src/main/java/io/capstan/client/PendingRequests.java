@@ -3,91 +3,57 @@ package io.capstan.client;
 import io.capstan.client.attest.OfferCheck;
 import io.capstan.core.attest.Attestation;
 import io.capstan.core.attest.Roster;
-import io.capstan.core.consistency.Consistency;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Result;
+import io.capstan.core.request.RetryAfter;
 import io.capstan.core.time.HybridTime;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import io.capstan.core.wire.RequestMarks;
+import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
-/// The unfinished requests of a session: sends each one, repeats it under the same id until it is
-/// answered or its deadline passes, follows redirects, falls back to weaker levels, and reports the
-/// result.
+/// Sends a session's [OpenRequests] over a network: repeats each under the same id until it is
+/// answered or its deadline passes, changes contacts, and follows redirects.
 ///
-/// Invariants
-/// 1. Every request is finished exactly once, at its deadline at the latest.
-/// 2. A command is reported as refused only if no attempt of it can have taken effect.
-/// 3. Commands on one row take effect in the order in which they were submitted ([WriteOrder]).
+/// A retry that adds to the work of a living node needs the session's budget: after a refusal for
+/// overload, and after a timeout. One that replaces a lost connection or a silent contact does not.
+///
+/// Invariant: a command is reported as refused only if no attempt of it can have taken effect.
 final class PendingRequests {
+
     /// Redirects followed at once; then the session pauses, because the cluster is changing.
     private static final int MAX_REDIRECTS = 4;
 
-    /// A node gives a request up this much before its deadline, at most, so that it can still
-    /// report why.
-    private static final long RETURN_TIME_NANOS = 250_000_000;
-
+    private final OpenRequests open;
     private final Contacts contacts;
     private final DirectRoutes routes;
     private final FramePacker frames;
     private final InFlightWindow window;
-    private final RetrySchedule schedule;
     private final Session session;
     private final ClusterClock clock;
     private final AttestedTables attested;
-    private final WriteOrder order = new WriteOrder();
-    private final Map<Long, PendingRequest> unfinished = new LinkedHashMap<>();
-    private final List<RequestResult> results = new ArrayList<>();
+
+    /// Whether it retries as the first releases do: without a budget, and without marks.
+    boolean isUnlimited;
 
     PendingRequests(
+            OpenRequests open,
             Contacts contacts,
             DirectRoutes routes,
             FramePacker frames,
-            InFlightWindow window,
-            RetrySchedule schedule,
-            Session session,
             ClusterClock clock,
             AttestedTables attested) {
+        this.open = open;
         this.attested = attested;
         this.contacts = contacts;
         this.routes = routes;
         this.frames = frames;
-        this.window = window;
-        this.schedule = schedule;
-        this.session = session;
+        this.window = open.window;
+        this.session = open.session;
         this.clock = clock;
-    }
-
-    /// The number of unfinished requests, waiting or in flight.
-    int unfinished() {
-        return unfinished.size();
-    }
-
-    /// Why no further one can wait here; empty where one can.
-    Optional<Outcome.Refused> overload() {
-        return window.overload(order.blocked());
-    }
-
-    /// A time that the nodes must know to be over before they see what is sent now.
-    HybridTime expired() {
-        return order.expired();
-    }
-
-    void start(PendingRequest pending, long now) {
-        unfinished.put(pending.ticket, pending);
-        if (order.start(pending)) window.enqueue(pending);
-        schedule.scheduleDeadline(pending);
-        sendWaiting(now);
-    }
-
-    /// Refuses a request without sending it.
-    void refuse(long ticket, Consistency level, Outcome.Refused why) {
-        results.add(new RequestResult(ticket, why, 0, level, NodeId.NONE, 0));
     }
 
     /// A frame with answers has arrived from this contact, sent at this Lamport time.
@@ -107,7 +73,7 @@ final class PendingRequests {
     void proofsReceived(NodeId from, FramePacker.ReceivedFrame frame, long now) {
         for (Roster roster : frame.rosters())
             if (attested.rosterReceived(from, roster))
-                for (PendingRequest pending : List.copyOf(unfinished.values()))
+                for (PendingRequest pending : open.all())
                     if (attested.covers(pending))
                         for (NodeId contact : List.copyOf(pending.offers().keySet()))
                             if (finishIfProven(pending, contact, now)) break;
@@ -134,7 +100,7 @@ final class PendingRequests {
                 pending.lastUnknown = Optional.of(unknown);
             pending.outcomeUnknown();
             contacts.failed(from);
-            pause(pending, now);
+            open.pause(pending, now);
         }
     }
 
@@ -165,7 +131,7 @@ final class PendingRequests {
         if (proven == null) return false;
         Optional<Outcome> whole = attested.complete(pending, proven, window);
         if (whole.isPresent()) answered(pending, contact, true, whole.get(), now);
-        else schedule.scheduleDeadline(pending);
+        else open.schedule.scheduleDeadline(pending);
         return true;
     }
 
@@ -182,7 +148,7 @@ final class PendingRequests {
         routes.failed(contact, now);
         for (PendingRequest pending : window.awaiting(contact)) {
             pending.outcomeUnknown();
-            pause(pending, now);
+            open.pause(pending, now);
         }
     }
 
@@ -192,7 +158,7 @@ final class PendingRequests {
         routes.failed(contact, now);
         for (PendingRequest pending : window.awaiting(contact)) {
             pending.failedCleanly();
-            pause(pending, now);
+            open.pause(pending, now);
         }
     }
 
@@ -205,10 +171,10 @@ final class PendingRequests {
         }
         switch (outcome) {
             case Outcome.Done done when done.result() instanceof Result.NewestTimestamp ->
-                    confirmStartTime(pending, done.stamp());
+                    open.confirmStartTime(pending, done.stamp());
             case Outcome.Done done -> {
                 if (!Session.ignores(pending.request)) session.observe(done, clock.newest());
-                finish(pending, done, from, now);
+                open.finish(pending, done, from, now);
             }
             case Outcome.Refused refused -> refused(pending, from, current, refused, now);
             case Outcome.Redirected redirected -> {
@@ -219,7 +185,7 @@ final class PendingRequests {
                 pending.lastUnknown = Optional.of(unknown);
                 if (!current) return;
                 pending.outcomeUnknown();
-                pause(pending, now);
+                open.pause(pending, now);
             }
         }
     }
@@ -235,24 +201,26 @@ final class PendingRequests {
             correctStartTime(pending);
             return;
         }
+        Optional<Duration> wait = retryAfter(pending, refused);
+        if (current && wait.isPresent()) {
+            // The node works, and is the right one: it stays the contact, or the known leader.
+            pending.hint = null;
+            open.shed(pending, from, refused, wait.get(), now);
+            return;
+        }
         if (isLeftToContact(pending, from, current, refused.code())) {
             pending.lastRefusal = Optional.of(refused);
             if (current) attempt(pending, contacts.current(), now);
             return;
         }
-        if (isLevelUnavailable(pending, current, refused.code())) {
-            pending.lastRefusal = Optional.of(refused);
-            fallBack(pending);
-            return;
-        }
-        if (refused.code().retry() != ErrorCode.Retry.SAFE) {
-            finish(pending, OutcomeRules.afterRefusal(pending, refused), from, now);
-            return;
-        }
-        pending.lastRefusal = Optional.of(refused);
-        if (!current) return;
+        if (open.settles(pending, from, current, refused, now) || !current) return;
         contacts.failed(from);
-        pause(pending, now);
+        open.pause(pending, now);
+    }
+
+    /// A contact that may lie must not keep a request from the others in this way.
+    private Optional<Duration> retryAfter(PendingRequest pending, Outcome.Refused refused) {
+        return isUnlimited || attested.covers(pending) ? Optional.empty() : RetryAfter.of(refused);
     }
 
     /// Whether the refusal is that of a direct attempt, and so not the last word: its node may be
@@ -278,39 +246,8 @@ final class PendingRequests {
 
     /// Sends it as another request, which began when the cluster's clocks say it did.
     private void correctStartTime(PendingRequest pending) {
-        window.remove(pending);
-        HybridTime guess = pending.startTime();
-        pending.correctStartTime(clock.at(pending.submittedNanos, guess.millis()));
-        window.enqueueFirst(pending);
-        schedule.scheduleDeadline(pending);
-    }
-
-    /// Whether the refusal means that this level is unavailable, and there is a weaker one.
-    private static boolean isLevelUnavailable(
-            PendingRequest pending, boolean current, ErrorCode code) {
-        if (!pending.hasFallback()) return false;
-        return code == ErrorCode.LEVEL_UNAVAILABLE
-                || code == ErrorCode.HISTORY_LOST
-                || (code == ErrorCode.LEVEL_UNPROVEN && current);
-    }
-
-    /// Asks at the next level, ahead of all waiting requests, because it has waited already. Late
-    /// answers at the previous level are ignored.
-    private void fallBack(PendingRequest pending) {
-        window.remove(pending);
-        pending.fallBack();
-        window.enqueueFirst(pending);
-        schedule.scheduleDeadline(pending);
-    }
-
-    /// The newest version of the rows is known, and nothing is written yet. The command is sent as
-    /// a new request with a later start time, which every further attempt repeats. So it comes
-    /// after all writes that preceded it, and no attempt can write it twice.
-    private void confirmStartTime(PendingRequest pending, HybridTime newest) {
-        window.remove(pending);
-        pending.confirmStartTime(newest);
-        window.enqueueFirst(pending);
-        schedule.scheduleDeadline(pending);
+        HybridTime begun = clock.at(pending.submittedNanos, pending.startTime().millis());
+        open.sendAsNew(pending, () -> pending.correctStartTime(begun));
     }
 
     private void redirected(PendingRequest pending, NodeId from, Outcome.Redirected to, long now) {
@@ -321,70 +258,53 @@ final class PendingRequests {
                         && !leader.get().equals(from)
                         && ++pending.redirects <= MAX_REDIRECTS;
         if (follow) attempt(pending, leader.get(), now);
-        else pause(pending, now);
+        else open.pause(pending, now);
     }
 
     /// Time has passed: repeats requests that are due and ends those past their deadline.
     void elapsed(long now) {
-        while (schedule.nextNanos() <= now) {
-            PendingRequest pending = unfinished.get(schedule.nextTicket());
-            if (pending == null) throw new IllegalStateException("a timer of a finished request");
-            handleDue(pending, now);
-        }
+        for (PendingRequest due = open.nextDue(now); due != null; due = open.nextDue(now))
+            handleDue(due, now);
         sendWaiting(now);
-    }
-
-    /// Whether [#elapsed] would give up an attempt at this time.
-    boolean givesUp(long now) {
-        return schedule.due(now).stream()
-                .map(unfinished::get)
-                .anyMatch(pending -> pending != null && pending.awaiting);
     }
 
     private void handleDue(PendingRequest pending, long now) {
         boolean isSilent = pending.awaiting && routes.timedOut(pending, now);
         if (isSilent && pending.isDirect()) connectionLost(pending.contact, now);
-
         if (now >= pending.deadlineNanos) {
-            finish(pending, OutcomeRules.atDeadline(pending), NodeId.NONE, now);
+            open.finish(pending, OutcomeRules.atDeadline(pending), NodeId.NONE, now);
             return;
         }
         if (pending.awaiting) contacts.failed(pending.contact);
-        if (now >= pending.levelDeadlineNanos) fallBack(pending);
-        else attempt(pending, contacts.current(), now);
+        if (now >= pending.levelDeadlineNanos) open.fallBack(pending);
+        else if (mayRetry(pending, now)) attempt(pending, contacts.current(), now);
+        else open.schedule.scheduleTimeout(pending, false, now);
     }
 
-    /// When [#elapsed] must be called next; `Long.MAX_VALUE` if it need not be.
-    long nextTimerNanos() {
-        return Math.min(schedule.nextNanos(), order.nextNanos());
+    /// Without a token the attempt stays open: its answer may still come.
+    private boolean mayRetry(PendingRequest pending, long now) {
+        return !pending.awaiting
+                || isUnlimited
+                || contacts.canReplaceSilent(pending.contact, pending.attemptLamport())
+                || open.budget.allowsRetryAfterSilence(now);
     }
 
-    private void sendWaiting(long now) {
-        order.release(window.lowestAwaited(), now).forEach(window::enqueue);
-        Optional<PendingRequest> next = window.next(session.token());
-        while (next.isPresent()) {
-            schedule.splitDeadline(next.get(), now);
-            attempt(next.get(), contacts.current(), now);
-            next = window.next(session.token());
-        }
+    void sendWaiting(long now) {
+        open.sendWaiting(now, pending -> attempt(pending, contacts.current(), now));
     }
 
     private void attempt(PendingRequest pending, NodeId contact, long now) {
-        long left = pending.deadlineNanos - now;
-        long use = left - Math.min(left / 16, RETURN_TIME_NANOS);
         boolean isAttested = attested.covers(pending);
         if (isAttested) attested.introduce(pending, contact);
         NodeId to = isAttested ? contact : routes.select(pending, contact, frames.cluster(), now);
-        frames.add(
-                to, pending.encoded, pending.request.trace(), use / 1_000_000, pending.hintTag());
-        schedule.scheduleTimeout(pending, !to.equals(contact), now);
+        frames.add(to, pending, marks(pending), OpenRequests.millisForNode(pending, now));
+        open.schedule.scheduleTimeout(pending, !to.equals(contact), now);
         pending.attemptStarted(to, frames.lamport());
     }
 
-    private void pause(PendingRequest pending, long now) {
-        schedule.schedulePause(pending, now);
-        pending.pauses++;
-        pending.redirects = 0;
+    private RequestMarks marks(PendingRequest pending) {
+        if (isUnlimited) return RequestMarks.NONE;
+        return new RequestMarks(true, pending.requester.isBackground(), pending.levelAttempts > 0);
     }
 
     /// Ends the requests that wait for a contact which none of them has reached.
@@ -393,37 +313,9 @@ final class PendingRequests {
         routes.failed(contact, now);
         for (PendingRequest pending : window.awaiting(contact)) {
             pending.failedCleanly();
-            finish(pending, OutcomeRules.afterRefusal(pending, why), NodeId.NONE, now);
+            open.finish(pending, OutcomeRules.afterRefusal(pending, why), NodeId.NONE, now);
         }
         sendWaiting(now);
     }
 
-    /// Ends all that is not finished.
-    void close(long now) {
-        for (PendingRequest pending : List.copyOf(unfinished.values()))
-            finish(pending, OutcomeRules.atClose(pending), NodeId.NONE, now);
-    }
-
-    /// `contact`: the node that sent the answer.
-    private void finish(PendingRequest pending, Outcome outcome, NodeId contact, long now) {
-        schedule.cancel(pending);
-        unfinished.remove(pending.ticket);
-        if (pending.rowsToWaitFor == 0) window.remove(pending);
-        order.end(pending, outcome instanceof Outcome.Unknown).forEach(window::enqueueFirst);
-        results.add(
-                new RequestResult(
-                        pending.ticket,
-                        window.ended(pending, outcome),
-                        pending.attempts,
-                        pending.level(),
-                        contact,
-                        now - pending.submittedNanos));
-    }
-
-    /// The requests finished since the last call, in that order.
-    List<RequestResult> drainResults() {
-        List<RequestResult> taken = List.copyOf(results);
-        results.clear();
-        return taken;
-    }
 }

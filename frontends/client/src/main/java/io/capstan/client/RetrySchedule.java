@@ -85,6 +85,19 @@ final class RetrySchedule {
         schedule(pending, now + jittered(pause));
     }
 
+    /// The node has asked for `wait`. A random pause on top of it keeps the requests that it has
+    /// refused together from returning together. Not even a weaker level is asked earlier.
+    void scheduleRetryAfter(PendingRequest pending, Duration wait, long now) {
+        long earliest = now + wait.toNanos();
+        long spread =
+                Math.max(
+                        wait.toNanos() / 2,
+                        backOff(options.backOff(), pending.pauses, options.backOffLimit()));
+        long room = Math.max(0, (pending.deadlineNanos - earliest) / 2);
+        pending.levelDeadlineNanos = Math.max(pending.levelDeadlineNanos, earliest);
+        schedule(pending, earliest + random.between(0, Math.min(spread, room)));
+    }
+
     void cancel(PendingRequest pending) {
         timers.remove(new DueRequest(pending.nextTimerNanos, pending.ticket));
     }
@@ -100,7 +113,7 @@ final class RetrySchedule {
         return random.between(nanos / 2, nanos);
     }
 
-    private void schedule(PendingRequest pending, long nanos) {
+    void schedule(PendingRequest pending, long nanos) {
         timers.remove(new DueRequest(pending.nextTimerNanos, pending.ticket));
         pending.nextTimerNanos =
                 Math.min(nanos, Math.min(pending.levelDeadlineNanos, pending.deadlineNanos));

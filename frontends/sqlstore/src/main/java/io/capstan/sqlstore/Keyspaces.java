@@ -134,7 +134,8 @@ public final class Keyspaces {
     private static <T> T readCatalog(Function<ReadOptions, T> read) {
         try {
             return read.apply(NEWEST_AT_HAND);
-        } catch (CapstanException _) {
+        } catch (CapstanException failure) {
+            if (failure.retryAfter().isPresent()) throw failure;
             return read.apply(NEWEST_AT_HAND.withDeadline(CapstanClient.DEFAULT_DEADLINE));
         }
     }
@@ -143,7 +144,8 @@ public final class Keyspaces {
     Optional<Row> getNewestAtHand(String name, Bytes key) {
         try {
             return call(() -> table(name).get(key, NEWEST_AT_HAND));
-        } catch (KvException _) {
+        } catch (KvException failure) {
+            if (failure.isOverload()) throw failure;
             return call(() -> table(name).get(key, NEWEST_AT_HAND.withDeadline(SECOND_ATTEMPT)));
         }
     }

@@ -36,6 +36,8 @@ final class StoreFailures {
             case TRANSACTION_CONFLICT, TRANSACTION_ENDED, COMMIT_INTERRUPTED, UNKNOWN_TABLE ->
                     Kind.SERIALIZATION;
             case DEADLOCK -> Kind.DEADLOCK;
+            case OVERLOADED -> Kind.OVERLOADED;
+            case RATE_LIMITED -> Kind.RATE_LIMITED;
             case ROW_LOCKED -> Kind.LOCK_NOT_AVAILABLE;
             case TRANSACTION_TOO_LARGE,
                     KEY_TOO_LARGE,

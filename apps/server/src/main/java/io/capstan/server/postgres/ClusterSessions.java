@@ -1,5 +1,6 @@
 package io.capstan.server.postgres;
 
+import io.capstan.client.Requester;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.LocalNode;
 import io.capstan.core.catalog.TableEntry;
@@ -26,11 +27,14 @@ import java.util.function.Supplier;
 /// Opens SQL sessions on the data of the node's cluster.
 ///
 /// They share one client. So each sees the commits of the others, as the connections of a pool
-/// expect, and their requests travel in common frames.
+/// expect, but each request is charged to the user of its session.
 public final class ClusterSessions implements SessionFactory, AutoCloseable {
     /// Each session has a thread of its own.
     private static final ThreadLocal<Supplier<TraceContext>> SESSION_TRACE =
             ThreadLocal.withInitial(() -> () -> TraceContext.NONE);
+
+    private static final ThreadLocal<Requester> REQUESTER =
+            ThreadLocal.withInitial(() -> Requester.FOREGROUND);
 
     private final NodeMemory memory;
     private final Engine engine;
@@ -58,11 +62,11 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
         LocalNode trusted =
                 security.map(secure -> secure.access().actingAs(Caller.INTERNAL, node))
                         .orElse(node);
-        client = CapstanClient.builder().buildFor(trusted, () -> SESSION_TRACE.get().get());
+        client = CapstanClient.builder().requester(REQUESTER::get).buildFor(trusted, () -> SESSION_TRACE.get().get());
         Keyspaces keyspaces = new Keyspaces(client, Protocols.REGISTRY);
         copies = VersionCopies.of(client);
         Thread.ofVirtual().name("sql-version-copies").start(copies::maintain);
-        cleanup = new StorageCleanup(engine, new ClusterStore(client, keyspaces, copies, () -> {}));
+        cleanup = new StorageCleanup(engine, new ClusterStore(client, keyspaces, copies, () -> {}), () -> REQUESTER.set(Requester.BACKGROUND));
         store =
                 new ClusterStore(
                         client, keyspaces, copies, cleanup::request, limits.maxSnapshotAge());
@@ -83,6 +87,7 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
     public SqlSession open(
             OpenSessionRequest request, Caller caller, SqlClient sqlClient, SessionSocket socket) {
         SESSION_TRACE.set(socket::trace);
+        REQUESTER.set(new Requester(request.user(), false));
         return engine.open(
                 store,
                 request,

@@ -21,13 +21,16 @@ final class StorageCleanup implements WaitLimit {
 
     private final Engine engine;
     private final KvDatabase store;
+    private final Runnable markThread;
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private volatile boolean wanted;
     private volatile boolean stopped;
 
-    StorageCleanup(Engine engine, KvDatabase store) {
+    /// `markThread` makes the requests of the calling thread background work.
+    StorageCleanup(Engine engine, KvDatabase store, Runnable markThread) {
         this.engine = engine;
         this.store = store;
+        this.markThread = markThread;
     }
 
     /// Makes sure that a run begins after this call. Runs never overlap.
@@ -40,6 +43,7 @@ final class StorageCleanup implements WaitLimit {
     }
 
     private void run() {
+        markThread.run();
         wanted = false;
         try {
             check();

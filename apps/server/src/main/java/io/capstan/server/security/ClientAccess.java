@@ -16,6 +16,7 @@ import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Request;
+import io.capstan.core.request.RequestPort;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.dispatch.AccessControl;
 import io.netty.channel.Channel;
@@ -97,6 +98,11 @@ public final class ClientAccess implements AccessControl {
             @Override
             public EventLoop loop() {
                 return node.loop();
+            }
+
+            @Override
+            public Optional<RequestPort> requestPort() {
+                return node.requestPort();
             }
 
             @Override

@@ -23,10 +23,10 @@ public final class RetryAfter {
                 refusal.message() + FIELD + Math.clamp(millis, 1, MAX_MILLIS) + UNIT);
     }
 
-    /// Empty if the refusal names no time. Only one that is safe to retry can: others quote keys
-    /// and names, which may look like anything.
+    /// Empty if the refusal names no time. Only one for overload can: others quote keys, which may
+    /// look like anything.
     public static Optional<Duration> of(Outcome.Refused refusal) {
-        return refusal.code().retry() == ErrorCode.Retry.SAFE
+        return isForOverload(refusal.code())
                 ? in(refusal.message())
                 : Optional.empty();
     }
@@ -41,6 +41,10 @@ public final class RetryAfter {
         if (end == start || end - start > MAX_DIGITS || !message.startsWith(UNIT, end))
             return Optional.empty();
         return Optional.of(Duration.ofMillis(Long.parseLong(message, start, end, 10)));
+    }
+
+    private static boolean isForOverload(ErrorCode code) {
+        return code == ErrorCode.OVERLOADED || code == ErrorCode.RATE_LIMITED;
     }
 
     private static boolean isDigit(char c) {

@@ -125,6 +125,7 @@ public final class MessageDispatcher implements IncomingFrames.Receiver {
             }
         }
         received.clear();
+        requests.enterLocalRequests();
     }
 
     /// For a node that does not serve: refuses the collected requests of clients, says to which
@@ -143,6 +144,7 @@ public final class MessageDispatcher implements IncomingFrames.Receiver {
             }
         }
         received.clear();
+        requests.rejectLocalRequests(why);
     }
 
     /// A message of a removed node is outdated, whatever it says: it was true of another cluster.

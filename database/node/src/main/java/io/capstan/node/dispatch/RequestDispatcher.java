@@ -18,6 +18,7 @@ import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.FeedPoll;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Request;
+import io.capstan.core.request.RequestPort;
 import io.capstan.core.request.RetryAfter;
 import io.capstan.core.shard.Member;
 import io.capstan.core.shard.ShardDescriptor;
@@ -68,6 +69,7 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
     private final Replicas replicas;
     private final NodeActors actors;
     private final MessageSender messages;
+    private final LocalRequests local;
     private final Timers timers;
     private final Catalog catalog;
     private final CatalogCopyReads catalogCopy;
@@ -93,6 +95,7 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
             Replicas replicas,
             NodeActors actors,
             MessageSender messages,
+            LocalRequests local,
             Timers timers,
             Catalog catalog,
             Randomness random,
@@ -105,6 +108,7 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
         this.replicas = replicas;
         this.actors = actors;
         this.messages = messages;
+        this.local = local;
         this.timers = timers;
         this.catalog = catalog;
         catalogCopy =
@@ -191,8 +195,26 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
         else if (!isTakenByNode(request)) toReplica(request);
     }
 
+    /// Lets in the requests that the request port has for this turn.
+    void enterLocalRequests() {
+        for (RequestPort.Call call = local.next(); call != null; call = local.next())
+            enter(
+                    new EnteringRequest(
+                            call.request(),
+                            call.remainingMillis(),
+                            LeaderHint.NOT_WANTED,
+                            call.user().isEmpty() ? access.user(call.request().origin()) : call.user(),
+                            new RequestMarks(true, call.isBackground(), call.isRetry())));
+    }
+
+    /// Refuses them instead, because the node does not serve.
+    void rejectLocalRequests(Outcome.Refused why) {
+        for (RequestPort.Call call = local.next(); call != null; call = local.next())
+            send(call.request().origin(), call.request().id(), why);
+    }
+
     /// The one way in for the requests of clients.
-    void enter(EnteringRequest entering) {
+    private void enter(EnteringRequest entering) {
         Request request = entering.request();
         Optional<Outcome.Refused> denied =
                 stopping ? Optional.of(nodeStopping()) : access.refusal(request, catalog);
@@ -404,7 +426,11 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
             if (relay.equals(self)) tracer.answerReceived(id, self);
         }
         if (relay.equals(self)) router.answered(now, self, id, outcome);
-        else messages.sendOutcome(relay, id, outcome);
+        else send(relay, id, outcome);
+    }
+
+    private void send(NodeId to, RequestId id, Outcome outcome) {
+        if (!to.isClient() || !local.answer(to, id, outcome)) messages.sendOutcome(to, id, outcome);
     }
 
     @Override
@@ -454,8 +480,7 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
     public void deliver(NodeId origin, RequestId id, Outcome outcome) {
         if (!tracer.isIdle()) tracer.originAnswered(id, outcome);
         if (!origin.equals(self)) {
-            messages.sendOutcome(
-                    origin,
+            send(origin,
                     id,
                     origin.isClient() ? NodeNameRewriter.rewrite(outcome, catalog) : outcome);
             return;

@@ -2,12 +2,13 @@ package io.capstan.node.host;
 
 import io.capstan.core.time.CurrentTime;
 import io.capstan.node.actor.HostPart;
+import io.capstan.node.dispatch.LocalRequests;
 import io.capstan.node.dispatch.RequestDispatcher;
 import io.capstan.node.message.IncomingFrames;
 import io.capstan.node.message.OutgoingFrames;
 
-/// Sends all queued messages, in one frame for each peer and priority.
-record FrameSender(OutgoingFrames outgoing, IncomingFrames incoming, RequestDispatcher requests)
+/// Sends all queued messages, in one frame for each peer and priority, and answers the request port.
+record FrameSender(OutgoingFrames outgoing, IncomingFrames incoming, LocalRequests local, RequestDispatcher requests)
         implements HostPart {
     /// Changed grants take effect first, because a frame may acknowledge them.
     @Override
@@ -18,5 +19,6 @@ record FrameSender(OutgoingFrames outgoing, IncomingFrames incoming, RequestDisp
 
     void flush(CurrentTime now) {
         outgoing.flush(now.hybrid(), incoming.lamport());
+        local.flush();
     }
 }

@@ -4,6 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.format.ClusterVersion;
 import io.capstan.core.id.ClusterId;
 import io.capstan.core.id.NodeId;
+import io.capstan.core.request.RequestPort;
 import io.capstan.core.statistics.NodeStatistics;
 import io.capstan.core.time.CurrentTime;
 import io.capstan.node.actor.HostObserver;
@@ -44,6 +45,7 @@ public final class Host {
     private final HostPart servingParts;
     private final HostPart rejection;
     private final RequestDispatcher requests;
+    private final RequestPort requestPort;
     private final JoinProgress join;
     private final Draining draining;
     private final StatusBuilder status;
@@ -90,6 +92,7 @@ public final class Host {
         servingParts = wiring.servingParts();
         rejection = wiring.rejection();
         requests = wiring.requests();
+        requestPort = wiring.requestPort();
         join = wiring.joinProgress();
         draining = wiring.draining();
         status = wiring.status();
@@ -104,6 +107,11 @@ public final class Host {
     /// liveness frames.
     public void received(NodeId from, Bytes frame) {
         inputs.received(from, frame);
+    }
+
+    /// For clients in this process. Its requests are inputs too: they wait for the next turn.
+    public RequestPort requestPort() {
+        return requestPort;
     }
 
     /// The sync with this ticket is complete.

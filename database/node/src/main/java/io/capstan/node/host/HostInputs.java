@@ -4,6 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.time.CurrentTime;
 import io.capstan.node.actor.HostObserver;
+import io.capstan.node.dispatch.LocalRequests;
 import io.capstan.node.dispatch.MessageDispatcher;
 import io.capstan.node.handshake.Handshakes;
 import io.capstan.node.message.IncomingFrames;
@@ -20,6 +21,7 @@ import java.util.List;
 final class HostInputs {
     private final HostClock clock;
     private final IncomingFrames incoming;
+    private final LocalRequests local;
     private final MessageDispatcher messages;
     private final Handshakes handshakes;
     private final LogWriter log;
@@ -33,6 +35,7 @@ final class HostInputs {
     HostInputs(
             HostClock clock,
             IncomingFrames incoming,
+            LocalRequests local,
             MessageDispatcher messages,
             Handshakes handshakes,
             LogWriter log,
@@ -41,6 +44,7 @@ final class HostInputs {
             HostObserver observer) {
         this.clock = clock;
         this.incoming = incoming;
+        this.local = local;
         this.messages = messages;
         this.handshakes = handshakes;
         this.log = log;
@@ -62,8 +66,9 @@ final class HostInputs {
         flushes.add(ticket);
     }
 
+    /// The requests of the request port count as frames.
     boolean hasFrames() {
-        return !incoming.isEmpty();
+        return !incoming.isEmpty() || !local.isEmpty();
     }
 
     boolean isEmpty() {
@@ -82,9 +87,11 @@ final class HostInputs {
     /// Takes only the frames, and returns the time of the turn.
     CurrentTime takeFrames() {
         incoming.markTurn();
+        local.markTurn();
         clock.read();
         handshakes.startTurn(clock.monotonicNanos());
         incoming.drain(clock.wallMillis(), messages);
+        local.take(clock.wallMillis());
         CurrentTime now = clock.now();
         observer.turnBegan(now.hybrid());
         return now;

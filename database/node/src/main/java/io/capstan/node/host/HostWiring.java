@@ -9,6 +9,7 @@ import io.capstan.core.id.ClusterId;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.keys.PublicKeys;
 import io.capstan.core.random.Randomness;
+import io.capstan.core.request.RequestPort;
 import io.capstan.membership.liveness.LivenessActor;
 import io.capstan.node.actor.HostObserver;
 import io.capstan.node.actor.HostPart;
@@ -32,6 +33,7 @@ import io.capstan.node.control.balance.Balancer;
 import io.capstan.node.control.epoch.EpochKeeper;
 import io.capstan.node.control.job.NodeWatch;
 import io.capstan.node.dispatch.CatalogShardDirectory;
+import io.capstan.node.dispatch.LocalRequests;
 import io.capstan.node.dispatch.MessageDispatcher;
 import io.capstan.node.dispatch.NodeActors;
 import io.capstan.node.dispatch.ReplicaEvents;
@@ -89,6 +91,7 @@ final class HostWiring {
     private final RunQueue runQueue = new RunQueue();
     private final IncomingFrames incoming;
     private final OutgoingFrames outgoing;
+    private final LocalRequests local;
     private final RequestTracer tracer;
     private final LogWriter log;
     private final StoreWriter store;
@@ -148,6 +151,7 @@ final class HostWiring {
                         ports.network(), identity.cluster(), self, identity.incarnation());
         NodeLog nodeLog = NodeLog.recover(ports.disk(), options.log()).log();
         MessageSender sender = new MessageSender(outgoing);
+        local = new LocalRequests(identity.cluster(), clock.hybrid());
         tracer = new RequestTracer(self, observer, sender);
         log = new LogWriter(nodeLog, tickets, tracer, options.diskStallAfter().toNanos());
         store =
@@ -209,9 +213,7 @@ final class HostWiring {
                 new RequestDispatcher(
                         self,
                         replicas,
-                        actors,
-                        sender,
-                        timers,
+                        actors, sender, local, timers,
                         catalog,
                         random.stream("router"),
                         observer,
@@ -281,15 +283,13 @@ final class HostWiring {
         snapshotInstalls = new SnapshotInstalls(snapshots, events);
         inputs =
                 new HostInputs(
-                        clock,
-                        incoming,
-                        messages,
+                        clock, incoming, local, messages,
                         handshakes,
                         log,
                         store,
                         snapshotInstalls,
                         observer);
-        frameSender = new FrameSender(outgoing, incoming, requests);
+        frameSender = new FrameSender(outgoing, incoming, local, requests);
     }
 
     /// The turn of a serving node. The order lets a request be routed, proposed, written to the log
@@ -493,6 +493,10 @@ final class HostWiring {
 
     HostInputs inputs() {
         return inputs;
+    }
+
+    RequestPort requestPort() {
+        return local;
     }
 
     RequestDispatcher requests() {

@@ -5,6 +5,7 @@ import io.capstan.client.ClientRequest;
 import io.capstan.client.Finished;
 import io.capstan.client.ReadOptions;
 import io.capstan.client.RequestResult;
+import io.capstan.client.Requester;
 import io.capstan.client.Requests;
 import io.capstan.client.SessionTokenText;
 import io.capstan.client.Wish;
@@ -84,7 +85,7 @@ public final class CapstanClient implements AutoCloseable {
 
     public CapstanClient(List<Address> contacts, ClientOptions options, Duration deadline) {
         this(
-                new ClientEventLoop(contacts, options, Optional.empty(), Optional.empty(), true),
+                new ClientEventLoop(contacts, options, Optional.empty(), Optional.empty(), true, () -> Requester.FOREGROUND),
                 deadline,
                 Optional.empty());
     }

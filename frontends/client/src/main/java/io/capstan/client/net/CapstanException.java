@@ -2,6 +2,8 @@ package io.capstan.client.net;
 
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.RetryAfter;
+import java.time.Duration;
 import java.util.Optional;
 
 /// A request that did not succeed. `isUnknown`: it may or may not have taken effect; else it
@@ -38,6 +40,12 @@ public final class CapstanException extends RuntimeException {
     /// The error code; empty if the outcome is unknown.
     public Optional<ErrorCode> code() {
         return code;
+    }
+
+    /// How long to wait before sending the request again, if a node has refused it for overload.
+    public Optional<Duration> retryAfter() {
+        return code.flatMap(
+                known -> RetryAfter.of(new Outcome.Refused(known, String.valueOf(getMessage()))));
     }
 
     public boolean isUnknown() {

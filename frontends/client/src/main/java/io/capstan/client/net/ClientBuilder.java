@@ -1,6 +1,7 @@
 package io.capstan.client.net;
 
 import io.capstan.client.ClientOptions;
+import io.capstan.client.Requester;
 import io.capstan.client.net.security.Credentials;
 import io.capstan.core.Internal;
 import io.capstan.core.consistency.Consistency;
@@ -27,6 +28,7 @@ public final class ClientBuilder {
     private Optional<Duration> total = Optional.empty();
     private Optional<Credentials> credentials = Optional.empty();
     private boolean isDirect = true;
+    private Supplier<Requester> requester = () -> Requester.FOREGROUND;
 
     ClientBuilder() {}
 
@@ -46,6 +48,20 @@ public final class ClientBuilder {
     /// client can reach it. Default true. With false it connects only to its contacts.
     public ClientBuilder direct(boolean isOn) {
         isDirect = isOn;
+        return this;
+    }
+
+    /// Marks all requests as bulk work that nobody waits for. A busy node serves others first. When it
+    /// refuses such a request for overload, the client waits and sends it again until its deadline.
+    public ClientBuilder background() {
+        return requester(() -> Requester.BACKGROUND);
+    }
+
+    /// For a client that works for many: `ofThread` is asked on the thread that submits a request or
+    /// begins a transaction.
+    @Internal
+    public ClientBuilder requester(Supplier<Requester> ofThread) {
+        requester = ofThread;
         return this;
     }
 
@@ -116,7 +132,7 @@ public final class ClientBuilder {
     public CapstanClient buildFor(
             NodeLink node, ClientRuntime runtime, Supplier<TraceContext> callerTrace) {
         return new CapstanClient(
-                new ClientEventLoop(node, runtime, callerTrace, options, total), deadline, level);
+                new ClientEventLoop(node, runtime, callerTrace, requester, options, total), deadline, level);
     }
 
     /// Creates the client, which connects at its first request.
@@ -125,7 +141,7 @@ public final class ClientBuilder {
             throw new IllegalArgumentException(
                     "no contacts; name at least one node, as in contact(\"127.0.0.1:7400\")");
         return new CapstanClient(
-                new ClientEventLoop(contacts, options, total, credentials, isDirect),
+                new ClientEventLoop(contacts, options, total, credentials, isDirect, requester),
                 deadline,
                 level);
     }

@@ -3,10 +3,11 @@ package io.capstan.client.net;
 import io.capstan.client.ClientCore;
 import io.capstan.client.ClientOptions;
 import io.capstan.client.ClientRequest;
-import io.capstan.client.LinkChange;
-import io.capstan.client.OutboundFrame;
+import io.capstan.client.PortSession;
 import io.capstan.client.RequestResult;
+import io.capstan.client.Requester;
 import io.capstan.client.Session;
+import io.capstan.client.SessionCore;
 import io.capstan.client.SessionTokenText;
 import io.capstan.client.net.security.Credentials;
 import io.capstan.client.net.security.SessionSecret;
@@ -17,10 +18,12 @@ import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
+import io.capstan.core.id.RequestId;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.RequestPort;
 import io.capstan.core.request.Result;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.trace.TraceContext;
@@ -39,14 +42,10 @@ import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -56,17 +55,12 @@ import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/// Runs a session ([ClientCore]) on an event loop of its own, with a [connection][NodeConnection]
-/// to each contact, and [links][LinkConnections] to leaders. The client of a [LocalNode] runs on
-/// that node's loop instead.
+/// Runs a session on an event loop: a [ClientCore] with its [connections][FrameConnections] on a loop
+/// of its own, or the session of a [LocalNode] on that node's loop.
 ///
 /// Requests that several threads submit at the same time leave in one frame: the loop sends once it
 /// has taken all waiting ones.
-final class ClientEventLoop
-        implements NodeConnection.Listener, LinkConnections.Listener, AutoCloseable {
-    /// Temporary ids of the contacts, used until a node sends its own; far from the ids of real
-    /// nodes.
-    private static final long FIRST_CONTACT = 1L << 60;
+final class ClientEventLoop implements AutoCloseable {
 
     /// A request is not begun for less.
     private static final long MIN_NANOS = 1_000_000;
@@ -82,6 +76,7 @@ final class ClientEventLoop
 
     private final ClientRuntime runtime;
     private final Supplier<TraceContext> callerTrace;
+    private final Supplier<Requester> requester;
     private final LongFunction<TransactionId> transactionIds;
     private final long origin;
 
@@ -89,11 +84,14 @@ final class ClientEventLoop
     private final long endNanos;
 
     // Used only on the loop:
-    private final ClientCore core;
-    private final TreeMap<NodeId, ContactConnection> connections = new TreeMap<>();
-    private final Optional<LinkConnections> links;
+    private final SessionCore core;
+
+    /// Empty on a node's request port.
+    private final Optional<FrameConnections> connections;
+
+    private final Runnable disconnect;
     private final Map<Long, CompletableFuture<RequestResult>> pending = new HashMap<>();
-    private final Set<NodeId> failedContacts = new TreeSet<>();
+    
     private final ArrayDeque<RequestResult> finished = new ArrayDeque<>();
     private int unsentReads;
     private boolean drainScheduled;
@@ -106,8 +104,8 @@ final class ClientEventLoop
             List<Address> contacts,
             ClientOptions options,
             Optional<Duration> total,
-            Optional<Credentials> credentials,
-            boolean isDirect) {
+            Optional<Credentials> credentials, boolean isDirect, Supplier<Requester> requester) {
+        this.requester = requester;
         this.contacts = List.copyOf(contacts);
         endNanos = total.map(Duration::toNanos).orElse(Long.MAX_VALUE);
         boolean epoll = NativeAccess.isAllowedFor(Epoll.class) && Epoll.isAvailable();
@@ -130,14 +128,11 @@ final class ClientEventLoop
                         .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, 2_000);
         SessionSecret secret = SessionSecret.random();
         NodeDialer dialer = new NodeDialer(common, loop, secret, credentials);
-        List<NodeId> ids = new ArrayList<>();
-        for (Address address : contacts) {
-            NodeId id = new NodeId(FIRST_CONTACT + ids.size());
-            ids.add(id);
-            connections.put(id, dialer.toContact(id, address, this));
-        }
-        links = isDirect ? Optional.of(new LinkConnections(dialer, this)) : Optional.empty();
-        core = newCore(secret, ids, options);
+        FrameConnections frames = newConnections(secret, options, isDirect);
+        frames.dial(dialer, contacts);
+        connections = Optional.of(frames);
+        core = frames.core();
+        disconnect = frames::close;
         transactionIds =
                 credentials.isPresent()
                         ? new SessionTransactionIds(secret.clientId())::next
@@ -147,9 +142,8 @@ final class ClientEventLoop
     ClientEventLoop(
             NodeLink node,
             ClientRuntime runtime,
-            Supplier<TraceContext> callerTrace,
-            ClientOptions options,
-            Optional<Duration> total) {
+            Supplier<TraceContext> callerTrace, Supplier<Requester> requester, ClientOptions options, Optional<Duration> total) {
+        this.requester = requester;
         contacts = List.of(node.address());
         endNanos = total.map(Duration::toNanos).orElse(Long.MAX_VALUE);
         ownGroup = Optional.empty();
@@ -160,13 +154,20 @@ final class ClientEventLoop
                 new SessionSecret(
                         Bytes.ofLong(runtime.randomLong())
                                 .concat(Bytes.ofLong(runtime.randomLong())));
-        NodeId sender = secret.endpoint();
-        NodeId contact = new NodeId(FIRST_CONTACT);
-        links = Optional.empty();
-        core = newCore(secret, List.of(contact), options);
+        RequestPort port = node.requestPort().orElse(null);
+        if (port == null) {
+            FrameConnections frames = newConnections(secret, options, false);
+            frames.link(node, secret.endpoint());
+            connections = Optional.of(frames);
+            core = frames.core();
+        } else {
+            // No frames will come, but the node learns in this way as whom the client acts.
+            node.connect(secret.endpoint(), frame -> {});
+            connections = Optional.empty();
+            core = newPortSession(port, secret, options);
+        }
         transactionIds = countedIds();
-        connections.put(contact, new LocalConnection(node, sender));
-        node.connect(sender, frame -> received(contact, frame));
+        disconnect = () -> node.disconnect(secret.endpoint());
     }
 
     private LongFunction<TransactionId> countedIds() {
@@ -179,14 +180,28 @@ final class ClientEventLoop
         return transactionIds.apply(nowMillis);
     }
 
-    private ClientCore newCore(SessionSecret secret, List<NodeId> ids, ClientOptions options) {
-        return new ClientCore(
+    private FrameConnections newConnections(
+            SessionSecret secret, ClientOptions options, boolean isDirect) {
+        Randomness random = new Randomness(runtime.randomLong());
+        return new FrameConnections(
+                secret, contacts.size(), random, options, isDirect, this::now, this::drainSoon);
+    }
+
+    private PortSession newPortSession(RequestPort port, SessionSecret secret, ClientOptions options) {
+        return new PortSession(
+                port,
+                this::answered,
                 secret.endpoint(),
                 secret.clientId(),
-                ids,
+                FrameConnections.contactId(0),
                 new Randomness(runtime.randomLong()),
-                options,
-                links.isPresent());
+                options);
+    }
+
+    /// Called in the host's turn, so the programs' callbacks run after it.
+    private void answered(RequestId id, Outcome outcome) {
+        ((PortSession) core).answered(id, outcome, now());
+        drainSoon();
     }
 
     private static Class<? extends Channel> channel(boolean epoll) {
@@ -195,7 +210,7 @@ final class ClientEventLoop
 
     /// From any thread.
     CompletableFuture<RequestResult> submit(ClientRequest request) {
-        return submit(request, callerTrace());
+        return submit(request, callerTrace(), requester());
     }
 
     /// From any thread: runs the task on the loop after the delay, unless the client is closed.
@@ -216,7 +231,7 @@ final class ClientEventLoop
         if (ownGroup.isEmpty() || !table.policy().has(Trait.BYZANTINE)) return;
         try {
             runtime.execute(() ->
-                    core.requireAttestations(
+                    connections.orElseThrow().core().requireAttestations(
                             table.id(), table.policy().replicas(), runtime::randomLong));
         } catch (RejectedExecutionException e) {
             // The client is closed.
@@ -236,8 +251,13 @@ final class ClientEventLoop
         return callerTrace.get();
     }
 
-    /// The same as a part of this trace, unless that is none.
-    CompletableFuture<RequestResult> submit(ClientRequest given, TraceContext trace) {
+    /// For whom the calling thread works.
+    Requester requester() {
+        return requester.get();
+    }
+
+    /// The same for this requester, and as a part of this trace unless that is none.
+    CompletableFuture<RequestResult> submit(ClientRequest given, TraceContext trace, Requester forWhom) {
         ClientRequest request = withTrace(given, trace);
         CompletableFuture<RequestResult> future = runtime.newFuture();
         try {
@@ -255,7 +275,7 @@ final class ClientEventLoop
                         endNanos == Long.MAX_VALUE
                                 ? request
                                 : request.within(Duration.ofNanos(endNanos - now));
-                long ticket = core.submit(now, runtime.wallMillis(), bounded);
+                long ticket = core.submit(now, runtime.wallMillis(), bounded, forWhom);
                 pending.put(ticket, future);
                 if (request.ask() instanceof Query && ++unsentReads >= MAX_UNSENT_READS)
                     sendFrames();
@@ -296,8 +316,8 @@ final class ClientEventLoop
 
     /// The address of a contact or link that brought an answer.
     Address address(NodeId contact) {
-        return links.flatMap(all -> all.address(contact))
-                .orElseGet(() -> contacts.get((int) (contact.value() - FIRST_CONTACT)));
+        return connections.flatMap(all -> all.addressOfLink(contact))
+                .orElseGet(() -> contacts.get(FrameConnections.contactIndex(contact)));
     }
 
     /// From any thread.
@@ -351,49 +371,6 @@ final class ClientEventLoop
         });
     }
 
-    @Override
-    public void received(NodeId contact, Bytes frame) {
-        failedContacts.remove(contact);
-        core.received(contact, frame, now());
-        drainSoon();
-    }
-
-    @Override
-    public void connectionLost(NodeId contact) {
-        core.connectionLost(contact, now());
-        drainSoon();
-    }
-
-    @Override
-    public void notConnected(NodeId contact) {
-        core.notConnected(contact, now());
-        drainSoon();
-    }
-
-    /// One node's bad certificate must not fail requests that another node can serve.
-    @Override
-    public void loginRefused(NodeId contact, Outcome.Refused why) {
-        failedContacts.add(contact);
-        boolean isFinal =
-                why.code() == ErrorCode.LOGIN_FAILED
-                        || (why.code() == ErrorCode.TLS_FAILED
-                                && failedContacts.size() == contacts.size());
-        core.loginRefused(contact, why, isFinal, now());
-        drainSoon();
-    }
-
-    @Override
-    public void linkOpened(NodeId link) {
-        core.linkOpened(link);
-        drainSoon();
-    }
-
-    @Override
-    public void linkFailed(NodeId link, boolean isLoginRefused) {
-        core.linkFailed(link, isLoginRefused, now());
-        drainSoon();
-    }
-
     private void drainSoon() {
         if (drainScheduled) return;
         drainScheduled = true;
@@ -410,13 +387,7 @@ final class ClientEventLoop
 
     private void sendFrames() {
         unsentReads = 0;
-        for (OutboundFrame outgoing : core.drainFrames()) {
-            ContactConnection contact = connections.get(outgoing.to());
-            if (contact != null) contact.send(outgoing.frame());
-            else links.orElseThrow().send(outgoing.to(), outgoing.frame());
-        }
-        for (LinkChange change : core.drainLinkChanges())
-            if (!closed) links.orElseThrow().apply(change);
+        connections.ifPresent(FrameConnections::send);
     }
 
     /// Stops after `maxReads`, so that the reads which their callbacks start leave at once.
@@ -456,11 +427,7 @@ final class ClientEventLoop
     private void elapsed() {
         timerNanos = Long.MAX_VALUE;
         long now = now();
-        // A frame whose attempt is given up now must not be sent afterwards.
-        if (core.givesUp(now))
-            connections.values().stream()
-                    .filter(ContactConnection::isWaiting)
-                    .forEach(ContactConnection::dropWaiting);
+        connections.ifPresent(all -> all.dropOutdatedFrames(now));
         core.elapsed(now);
         drain();
     }
@@ -480,8 +447,7 @@ final class ClientEventLoop
                 closed = true;
                 core.close(now());
                 completeFinished(Integer.MAX_VALUE);
-                connections.values().forEach(ContactConnection::close);
-                links.ifPresent(LinkConnections::closeAll);
+                disconnect.run();
             });
         } catch (RejectedExecutionException e) {
             return; // Another thread closes it, too.

@@ -1,6 +1,7 @@
 package io.capstan.client.net;
 
 import io.capstan.client.ClientRequest;
+import io.capstan.client.Requester;
 import io.capstan.client.transaction.AsyncResult;
 import io.capstan.client.transaction.TransactionFailure;
 import io.capstan.client.transaction.TransactionPort;
@@ -22,8 +23,12 @@ final class EventLoopPort implements TransactionPort {
     /// loop.
     private TraceContext stepTrace = TraceContext.NONE;
 
+    /// Whoever has begun the transaction is charged for all its requests.
+    private final Requester requester;
+
     EventLoopPort(ClientEventLoop connection, Duration requestDeadline) {
         this.connection = connection;
+        requester = connection.requester();
         this.requestDeadline = requestDeadline;
     }
 
@@ -41,7 +46,7 @@ final class EventLoopPort implements TransactionPort {
     public void submit(ClientRequest request, Consumer<Outcome> then) {
         var unused =
                 connection
-                        .submit(request, stepTrace)
+                        .submit(request, stepTrace, requester)
                         .thenAccept(result -> run(() -> then.accept(result.outcome())));
     }
 

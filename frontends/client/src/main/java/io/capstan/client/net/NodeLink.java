@@ -1,7 +1,10 @@
 package io.capstan.client.net;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.Internal;
 import io.capstan.core.id.NodeId;
+import io.capstan.core.request.RequestPort;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /// Carries frames between clients and one node without a socket.
@@ -15,4 +18,10 @@ public interface NodeLink {
     void send(NodeId client, Bytes frame);
 
     void disconnect(NodeId client);
+
+    /// Where the node takes requests without frames. Clients use it instead of [#send].
+    @Internal
+    default Optional<RequestPort> requestPort() {
+        return Optional.empty();
+    }
 }

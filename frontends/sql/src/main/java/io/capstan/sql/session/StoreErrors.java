@@ -1,5 +1,6 @@
 package io.capstan.sql.session;
 
+import io.capstan.core.request.RetryAfter;
 import io.capstan.core.wire.MalformedDataException;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
@@ -44,6 +45,12 @@ final class StoreErrors {
             return error.withHint(
                     "A snapshot keeps them for the node's sql.max_snapshot_age, while the system group"
                             + " has a majority. Run the transaction again, split it, or raise the table's version_age.");
+        if (store.isOverload())
+            return error.withHint(
+                    "The statement had no effect. Run the transaction again "
+                            + RetryAfter.in(store.getMessage())
+                                    .map(wait -> "in " + wait.toMillis() + " ms or later.")
+                                    .orElse("later."));
         return store.isConflict() ? error.withHint("Run the transaction again.") : error;
     }
 
@@ -56,6 +63,8 @@ final class StoreErrors {
             case TOO_LARGE -> SqlState.PROGRAM_LIMIT_EXCEEDED;
             case CANCELLED -> SqlState.QUERY_CANCELED;
             case UNAVAILABLE -> SqlState.CANNOT_CONNECT_NOW;
+            case OVERLOADED -> SqlState.INSUFFICIENT_RESOURCES;
+            case RATE_LIMITED -> SqlState.CONFIGURATION_LIMIT_EXCEEDED;
             case SNAPSHOT_TOO_OLD -> SqlState.SNAPSHOT_TOO_OLD;
             case UNSUPPORTED -> SqlState.FEATURE_NOT_SUPPORTED;
         };

@@ -13,6 +13,10 @@ public final class KvException extends RuntimeException {
         TOO_LARGE,
         CANCELLED,
         UNAVAILABLE,
+        /// The node sheds load. The message says when to retry.
+        OVERLOADED,
+        /// The same because of a rate limit.
+        RATE_LIMITED,
         EXPECTATION_FAILED,
         SNAPSHOT_TOO_OLD,
         UNSUPPORTED
@@ -34,6 +38,11 @@ public final class KvException extends RuntimeException {
         return kind == Kind.SERIALIZATION
                 || kind == Kind.DEADLOCK
                 || kind == Kind.EXPECTATION_FAILED;
+    }
+
+    /// Whether the cluster has too much work, so that asking again at once would add to it.
+    public boolean isOverload() {
+        return kind == Kind.OVERLOADED || kind == Kind.RATE_LIMITED;
     }
 
     @Override

@@ -4,7 +4,9 @@ import io.capstan.core.Bytes;
 import io.capstan.core.actor.ActorAddress;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.random.Randomness;
+import io.capstan.core.request.RequestPort;
 import io.capstan.node.host.Host;
+import io.capstan.node.host.WakingPort;
 import io.capstan.sim.clock.SimClock;
 import io.capstan.sim.disk.DeviceCompletions;
 import io.capstan.sim.fault.FaultKind;
@@ -70,6 +72,10 @@ final class NodeEventLoop implements DeviceCompletions {
         if (!from.isClient() && world.now() < reconnectedAt) return;
         host().received(from, frame);
         scheduleTurn();
+    }
+
+    RequestPort requestPort() {
+        return new WakingPort(host().requestPort(), () -> notifyHost(_ -> {}));
     }
 
     @Override

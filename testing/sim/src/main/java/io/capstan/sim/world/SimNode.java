@@ -7,6 +7,7 @@ import io.capstan.core.id.NodeId;
 import io.capstan.core.port.Clock;
 import io.capstan.core.port.Network;
 import io.capstan.core.random.Randomness;
+import io.capstan.core.request.RequestPort;
 import io.capstan.core.time.TimeInterval;
 import io.capstan.core.wire.FrameCodec;
 import io.capstan.node.actor.HostObserver;
@@ -122,6 +123,11 @@ public final class SimNode implements Endpoint {
         return isUp() && eventLoop.hasStarted()
                 ? Optional.of(eventLoop.host().status())
                 : Optional.empty();
+    }
+
+    /// The request port of the running process; it answers nothing once that has ended.
+    public RequestPort requestPort() {
+        return eventLoop.requestPort();
     }
 
     /// From its next start on the node runs a program that supports other cluster versions.

@@ -6,6 +6,7 @@ import io.capstan.client.net.NodeLink;
 import io.capstan.core.Bytes;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.random.Randomness;
+import io.capstan.core.request.RequestPort;
 import io.capstan.core.trace.TraceContext;
 import io.capstan.node.Protocols;
 import io.capstan.sim.world.Endpoint;
@@ -21,22 +22,26 @@ import io.capstan.sqlstore.ClusterStore;
 import io.capstan.sqlstore.Keyspaces;
 import io.capstan.sqlstore.VersionCopies;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /// The SQL engine of one run of a node's process, with its client and its cached catalogs. It uses
 /// the node's clocks and ends when the node crashes.
 ///
-/// Unlike in production, it has a place of its own in the network. So frames between it and its
-/// node can also be lost, repeated and delayed.
+/// Most processes use their node's request port, as in production. The others exchange frames with it
+/// from a place of their own in the network, as the commands for backups do.
 public final class SqlProcess implements Endpoint, NodeLink, Environment {
     /// A schema change must sometimes overtake the writing of a copy.
     private static final double COPIER_STALL_CHANCE = 0.01;
+
+    private static final double FRAMES_CHANCE = 0.125;
 
     private final World world;
     private final SimNode node;
     private final int incarnation;
     private final int place;
+    private final Optional<RequestPort> port;
     private final SimulatedRuntime runtime;
     private final CapstanClient client;
     private final Engine engine = new Engine(this);
@@ -59,6 +64,10 @@ public final class SqlProcess implements Endpoint, NodeLink, Environment {
         this.node = node;
         this.place = place;
         incarnation = node.incarnation();
+        port =
+                random.chance(FRAMES_CHANCE)
+                        ? Optional.empty()
+                        : Optional.of(new CheckedPort(node.requestPort(), random, onFailure));
         runtime = new SimulatedRuntime(world.scheduler(), node.clock(), random, onFailure);
         client = CapstanClient.builder().buildFor(this, runtime, () -> TraceContext.NONE);
         VersionCopies copies =
@@ -104,6 +113,11 @@ public final class SqlProcess implements Endpoint, NodeLink, Environment {
     @Override
     public Address address() {
         return Address.parse(node.name() + ":7400");
+    }
+
+    @Override
+    public Optional<RequestPort> requestPort() {
+        return port;
     }
 
     @Override

@@ -4,23 +4,27 @@ import io.capstan.client.net.Address;
 import io.capstan.client.net.LocalNode;
 import io.capstan.core.Bytes;
 import io.capstan.core.id.NodeId;
+import io.capstan.core.request.RequestPort;
 import io.netty.channel.EventLoop;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
-/// The clients in a node's own process. They run on the host's loop, between its turns, so their
-/// frames need neither a socket nor another thread, and cannot pile up faster than the host runs.
+/// The clients in a node's own process. They run on the host's loop, between its turns, and use
+/// its request port. A caller of [#send] may still exchange frames, without a socket.
 final class LocalClients implements LocalNode {
     private final Address address;
     private final EventLoop loop;
     private final FrameInbox inbox;
+    private final RequestPort port;
     private final Map<NodeId, Consumer<Bytes>> clients = new ConcurrentHashMap<>();
 
-    LocalClients(Address address, EventLoop loop, FrameInbox inbox) {
+    LocalClients(Address address, EventLoop loop, FrameInbox inbox, RequestPort port) {
         this.address = address;
         this.loop = loop;
         this.inbox = inbox;
+        this.port = port;
     }
 
     @Override
@@ -31,6 +35,11 @@ final class LocalClients implements LocalNode {
     @Override
     public EventLoop loop() {
         return loop;
+    }
+
+    @Override
+    public Optional<RequestPort> requestPort() {
+        return Optional.of(port);
     }
 
     @Override

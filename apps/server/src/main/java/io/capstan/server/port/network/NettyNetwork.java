@@ -6,6 +6,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.port.Network.Priority;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.RequestPort;
 import io.capstan.core.wire.FrameCodec;
 import io.capstan.core.wire.MalformedDataException;
 import io.capstan.core.wire.NodeIdentity;
@@ -121,8 +122,8 @@ public final class NettyNetwork implements FrameInbox.Reader, AutoCloseable {
     }
 
     /// Starts to accept clients in this process, which know the node as `address`. Called once.
-    public LocalNode listenLocally(Address address, FrameInbox into) {
-        LocalClients clients = new LocalClients(address, loops.hostLoop(), into);
+    public LocalNode listenLocally(Address address, FrameInbox into, RequestPort port) {
+        LocalClients clients = new LocalClients(address, loops.hostLoop(), into, port);
         localClients = clients;
         return clients;
     }

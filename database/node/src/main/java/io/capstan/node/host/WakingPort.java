@@ -1,0 +1,32 @@
+package io.capstan.node.host;
+
+import io.capstan.core.id.ClusterId;
+import io.capstan.core.id.NodeId;
+import io.capstan.core.request.RequestPort;
+import io.capstan.core.time.HybridTime;
+
+/// A host's request port for the owner of its loop, who must learn that a turn is due.
+public record WakingPort(RequestPort port, Runnable requestTurn) implements RequestPort {
+
+    @Override
+    public ClusterId cluster() {
+        return port.cluster();
+    }
+
+    @Override
+    public HybridTime time() {
+        return port.time();
+    }
+
+    @Override
+    public boolean submit(Call call, Receiver receiver) {
+        boolean isAccepted = port.submit(call, receiver);
+        requestTurn.run();
+        return isAccepted;
+    }
+
+    @Override
+    public void close(NodeId origin) {
+        port.close(origin);
+    }
+}

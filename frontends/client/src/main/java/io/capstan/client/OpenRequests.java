@@ -1,0 +1,230 @@
+package io.capstan.client;
+
+import io.capstan.core.consistency.Consistency;
+import io.capstan.core.consistency.LevelChoice;
+import io.capstan.core.id.ClientId;
+import io.capstan.core.id.NodeId;
+import io.capstan.core.random.Randomness;
+import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Query;
+import io.capstan.core.time.HybridTime;
+import io.capstan.overload.RetryBudget;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// The unfinished requests of a session, whichever way they travel: their numbers, their order, their
+/// timers, the budget for their retries, and their results.
+///
+/// Invariants
+/// 1. Every request is finished exactly once.
+/// 2. Commands on one row take effect in the order in which they were submitted ([WriteOrder]).
+final class OpenRequests {
+
+    /// A node gives a request up this much before its deadline, at most, so that it can still
+    /// report why.
+    private static final long RETURN_TIME_NANOS = 250_000_000;
+
+    /// Retries after silence: a full window can try two more nodes.
+    private static final int RESERVED_RETRIES = 2 * ClientOptions.WINDOW;
+
+    /// This many refusals for overload in a row are retried.
+    private static final int RETRIES_AFTER_REFUSALS = 32;
+
+    private static final int RETRIES_PER_SECOND = 10;
+
+    final InFlightWindow window;
+    final RetrySchedule schedule;
+    final Session session = new Session();
+    final RetryBudget budget =
+            new RetryBudget(
+                    RESERVED_RETRIES + RETRIES_AFTER_REFUSALS, RESERVED_RETRIES, RETRIES_PER_SECOND);
+
+    private final WriteOrder order = new WriteOrder();
+    private final Map<Long, PendingRequest> unfinished = new LinkedHashMap<>();
+    private final List<RequestResult> results = new ArrayList<>();
+    private long lastTicket;
+
+    OpenRequests(NodeId endpoint, ClientId id, ClientOptions options, Randomness random) {
+        window = new InFlightWindow(endpoint, id, options);
+        schedule = new RetrySchedule(options, random);
+    }
+
+    /// Takes a request in, to be sent by [#sendWaiting], or refuses it. Returns its ticket.
+    long start(
+            ClientRequest request, Requester requester, HybridTime begun, boolean asksTime, long now) {
+        long ticket = ++lastTicket;
+        Optional<Outcome.Refused> objection =
+                SessionRequestCheck.validate(request).or(() -> window.overload(order.blocked()));
+        if (objection.isPresent()) {
+            Consistency level =
+                    request.levels().isEmpty() ? Consistency.EVENTUAL : request.levels().getFirst();
+            results.add(new RequestResult(ticket, objection.get(), 0, level, NodeId.NONE, 0));
+            return ticket;
+        }
+        long deadline = now + request.deadline().toNanos();
+        PendingRequest pending =
+                new PendingRequest(
+                        ticket, request, new LevelChoice(request.levels()), begun, now, deadline);
+        pending.requester = requester;
+        if (asksTime) pending.askTime();
+        unfinished.put(ticket, pending);
+        if (order.start(pending)) window.enqueue(pending);
+        schedule.scheduleDeadline(pending);
+        return ticket;
+    }
+
+    int size() {
+        return unfinished.size();
+    }
+
+    List<PendingRequest> all() {
+        return List.copyOf(unfinished.values());
+    }
+
+    /// A time that the nodes must know to be over before they see what is sent now.
+    HybridTime seen() {
+        return HybridTime.max(session.token().seen(), order.expired());
+    }
+
+    /// How long the node may work on an attempt that leaves now.
+    static long millisForNode(PendingRequest pending, long now) {
+        long left = pending.deadlineNanos - now;
+        return Math.max(1, (left - Math.min(left / 16, RETURN_TIME_NANOS)) / 1_000_000);
+    }
+
+    /// Numbers the requests whose turn has come, and passes them to `attempt`.
+    void sendWaiting(long now, Consumer<PendingRequest> attempt) {
+        order.release(window.lowestAwaited(), now).forEach(window::enqueue);
+        Optional<PendingRequest> next = window.next(session.token());
+        while (next.isPresent()) {
+            schedule.splitDeadline(next.get(), now);
+            attempt.accept(next.get());
+            next = window.next(session.token());
+        }
+    }
+
+    long nextTimerNanos() {
+        return Math.min(schedule.nextNanos(), order.nextNanos());
+    }
+
+    /// The request whose timer is due next; null if none is due by now.
+    @Nullable PendingRequest nextDue(long now) {
+        if (schedule.nextNanos() > now) return null;
+        return Objects.requireNonNull(
+                unfinished.get(schedule.nextTicket()), "a timer of a finished request");
+    }
+
+    /// Whether the timer of an open attempt is due by now.
+    boolean hasAttemptDue(long now) {
+        return schedule.due(now).stream()
+                .map(unfinished::get)
+                .anyMatch(pending -> pending != null && pending.awaiting);
+    }
+
+    /// Deals with a refusal that leads to a weaker level or ends the request. Returns false if the
+    /// same request may be sent again. `current`: whether it answers the open attempt.
+    boolean settles(
+            PendingRequest pending, NodeId from, boolean current, Outcome.Refused refused, long now) {
+        if (isLevelUnavailable(pending, current, refused.code())) {
+            pending.lastRefusal = Optional.of(refused);
+            fallBack(pending);
+            return true;
+        }
+        if (refused.code().retry() != ErrorCode.Retry.SAFE) {
+            finish(pending, OutcomeRules.afterRefusal(pending, refused), from, now);
+            return true;
+        }
+        pending.lastRefusal = Optional.of(refused);
+        return false;
+    }
+
+    /// Whether the refusal means that this level is unavailable, and there is a weaker one.
+    private static boolean isLevelUnavailable(
+            PendingRequest pending, boolean current, ErrorCode code) {
+        if (!pending.hasFallback()) return false;
+        return code == ErrorCode.LEVEL_UNAVAILABLE
+                || code == ErrorCode.HISTORY_LOST
+                || (code == ErrorCode.LEVEL_UNPROVEN && current);
+    }
+
+    /// The open attempt was refused for overload. The request is sent again after `wait`, or its
+    /// program gets the refusal at once. A command that may have taken effect always goes on,
+    /// because only the same id can find that out.
+    void shed(PendingRequest pending, NodeId from, Outcome.Refused refused, Duration wait, long now) {
+        pending.lastRefusal = Optional.of(refused);
+        boolean isUncertain = !(pending.operation() instanceof Query) && pending.mayHaveTakenEffect();
+        boolean hasTime = now + wait.toNanos() < pending.deadlineNanos;
+        if (isUncertain
+                || (hasTime
+                        && (pending.requester.isBackground() || budget.allowsRetryAfterRefusal(now)))) {
+            schedule.scheduleRetryAfter(pending, wait, now);
+            pending.pauses++;
+        } else {
+            finish(pending, refused, from, now);
+        }
+    }
+
+    void pause(PendingRequest pending, long now) {
+        schedule.schedulePause(pending, now);
+        pending.pauses++;
+        pending.redirects = 0;
+    }
+
+    /// Asks at the next level. Late answers at the previous level are ignored.
+    void fallBack(PendingRequest pending) {
+        sendAsNew(pending, pending::fallBack);
+    }
+
+    /// The newest version of the rows is known, and nothing is written yet. The command is sent as
+    /// a new request with a later start time, which every further attempt repeats. So it comes
+    /// after all writes that preceded it, and no attempt can write it twice.
+    void confirmStartTime(PendingRequest pending, HybridTime newest) {
+        sendAsNew(pending, () -> pending.confirmStartTime(newest));
+    }
+
+    /// After `change` it gets a new number, ahead of all waiting requests: it has waited already.
+    void sendAsNew(PendingRequest pending, Runnable change) {
+        window.remove(pending);
+        change.run();
+        window.enqueueFirst(pending);
+        schedule.scheduleDeadline(pending);
+    }
+
+    /// Ends all that is not finished.
+    void close(long now) {
+        for (PendingRequest pending : all())
+            finish(pending, OutcomeRules.atClose(pending), NodeId.NONE, now);
+    }
+
+    /// `contact`: the node that sent the answer.
+    void finish(PendingRequest pending, Outcome outcome, NodeId contact, long now) {
+        if (outcome instanceof Outcome.Done) budget.succeeded();
+        schedule.cancel(pending);
+        unfinished.remove(pending.ticket);
+        if (pending.rowsToWaitFor == 0) window.remove(pending);
+        order.end(pending, outcome instanceof Outcome.Unknown).forEach(window::enqueueFirst);
+        results.add(
+                new RequestResult(
+                        pending.ticket,
+                        window.ended(pending, outcome),
+                        pending.attempts,
+                        pending.level(),
+                        contact,
+                        now - pending.submittedNanos));
+    }
+
+    /// The requests finished since the last call, in that order.
+    List<RequestResult> drainResults() {
+        List<RequestResult> taken = List.copyOf(results);
+        results.clear();
+        return taken;
+    }
+}

@@ -1,0 +1,170 @@
+package io.capstan.client;
+
+import io.capstan.core.id.ClientId;
+import io.capstan.core.id.NodeId;
+import io.capstan.core.id.RequestId;
+import io.capstan.core.random.Randomness;
+import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Outcome;
+import io.capstan.core.request.RequestPort;
+import io.capstan.core.request.Result;
+import io.capstan.core.request.RetryAfter;
+import io.capstan.core.time.HybridTime;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/// A session inside a node, over its [RequestPort]. It gives requests their ids, keeps the order of
+/// the writes to a row and the session token, and falls back to weaker levels.
+///
+/// The port loses nothing, so attempts have no timeout: the router alone deals with silent replicas,
+/// elections and moves. A request goes in again, under the same id, only if the node hands it back
+/// with time left. That happens while the node starts, while a shard has no quorum, after a refusal
+/// for overload, and when a coordinator does not know the outcome of a commit.
+public final class PortSession implements SessionCore {
+
+    /// A node forgets a request after a minute, and then cannot answer it.
+    private static final Duration LONGEST_SILENCE = Duration.ofSeconds(62);
+
+    private final RequestPort port;
+    private final NodeId endpoint;
+    private final NodeId contact;
+    private final OpenRequests open;
+    private final RequestPort.Receiver receiver;
+
+    /// `endpoint` and `id` are drawn for this session and never reused. Results name `contact` as
+    /// their node. The owner's `receiver` must call [#answered].
+    public PortSession(
+            RequestPort port,
+            RequestPort.Receiver receiver,
+            NodeId endpoint,
+            ClientId id,
+            NodeId contact,
+            Randomness random,
+            ClientOptions options) {
+        this.port = port;
+        this.receiver = receiver;
+        this.endpoint = endpoint;
+        this.contact = contact;
+        open = new OpenRequests(endpoint, id, options, random);
+    }
+
+    @Override
+    public long submit(long now, long wallMillis, ClientRequest request, Requester requester) {
+        long ticket = open.start(request, requester, clusterTime(now, wallMillis), false, now);
+        sendWaiting(now);
+        return ticket;
+    }
+
+    private void sendWaiting(long now) {
+        open.sendWaiting(now, pending -> attempt(pending, now));
+    }
+
+    private void attempt(PendingRequest pending, long now) {
+        RequestPort.Call call =
+                new RequestPort.Call(
+                        pending.numbered(),
+                        OpenRequests.millisForNode(pending, now),
+                        open.seen(),
+                        pending.requester.user(),
+                        pending.requester.isBackground(),
+                        pending.levelAttempts > 0);
+        pending.attemptStarted(contact, 0);
+        if (port.submit(call, receiver)) open.schedule.schedule(pending, now + LONGEST_SILENCE.toNanos());
+        else
+            refused(
+                    pending,
+                    new Outcome.Refused(
+                            ErrorCode.OVERLOADED, "too many requests wait for the node; retry later"),
+                    now);
+    }
+
+    /// The node has answered an attempt.
+    public void answered(RequestId id, Outcome outcome, long now) {
+        PendingRequest pending = open.window.of(id).orElse(null);
+        if (pending == null || !pending.awaiting) return;
+        switch (outcome) {
+            case Outcome.Done done -> done(pending, done, now);
+            case Outcome.Refused refused -> refused(pending, refused, now);
+            case Outcome.Redirected unused -> {
+                pending.failedCleanly();
+                open.pause(pending, now);
+            }
+            case Outcome.Unknown unknown -> {
+                pending.lastUnknown = Optional.of(unknown);
+                pending.outcomeUnknown();
+                open.pause(pending, now);
+            }
+        }
+        sendWaiting(now);
+    }
+
+    private void done(PendingRequest pending, Outcome.Done done, long now) {
+        if (done.result() instanceof Result.NewestTimestamp) {
+            open.confirmStartTime(pending, done.stamp());
+            return;
+        }
+        if (!Session.ignores(pending.request)) open.session.observe(done, port.time());
+        open.finish(pending, done, contact, now);
+    }
+
+    private void refused(PendingRequest pending, Outcome.Refused refused, long now) {
+        pending.failedCleanly();
+        Optional<Duration> wait = RetryAfter.of(refused);
+        if (wait.isPresent()) open.shed(pending, contact, refused, wait.get(), now);
+        else if (!open.settles(pending, contact, true, refused, now)) open.pause(pending, now);
+    }
+
+    @Override
+    public void elapsed(long now) {
+        for (PendingRequest due = open.nextDue(now); due != null; due = open.nextDue(now)) {
+            if (now >= due.deadlineNanos) open.finish(due, OutcomeRules.atDeadline(due), NodeId.NONE, now);
+            else if (now >= due.levelDeadlineNanos) open.fallBack(due);
+            else attempt(due, now);
+        }
+        sendWaiting(now);
+    }
+
+    @Override
+    public long nextTimerNanos() {
+        return open.nextTimerNanos();
+    }
+
+    @Override
+    public List<RequestResult> drainResults() {
+        return open.drainResults();
+    }
+
+    @Override
+    public void close(long now) {
+        open.close(now);
+        port.close(endpoint);
+    }
+
+    @Override
+    public Session session() {
+        return open.session;
+    }
+
+    @Override
+    public String exportSession() {
+        return SessionTokenText.print(
+                new SessionTokenText.ClusterToken(port.cluster(), open.session.token()));
+    }
+
+    @Override
+    public Optional<Outcome.Refused> importSession(SessionTokenText.ClusterToken carried) {
+        return open.session.merge(carried, port.cluster(), port.time());
+    }
+
+    /// An idle node has not read its clock for a while.
+    @Override
+    public HybridTime clusterTime(long now, long wallMillis) {
+        return HybridTime.ofMillis(Math.max(wallMillis, port.time().millis()));
+    }
+
+    @Override
+    public boolean hasHeardFromNode() {
+        return true;
+    }
+}
