@@ -44,7 +44,7 @@ public final class RetryAfter {
     }
 
     private static boolean isForOverload(ErrorCode code) {
-        return code == ErrorCode.OVERLOADED || code == ErrorCode.RATE_LIMITED;
+        return code == ErrorCode.OVERLOADED ;
     }
 
     private static boolean isDigit(char c) {

@@ -65,6 +65,10 @@ import org.jspecify.annotations.Nullable;
 /// this node's router, or another node. From the router it goes to the request's origin: a client,
 /// or an actor here.
 public final class RequestDispatcher implements RouterContext, ReplicaSlot.OutcomeReceiver {
+    /// With this many requests waiting, a replica does not get one that has expired on its way. The
+    /// sender has given up, and the work would only delay those that can still succeed.
+    private static final int BUSY_REPLICA_REQUESTS = 64;
+
     private final NodeId self;
     private final Replicas replicas;
     private final NodeActors actors;
@@ -342,6 +346,7 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
             return;
         }
         long remaining = (request.tag().expiry().millis() - now.hybrid().millis()) * 1_000_000L;
+        if (remaining < 0 && slot.waiting.size() >= BUSY_REPLICA_REQUESTS) return;
         tracer.replicaReceived(request, slot.actor.address);
         if (slot.waiting.add(request, now.monotonicNanos(), remaining)) {
             statistics.count(slot, request.operation(), now);

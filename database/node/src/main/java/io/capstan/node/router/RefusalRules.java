@@ -1,6 +1,8 @@
 package io.capstan.node.router;
 
 import io.capstan.core.consistency.Consistency;
+import io.capstan.core.id.NodeId;
+import io.capstan.core.id.ShardId;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
@@ -103,6 +105,15 @@ final class RefusalRules {
                         + each.askedNodes
                         + " may have taken effect; the last answer was: "
                         + refused.message());
+    }
+
+    static Outcome.Refused breakerOpen(ShardId shard, NodeId node) {
+        return new Outcome.Refused(
+                ErrorCode.NO_LEADER,
+                node
+                        + " is alive but has stopped answering requests for shard "
+                        + shard
+                        + ", so its circuit breaker is open; retry, and see `capstan status`");
     }
 
     /// The outcome of a request whose deadline has passed.

@@ -23,13 +23,15 @@ import java.util.Optional;
 final class ReplicaSelector {
     private final RouterContext context;
     private final LeaderCache leaders;
+    private final RetryLimits limits;
     private final Catalog catalog;
     private final CachedLocalities localities;
 
-    ReplicaSelector(RouterContext context, LeaderCache leaders, Catalog catalog) {
+    ReplicaSelector(RouterContext context, LeaderCache leaders, RetryLimits limits, Catalog catalog) {
         this.catalog = catalog;
         this.context = context;
         this.leaders = leaders;
+        this.limits = limits;
         localities = new CachedLocalities(catalog);
     }
 
@@ -77,8 +79,8 @@ final class ReplicaSelector {
 
     /// The presumed leader for requests that only it can answer well; a local replica for a weak
     /// read, and if the shard needs no leader; else the members in turn, first those considered
-    /// alive, and of those the nearest. A digest request names its replica.
-    NodeId select(RoutedRequest each, ShardDescriptor shard) {
+    /// alive whose breaker is closed, and of those the nearest. A digest request names its replica.
+    NodeId select(RoutedRequest each, ShardDescriptor shard, long nowNanos) {
         if (each.request.operation() instanceof Query.Digest digest)
             return shard.nodeOf(digest.replica()).orElseThrow();
         NodeId leader = presumedLeader(shard);
@@ -91,7 +93,7 @@ final class ReplicaSelector {
         if (here && (weak || leader.isNone() || catalog.lacks(shard, Trait.LEADER)))
             return context.self();
         if (!leader.isNone() && (!weak || widened)) return leader;
-        return nextUnasked(each, shard);
+        return nextUnasked(each, shard, nowNanos);
     }
 
     /// Without a leader, that is the member which took the last write. One in another region would
@@ -104,12 +106,15 @@ final class ReplicaSelector {
         return local.region().isEmpty() || local.includes(leader) ? leader : NodeId.NONE;
     }
 
-    private NodeId nextUnasked(RoutedRequest each, ShardDescriptor shard) {
+    private NodeId nextUnasked(RoutedRequest each, ShardDescriptor shard, long nowNanos) {
         List<NodeId> alive = new ArrayList<>();
         List<NodeId> doubted = new ArrayList<>();
-        for (Member member : candidates(each.request, shard))
-            (context.liveness(member.node()) == Liveness.ALIVE ? alive : doubted)
-                    .add(member.node());
+        for (Member member : candidates(each.request, shard)) {
+            boolean answers =
+                    context.liveness(member.node()) == Liveness.ALIVE
+                            && !limits.holdsBack(each, member.node(), nowNanos);
+            (answers ? alive : doubted).add(member.node());
+        }
         alive.sort(localities.get().nearestTo(context.self()));
         alive.addAll(doubted);
         for (NodeId node : alive) if (!each.askedNodes.contains(node)) return node;

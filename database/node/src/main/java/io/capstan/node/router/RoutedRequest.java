@@ -38,6 +38,10 @@ final class RoutedRequest {
 
     @Nullable ShardDescriptor shard;
     @Nullable NodeId currentNode;
+
+    /// The shard's presumed leader when the last attempt was sent.
+    NodeId leaderAtAttempt = NodeId.NONE;
+
     Outcome.@Nullable Refused lastRefusal;
     @Nullable MultiShardScan scan;
     boolean mayHaveWritten;

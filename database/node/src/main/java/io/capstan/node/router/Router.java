@@ -36,7 +36,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Commands and linearizable reads go to the presumed leader; weaker reads, and all requests to a
 /// shard without a leader, to a local replica first, then to the nearest. The router follows
-/// redirects, and repeats a request or asks another replica if one does not answer. At the deadline
+/// redirects, and repeats a request or asks another replica if one does not answer, within the
+/// [RetryLimits]. It never repeats a refusal for overload: the client does. At the deadline
 /// an open request becomes `Unknown` if an attempt may have taken effect, else the last refusal.
 ///
 /// A shard that no longer has a key refuses it as moved. The router then fetches a newer catalog,
@@ -63,7 +64,7 @@ public final class Router implements HostPart {
     static final long CATALOG_WAIT_NANOS = 1_000_000_000L;
 
     private static final long MILLI = 1_000_000L;
-    private static final long ATTEMPT_TIMEOUT_NANOS = 1_000 * MILLI;
+    static final long ATTEMPT_TIMEOUT_NANOS = 1_000 * MILLI;
     private static final long MIN_PAUSE_NANOS = 10 * MILLI;
     private static final int MAX_DOUBLINGS = 5;
 
@@ -73,6 +74,7 @@ public final class Router implements HostPart {
     private final LeaderCache leaders = new LeaderCache();
     private final ReplicaSelector selector;
     private final Voting voting;
+    private final RetryLimits limits;
     private final Map<RequestId, RoutedRequest> pending = new LinkedHashMap<>();
     private final List<RoutedRequest> due = new ArrayList<>();
     private long pendingBytes;
@@ -88,7 +90,8 @@ public final class Router implements HostPart {
         this.context = context;
         this.catalog = catalog;
         this.random = random;
-        this.selector = new ReplicaSelector(context, leaders, catalog);
+        this.limits = new RetryLimits(context);
+        this.selector = new ReplicaSelector(context, leaders, limits, catalog);
     }
 
     @Override
@@ -98,6 +101,10 @@ public final class Router implements HostPart {
 
     public int pending() {
         return pending.size();
+    }
+
+    public RetryStatus retryStatus(long nowNanos) {
+        return limits.status(nowNanos);
     }
 
     public NodeId leader(ShardId shard) {
@@ -146,6 +153,7 @@ public final class Router implements HostPart {
 
     /// The answer of a replica, or of the node that should have one, to an attempt.
     public void answered(CurrentTime now, NodeId from, RequestId id, Outcome outcome) {
+        limits.answered(from, outcome);
         RoutedRequest asked = pending.get(id);
         if (asked == null || asked.shard == null) return;
         if (asked.tally != null) {
@@ -172,6 +180,7 @@ public final class Router implements HostPart {
         if (asked == null || asked.shard == null || asked.tally == null) return;
         Voting.Step step = Voting.count(asked, asked.tally, vote);
         if (step instanceof Voting.Step.Agreed(Outcome.Done done)) {
+            limits.answered(vote.voter(), done);
             done(now, asked, vote.voter(), done);
         } else if (step instanceof Voting.Step.Agreed(Outcome.Refused refused)) {
             asked.lastRefusal = refused;
@@ -200,12 +209,20 @@ public final class Router implements HostPart {
             if (each.nextCheckNanos <= now.monotonicNanos()) due.add(each);
             else nextCheckNanos = Math.min(nextCheckNanos, each.nextCheckNanos);
         }
-        for (RoutedRequest each : due) {
-            if (each.currentNode != null && each.shard != null)
-                leaders.invalidate(each.shard.shard(), each.currentNode);
-            if (each.deadlineNanos <= now.monotonicNanos()) giveUp(each);
-            else retry(now, each);
+        for (RoutedRequest each : due) handleDue(now, each);
+    }
+
+    private void handleDue(CurrentTime now, RoutedRequest each) {
+        boolean isOver = each.deadlineNanos <= now.monotonicNanos();
+        NodeId leader = each.shard == null ? NodeId.NONE : leaders.of(each.shard.shard());
+        if (!isOver && !limits.allowsRetry(each, leader, now.monotonicNanos())) {
+            checkAfter(now, each, random.between(ATTEMPT_TIMEOUT_NANOS / 2, ATTEMPT_TIMEOUT_NANOS));
+            return;
         }
+        if (each.currentNode != null && each.shard != null)
+            leaders.invalidate(each.shard.shard(), each.currentNode);
+        if (isOver) giveUp(each);
+        else retry(now, each);
     }
 
     private void retry(CurrentTime now, RoutedRequest each) {
@@ -282,7 +299,12 @@ public final class Router implements HostPart {
             voting.ask(each, shard);
             return;
         }
-        NodeId node = selector.select(each, shard);
+        NodeId node = selector.select(each, shard, now.monotonicNanos());
+        if (!limits.tryAttempt(each, node, now.monotonicNanos())) {
+            holdBack(now, each, shard, node);
+            return;
+        }
+        each.leaderAtAttempt = leaders.of(shard.shard());
         each.attemptStarted(node);
         checkAfter(now, each, ATTEMPT_TIMEOUT_NANOS + FeedPoll.waitNanos(each.request.operation()));
         Request routed =
@@ -290,6 +312,17 @@ public final class Router implements HostPart {
                         .withShard(shard.shard(), shard.epoch())
                         .withOrigin(context.self());
         context.ask(node, each.scan == null ? routed : routed.withOperation(each.scan.next()));
+    }
+
+    /// The node's breaker is open. The request waits here for an election or a successful probe. If
+    /// neither has come, a client learns that at once, and can try another contact.
+    private void holdBack(CurrentTime now, RoutedRequest each, ShardDescriptor shard, NodeId node) {
+        Outcome.Refused refusal = RefusalRules.breakerOpen(shard.shard(), node);
+        each.lastRefusal = refusal;
+        each.attempts++;
+        if (limits.hasProbeFailed(node) && each.request.origin().isClient() && !each.mayHaveTakenEffect())
+            finish(each, refusal);
+        else pause(now, each);
     }
 
     private static boolean spansShards(Request request, ShardDescriptor first) {
