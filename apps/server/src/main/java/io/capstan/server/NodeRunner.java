@@ -201,7 +201,8 @@ public final class NodeRunner implements AutoCloseable {
             sqlSessions =
                     register(
                             new ClusterSessions(
-                                    sockets.listenLocally(advertised, inbox, loop.requestPort(host)),
+                                    sockets.listenLocally(
+                                            advertised, inbox, loop.requestPort(host)),
                                     security,
                                     settings.sql(),
                                     openSessions,

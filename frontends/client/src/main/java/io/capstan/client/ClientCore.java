@@ -34,7 +34,7 @@ public final class ClientCore implements SessionCore {
     private final OpenRequests open;
     private final AttestedTables attested;
     private final PendingRequests requests;
-    
+
     private final ClusterClock clock = new ClusterClock();
 
     /// `endpoint` and `id` are drawn for this session and never reused. `contacts`: the nodes to
@@ -63,9 +63,7 @@ public final class ClientCore implements SessionCore {
         this.open = new OpenRequests(endpoint, id, options, random);
         this.frames = new FramePacker(endpoint);
         this.attested = new AttestedTables(endpoint, id, contacts, frames);
-        this.requests =
-                new PendingRequests(
-                        open, this.contacts, routes, frames, clock, attested);
+        this.requests = new PendingRequests(open, this.contacts, routes, frames, clock, attested);
     }
 
     /// The table's replicas may lie: from now on an answer counts only if f+1 of them have

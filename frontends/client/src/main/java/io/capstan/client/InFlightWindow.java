@@ -39,8 +39,6 @@ import java.util.stream.Stream;
 final class InFlightWindow {
     private static final Query TIME_QUERY = Requests.get(Bytes.utf8("time"));
 
-    
-
     private final NodeId endpoint;
     private final ClientId id;
     private final ClientOptions options;
@@ -116,8 +114,8 @@ final class InFlightWindow {
         return pending.operation().isTransactional() ? inFlightOutside : inFlight;
     }
 
-    /// The next request that can be sent, with its number and the form that its attempts
-    /// repeat; empty if none waits or the window is full.
+    /// The next request that can be sent, with its number and the form that its attempts repeat;
+    /// empty if none waits or the window is full.
     Optional<PendingRequest> next(SessionToken seen) {
         PendingRequest pending =
                 !waiting.isEmpty() && hasRoom() ? waiting.poll() : waitingOutside.poll();
@@ -139,23 +137,21 @@ final class InFlightWindow {
                         || lastNumber + 1 - inFlight.firstKey() < ClientOptions.WINDOW);
     }
 
-    
-
     /// A read that has already expired: every node refuses it at once, and its frame tells the
     /// time.
     private Request timeQuery(PendingRequest pending) {
         RequestTag tag =
                 new RequestTag(new RequestId(id, pending.number), lowestAwaited(), HybridTime.ZERO);
         return new Request(
-                        tag,
-                        endpoint,
-                        TableId.SYSTEM,
-                        ShardId.NONE,
-                        0,
-                        Consistency.EVENTUAL,
-                        SessionToken.NONE,
-                        TraceContext.NONE,
-                        TIME_QUERY);
+                tag,
+                endpoint,
+                TableId.SYSTEM,
+                ShardId.NONE,
+                0,
+                Consistency.EVENTUAL,
+                SessionToken.NONE,
+                TraceContext.NONE,
+                TIME_QUERY);
     }
 
     private Request request(PendingRequest pending, SessionToken seen) {
@@ -172,20 +168,18 @@ final class InFlightWindow {
                         pending.isStartTimeConfirmed(),
                         pending.expiry());
         return new Request(
-                        tag,
-                        endpoint,
-                        pending.request.table(),
-                        pending.request.shard(),
-                        0,
-                        pending.level(),
-                        pending.request.replicaCount(),
-                        seen,
-                        pending.request.trace(),
-                        Requests.withTag(
-                                UpdateRetries.withLastRetried(
-                                        pending.operation(), lastRetriedUpdate),
-                                tag));
-        
+                tag,
+                endpoint,
+                pending.request.table(),
+                pending.request.shard(),
+                0,
+                pending.level(),
+                pending.request.replicaCount(),
+                seen,
+                pending.request.trace(),
+                Requests.withTag(
+                        UpdateRetries.withLastRetried(pending.operation(), lastRetriedUpdate),
+                        tag));
     }
 
     /// The request in flight under this id; empty if it is another session's, or finished.

@@ -20,8 +20,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The unfinished requests of a session, whichever way they travel: their numbers, their order, their
-/// timers, the budget for their retries, and their results.
+/// The unfinished requests of a session, whichever way they travel: their numbers, their order,
+/// their timers, the budget for their retries, and their results.
 ///
 /// Invariants
 /// 1. Every request is finished exactly once.
@@ -45,7 +45,9 @@ final class OpenRequests {
     final Session session = new Session();
     final RetryBudget budget =
             new RetryBudget(
-                    RESERVED_RETRIES + RETRIES_AFTER_REFUSALS, RESERVED_RETRIES, RETRIES_PER_SECOND);
+                    RESERVED_RETRIES + RETRIES_AFTER_REFUSALS,
+                    RESERVED_RETRIES,
+                    RETRIES_PER_SECOND);
 
     private final WriteOrder order = new WriteOrder();
     private final Map<Long, PendingRequest> unfinished = new LinkedHashMap<>();
@@ -59,7 +61,11 @@ final class OpenRequests {
 
     /// Takes a request in, to be sent by [#sendWaiting], or refuses it. Returns its ticket.
     long start(
-            ClientRequest request, Requester requester, HybridTime begun, boolean asksTime, long now) {
+            ClientRequest request,
+            Requester requester,
+            HybridTime begun,
+            boolean asksTime,
+            long now) {
         long ticket = ++lastTicket;
         Optional<Outcome.Refused> objection =
                 SessionRequestCheck.validate(request).or(() -> window.overload(order.blocked()));
@@ -132,7 +138,11 @@ final class OpenRequests {
     /// Deals with a refusal that leads to a weaker level or ends the request. Returns false if the
     /// same request may be sent again. `current`: whether it answers the open attempt.
     boolean settles(
-            PendingRequest pending, NodeId from, boolean current, Outcome.Refused refused, long now) {
+            PendingRequest pending,
+            NodeId from,
+            boolean current,
+            Outcome.Refused refused,
+            long now) {
         if (isLevelUnavailable(pending, current, refused.code())) {
             pending.lastRefusal = Optional.of(refused);
             fallBack(pending);
@@ -158,13 +168,16 @@ final class OpenRequests {
     /// The open attempt was refused for overload. The request is sent again after `wait`, or its
     /// program gets the refusal at once. A command that may have taken effect always goes on,
     /// because only the same id can find that out.
-    void shed(PendingRequest pending, NodeId from, Outcome.Refused refused, Duration wait, long now) {
+    void shed(
+            PendingRequest pending, NodeId from, Outcome.Refused refused, Duration wait, long now) {
         pending.lastRefusal = Optional.of(refused);
-        boolean isUncertain = !(pending.operation() instanceof Query) && pending.mayHaveTakenEffect();
+        boolean isUncertain =
+                !(pending.operation() instanceof Query) && pending.mayHaveTakenEffect();
         boolean hasTime = now + wait.toNanos() < pending.deadlineNanos;
         if (isUncertain
                 || (hasTime
-                        && (pending.requester.isBackground() || budget.allowsRetryAfterRefusal(now)))) {
+                        && (pending.requester.isBackground()
+                                || budget.allowsRetryAfterRefusal(now)))) {
             schedule.scheduleRetryAfter(pending, wait, now);
             pending.pauses++;
         } else {

@@ -317,5 +317,4 @@ final class PendingRequests {
         }
         sendWaiting(now);
     }
-
 }

@@ -17,10 +17,10 @@ import java.util.Optional;
 /// A session inside a node, over its [RequestPort]. It gives requests their ids, keeps the order of
 /// the writes to a row and the session token, and falls back to weaker levels.
 ///
-/// The port loses nothing, so attempts have no timeout: the router alone deals with silent replicas,
-/// elections and moves. A request goes in again, under the same id, only if the node hands it back
-/// with time left. That happens while the node starts, while a shard has no quorum, after a refusal
-/// for overload, and when a coordinator does not know the outcome of a commit.
+/// The port loses nothing, so attempts have no timeout: the router alone deals with silent
+/// replicas, elections and moves. A request goes in again, under the same id, only if the node
+/// hands it back with time left. That happens while the node starts, while a shard has no quorum,
+/// after a refusal for overload, and when a coordinator does not know the outcome of a commit.
 public final class PortSession implements SessionCore {
 
     /// A node forgets a request after a minute, and then cannot answer it.
@@ -70,12 +70,14 @@ public final class PortSession implements SessionCore {
                         pending.requester.isBackground(),
                         pending.levelAttempts > 0);
         pending.attemptStarted(contact, 0);
-        if (port.submit(call, receiver)) open.schedule.schedule(pending, now + LONGEST_SILENCE.toNanos());
+        if (port.submit(call, receiver))
+            open.schedule.schedule(pending, now + LONGEST_SILENCE.toNanos());
         else
             refused(
                     pending,
                     new Outcome.Refused(
-                            ErrorCode.OVERLOADED, "too many requests wait for the node; retry later"),
+                            ErrorCode.OVERLOADED,
+                            "too many requests wait for the node; retry later"),
                     now);
     }
 
@@ -118,7 +120,8 @@ public final class PortSession implements SessionCore {
     @Override
     public void elapsed(long now) {
         for (PendingRequest due = open.nextDue(now); due != null; due = open.nextDue(now)) {
-            if (now >= due.deadlineNanos) open.finish(due, OutcomeRules.atDeadline(due), NodeId.NONE, now);
+            if (now >= due.deadlineNanos)
+                open.finish(due, OutcomeRules.atDeadline(due), NodeId.NONE, now);
             else if (now >= due.levelDeadlineNanos) open.fallBack(due);
             else attempt(due, now);
         }

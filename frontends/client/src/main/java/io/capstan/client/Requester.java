@@ -2,8 +2,8 @@ package io.capstan.client;
 
 /// For whom a request is made.
 ///
-/// - `user`: who is charged for it in the node's admission; empty for the client's own user. Only the
-///   request port takes it, since the node trusts its own process alone. It grants nothing.
+/// - `user`: who is charged for it in the node's admission; empty for the client's own user. Only
+///   the request port takes it, since the node trusts its own process alone. It grants nothing.
 /// - `isBackground`: nobody waits for the answer. The request yields to others, and after a refusal
 ///   for overload it waits instead of failing.
 public record Requester(String user, boolean isBackground) {

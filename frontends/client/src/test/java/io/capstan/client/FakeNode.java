@@ -29,6 +29,7 @@ import io.capstan.core.wire.LeaderHintCodec;
 import io.capstan.core.wire.OutcomeCodec;
 import io.capstan.core.wire.RequestCodec;
 import io.capstan.core.wire.RequestIdCodec;
+import io.capstan.core.wire.RequestMarks;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
 import java.time.Duration;
@@ -52,7 +53,8 @@ final class FakeNode {
                     HybridTime.ofMillis(5));
 
     /// A request and the contact that it was sent to.
-    record SentRequest(NodeId to, Request request, long remainingMillis, long hintTag) {}
+    record SentRequest(
+            NodeId to, Request request, long remainingMillis, long hintTag, RequestMarks marks) {}
 
     final NodeId endpoint = NodeId.client(5);
     final ClientCore session;
@@ -151,7 +153,8 @@ final class FakeNode {
                                 outgoing.to(),
                                 RequestCodec.INSTANCE.read(new WireReader(envelope.body())),
                                 envelope.remainingMillis(),
-                                envelope.epoch()));
+                                envelope.epoch(),
+                                RequestMarks.of(envelope)));
         }
         return sent;
     }

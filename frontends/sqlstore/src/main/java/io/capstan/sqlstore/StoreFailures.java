@@ -37,7 +37,7 @@ final class StoreFailures {
                     Kind.SERIALIZATION;
             case DEADLOCK -> Kind.DEADLOCK;
             case OVERLOADED -> Kind.OVERLOADED;
-            
+
             case ROW_LOCKED -> Kind.LOCK_NOT_AVAILABLE;
             case TRANSACTION_TOO_LARGE,
                     KEY_TOO_LARGE,

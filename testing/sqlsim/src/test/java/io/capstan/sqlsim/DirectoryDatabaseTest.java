@@ -18,10 +18,8 @@ import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.locality.Placement;
 import io.capstan.core.request.CommitRequest;
 import io.capstan.core.request.Mutation;
+import io.capstan.core.request.Operation;
 import io.capstan.core.transaction.KeyRead;
-import io.capstan.core.wire.Envelope;
-import io.capstan.core.wire.FrameCodec;
-import io.capstan.core.wire.RequestCodec;
 import io.capstan.sql.table.transaction.KeyspaceNames;
 import io.capstan.sqlsim.process.SqlConnection;
 import io.capstan.sqlsim.program.MemoryLocation;
@@ -69,20 +67,17 @@ class DirectoryDatabaseTest extends SimulatedSqlCases {
     }
 
     @Override
-    void sentBySql(Bytes frame) {
-        for (Envelope envelope : FrameCodec.decode(frame).envelopes())
-            if (envelope.kind() == Envelope.REQUEST
-                    && RequestCodec.INSTANCE.decode(envelope.body()).operation()
-                            instanceof CommitRequest commit)
-                for (CommitRequest.TablePart part : commit.tables()) {
-                    part.rows().keyReads().stream().map(KeyRead::key).forEach(committedKeys::add);
-                    part.rows()
-                            .pageReads()
-                            .forEach(page ->
-                                    committedKeys.addAll(
-                                            List.of(page.keys().from(), page.keys().until())));
-                    part.rows().writes().stream().map(Mutation::key).forEach(committedKeys::add);
-                }
+    void sentBySql(Operation operation) {
+        if (operation instanceof CommitRequest commit)
+            for (CommitRequest.TablePart part : commit.tables()) {
+                part.rows().keyReads().stream().map(KeyRead::key).forEach(committedKeys::add);
+                part.rows()
+                        .pageReads()
+                        .forEach(page ->
+                                committedKeys.addAll(
+                                        List.of(page.keys().from(), page.keys().until())));
+                part.rows().writes().stream().map(Mutation::key).forEach(committedKeys::add);
+            }
     }
 
     @Test

@@ -4,6 +4,9 @@ import io.capstan.core.Bytes;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.protocol.ReplicationOptions;
 import io.capstan.core.random.Randomness;
+import io.capstan.core.request.Operation;
+import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Request;
 import io.capstan.node.actor.HostObserver;
 import io.capstan.sim.network.LinkProfile;
 import io.capstan.sim.world.World;
@@ -28,13 +31,17 @@ abstract class SimulatedSqlCases {
             new WorldObserver() {
                 @Override
                 public HostObserver hostObserver(int place) {
-                    return HostObserver.NONE;
+                    return new HostObserver() {
+                        @Override
+                        public void requestAnswered(
+                                Request request, Outcome outcome, long begunNanos) {
+                            sentBySql(request.operation());
+                        }
+                    };
                 }
 
                 @Override
-                public void delivered(int fromPlace, int toPlace, NodeId from, Bytes frame) {
-                    if (fromPlace > 3) sentBySql(frame);
-                }
+                public void delivered(int fromPlace, int toPlace, NodeId from, Bytes frame) {}
 
                 @Override
                 public void eventOccurred(int place, String what) {}
@@ -68,8 +75,8 @@ abstract class SimulatedSqlCases {
         connections.forEach(connection -> connection.process().end());
     }
 
-    /// A frame from the SQL engine has reached its node.
-    void sentBySql(Bytes frame) {}
+    /// A node has answered a request of the SQL engine.
+    void sentBySql(Operation operation) {}
 
     SqlConnection connect(int place) {
         var process =

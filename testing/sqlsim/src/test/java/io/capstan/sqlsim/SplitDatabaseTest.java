@@ -18,9 +18,6 @@ import io.capstan.core.request.Operation;
 import io.capstan.core.request.TransactionQuery;
 import io.capstan.core.transaction.KeyRead;
 import io.capstan.core.transaction.RowsToRead;
-import io.capstan.core.wire.Envelope;
-import io.capstan.core.wire.FrameCodec;
-import io.capstan.core.wire.RequestCodec;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.table.transaction.StorageKeys;
 import io.capstan.sql.table.transaction.StoredCatalog;
@@ -61,13 +58,7 @@ class SplitDatabaseTest extends SimulatedSqlCases {
     }
 
     @Override
-    void sentBySql(Bytes frame) {
-        for (Envelope envelope : FrameCodec.decode(frame).envelopes())
-            if (envelope.kind() == Envelope.REQUEST)
-                noteKeys(RequestCodec.INSTANCE.decode(envelope.body()).operation());
-    }
-
-    private void noteKeys(Operation operation) {
+    void sentBySql(Operation operation) {
         if (operation instanceof TransactionQuery.Read read
                 && read.target() instanceof RowsToRead.Keys(List<Bytes> keys))
             usedKeys.addAll(keys);

@@ -62,11 +62,18 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
         LocalNode trusted =
                 security.map(secure -> secure.access().actingAs(Caller.INTERNAL, node))
                         .orElse(node);
-        client = CapstanClient.builder().requester(REQUESTER::get).buildFor(trusted, () -> SESSION_TRACE.get().get());
+        client =
+                CapstanClient.builder()
+                        .requester(REQUESTER::get)
+                        .buildFor(trusted, () -> SESSION_TRACE.get().get());
         Keyspaces keyspaces = new Keyspaces(client, Protocols.REGISTRY);
         copies = VersionCopies.of(client);
         Thread.ofVirtual().name("sql-version-copies").start(copies::maintain);
-        cleanup = new StorageCleanup(engine, new ClusterStore(client, keyspaces, copies, () -> {}), () -> REQUESTER.set(Requester.BACKGROUND));
+        cleanup =
+                new StorageCleanup(
+                        engine,
+                        new ClusterStore(client, keyspaces, copies, () -> {}),
+                        () -> REQUESTER.set(Requester.BACKGROUND));
         store =
                 new ClusterStore(
                         client, keyspaces, copies, cleanup::request, limits.maxSnapshotAge());

@@ -5,9 +5,9 @@ import io.capstan.core.id.NodeId;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.time.HybridTime;
 
-/// The way into a node for code in its own process, such as the gateways of other protocols. Requests
-/// and outcomes pass as objects, so nobody may change their bytes afterwards. They meet the same
-/// access check and admission as requests from the network.
+/// The way into a node for code in its own process, such as the gateways of other protocols.
+/// Requests and outcomes pass as objects, so nobody may change their bytes afterwards. They meet
+/// the same access check and admission as requests from the network.
 ///
 /// All calls and answers happen on the host's thread. Nothing is lost or repeated on the way: a
 /// request gets one answer, unless the node stops or it takes longer than a minute.

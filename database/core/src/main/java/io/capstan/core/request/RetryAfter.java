@@ -26,9 +26,7 @@ public final class RetryAfter {
     /// Empty if the refusal names no time. Only one for overload can: others quote keys, which may
     /// look like anything.
     public static Optional<Duration> of(Outcome.Refused refusal) {
-        return isForOverload(refusal.code())
-                ? in(refusal.message())
-                : Optional.empty();
+        return isForOverload(refusal.code()) ? in(refusal.message()) : Optional.empty();
     }
 
     /// The time in a message that quotes a refusal for overload.
@@ -44,7 +42,7 @@ public final class RetryAfter {
     }
 
     private static boolean isForOverload(ErrorCode code) {
-        return code == ErrorCode.OVERLOADED ;
+        return code == ErrorCode.OVERLOADED;
     }
 
     private static boolean isDigit(char c) {

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// The node's [RequestPort]. Like frames, its requests wait for the next turn, and its outcomes for
 /// the end of a turn, when the effects that they report have been carried out.
 ///
-/// Invariant: the time of a turn is read after its requests were taken, and is later than what their
-/// senders have seen.
+/// Invariant: the time of a turn is read after its requests were taken, and is later than what
+/// their senders have seen.
 public final class LocalRequests implements RequestPort {
 
     /// The most requests that wait for a turn; a further one is not accepted.

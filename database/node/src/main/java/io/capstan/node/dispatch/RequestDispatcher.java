@@ -207,7 +207,9 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
                             call.request(),
                             call.remainingMillis(),
                             LeaderHint.NOT_WANTED,
-                            call.user().isEmpty() ? access.user(call.request().origin()) : call.user(),
+                            call.user().isEmpty()
+                                    ? access.user(call.request().origin())
+                                    : call.user(),
                             new RequestMarks(true, call.isBackground(), call.isRetry())));
     }
 
@@ -485,7 +487,8 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
     public void deliver(NodeId origin, RequestId id, Outcome outcome) {
         if (!tracer.isIdle()) tracer.originAnswered(id, outcome);
         if (!origin.equals(self)) {
-            send(origin,
+            send(
+                    origin,
                     id,
                     origin.isClient() ? NodeNameRewriter.rewrite(outcome, catalog) : outcome);
             return;

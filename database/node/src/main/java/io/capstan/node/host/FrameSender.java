@@ -7,8 +7,13 @@ import io.capstan.node.dispatch.RequestDispatcher;
 import io.capstan.node.message.IncomingFrames;
 import io.capstan.node.message.OutgoingFrames;
 
-/// Sends all queued messages, in one frame for each peer and priority, and answers the request port.
-record FrameSender(OutgoingFrames outgoing, IncomingFrames incoming, LocalRequests local, RequestDispatcher requests)
+/// Sends all queued messages, in one frame for each peer and priority, and answers the request
+/// port.
+record FrameSender(
+        OutgoingFrames outgoing,
+        IncomingFrames incoming,
+        LocalRequests local,
+        RequestDispatcher requests)
         implements HostPart {
     /// Changed grants take effect first, because a frame may acknowledge them.
     @Override

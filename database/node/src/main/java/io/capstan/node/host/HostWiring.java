@@ -213,7 +213,10 @@ final class HostWiring {
                 new RequestDispatcher(
                         self,
                         replicas,
-                        actors, sender, local, timers,
+                        actors,
+                        sender,
+                        local,
+                        timers,
                         catalog,
                         random.stream("router"),
                         observer,
@@ -283,7 +286,10 @@ final class HostWiring {
         snapshotInstalls = new SnapshotInstalls(snapshots, events);
         inputs =
                 new HostInputs(
-                        clock, incoming, local, messages,
+                        clock,
+                        incoming,
+                        local,
+                        messages,
                         handshakes,
                         log,
                         store,

@@ -27,7 +27,8 @@ final class ReplicaSelector {
     private final Catalog catalog;
     private final CachedLocalities localities;
 
-    ReplicaSelector(RouterContext context, LeaderCache leaders, RetryLimits limits, Catalog catalog) {
+    ReplicaSelector(
+            RouterContext context, LeaderCache leaders, RetryLimits limits, Catalog catalog) {
         this.catalog = catalog;
         this.context = context;
         this.leaders = leaders;

@@ -4,6 +4,7 @@ import io.capstan.core.actor.Liveness;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.request.AdminOperation;
+import io.capstan.core.request.FeedPoll;
 import io.capstan.core.request.Outcome;
 import io.capstan.overload.CircuitBreaker;
 import io.capstan.overload.RetryBudget;
@@ -16,8 +17,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps the router from adding to the work of a peer that is alive and does not answer: a budget for
-/// the retries after timeouts, and a circuit breaker for each peer.
+/// Keeps the router from adding to the work of a peer that is alive and does not answer: a budget
+/// for the retries after timeouts, and a circuit breaker for each peer.
 ///
 /// Whether a peer is alive is for the failure detector alone to say. Once that doubts the peer, or
 /// another replica leads, a retry is a failover: it needs no token, and the breaker is reset. The
@@ -101,12 +102,15 @@ final class RetryLimits {
     private @Nullable CircuitBreaker breakerFor(RoutedRequest each, NodeId node) {
         Peer peer = peers.isEmpty() ? null : peers.get(node);
         if (peer == null || each.shard == null || takesLong(each)) return null;
-        return peer.silentShards.contains(each.shard.shard()) && isAlive(node) ? peer.breaker : null;
+        return peer.silentShards.contains(each.shard.shard()) && isAlive(node)
+                ? peer.breaker
+                : null;
     }
 
     /// The silence of such a request says nothing about the peer.
     private static boolean takesLong(RoutedRequest each) {
-        return each.request.operation() instanceof AdminOperation;
+        return each.request.operation() instanceof AdminOperation
+                || each.request.operation() instanceof FeedPoll;
     }
 
     private boolean isAlive(NodeId node) {
@@ -126,6 +130,7 @@ final class RetryLimits {
                                         ? peer.breaker.state(nowNanos)
                                         : CircuitBreaker.State.CLOSED,
                                 peer.breaker.timesOpened())));
-        return new RetryStatus(budget.tokens(nowNanos), budget.granted(), budget.denied(), breakers);
+        return new RetryStatus(
+                budget.tokens(nowNanos), budget.granted(), budget.denied(), breakers);
     }
 }

@@ -37,8 +37,8 @@ import org.jspecify.annotations.Nullable;
 /// Commands and linearizable reads go to the presumed leader; weaker reads, and all requests to a
 /// shard without a leader, to a local replica first, then to the nearest. The router follows
 /// redirects, and repeats a request or asks another replica if one does not answer, within the
-/// [RetryLimits]. It never repeats a refusal for overload: the client does. At the deadline
-/// an open request becomes `Unknown` if an attempt may have taken effect, else the last refusal.
+/// [RetryLimits]. It never repeats a refusal for overload: the client does. At the deadline an open
+/// request becomes `Unknown` if an attempt may have taken effect, else the last refusal.
 ///
 /// A shard that no longer has a key refuses it as moved. The router then fetches a newer catalog,
 /// and sends the same request, with the same id, to the shard that has the key now.
@@ -320,8 +320,9 @@ public final class Router implements HostPart {
         Outcome.Refused refusal = RefusalRules.breakerOpen(shard.shard(), node);
         each.lastRefusal = refusal;
         each.attempts++;
-        if (limits.hasProbeFailed(node) && each.request.origin().isClient() && !each.mayHaveTakenEffect())
-            finish(each, refusal);
+        if (limits.hasProbeFailed(node)
+                && each.request.origin().isClient()
+                && !each.mayHaveTakenEffect()) finish(each, refusal);
         else pause(now, each);
     }
 

@@ -158,6 +158,86 @@ class RouterTest {
         assertThat(outcomes).isEmpty();
     }
 
+    /// The leader n2 gets this many writes and answers none in time. It is then named as the leader
+    /// again, as a follower would do.
+    private void timeOutAtLeader(int writes) {
+        router.leaderChanged(ShardId.SYSTEM, N2);
+        for (int i = 0; i < writes; i++) router.requested(now(), put(), 0);
+        sentRequests.clear();
+        advance(1_000);
+        router.leaderChanged(ShardId.SYSTEM, N2);
+    }
+
+    private List<NodeId> nodesAskedFor(Request request) {
+        return sentRequests.stream()
+                .filter(sent -> sent.request().id().equals(request.id()))
+                .map(SentRequest::node)
+                .toList();
+    }
+
+    @Test
+    void timeoutsAtALivingPeerAreRetriedOnlyWithinTheBudget() {
+        timeOutAtLeader(5_000);
+
+        assertThat(sentRequests).hasSize(4_096);
+        assertThat(outcomes).isEmpty();
+    }
+
+    @Test
+    void aFailoverNeedsNoTokensAndOpensNoBreaker() {
+        dead.add(N2);
+        timeOutAtLeader(5_000);
+
+        assertThat(sentRequests).hasSize(5_000);
+        assertThat(router.retryStatus(now().monotonicNanos()).breakers()).isEmpty();
+    }
+
+    @Test
+    void anOpenBreakerLetsOneProbeThroughAndItsAnswerAllOthers() {
+        timeOutAtLeader(RetryLimits.BREAKER.failures());
+        List<Request> held = List.of(put(), put(), put());
+        held.forEach(request -> router.requested(now(), request, 0));
+        advance(495);
+        assertThat(held).allMatch(request -> nodesAskedFor(request).isEmpty());
+
+        Request probe = put();
+        millis += 5;
+        router.requested(now(), probe, 0);
+        advance(400);
+        assertThat(held).allMatch(request -> nodesAskedFor(request).isEmpty());
+        router.answered(now(), N2, probe.id(), done(probe));
+        advance(700);
+        assertThat(held).allMatch(request -> nodesAskedFor(request).equals(List.of(N2)));
+    }
+
+    @Test
+    void requestsThatABreakerHoldsBackGoToTheNextLeader() {
+        timeOutAtLeader(RetryLimits.BREAKER.failures());
+        Request held = put();
+        router.requested(now(), held, 0);
+        router.leaderChanged(ShardId.SYSTEM, N3);
+        advance(50);
+
+        assertThat(nodesAskedFor(held)).containsExactly(N3);
+    }
+
+    @Test
+    void afterAFailedProbeClientsAreRefusedAtOnceButOtherShardsAreStillAsked() {
+        splitTheTable();
+        timeOutAtLeader(RetryLimits.BREAKER.failures());
+        advance(500);
+        timeOutAtLeader(1);
+        outcomes.clear();
+        router.requested(now(), put(), 0);
+        assertThat(outcomes.toString()).contains("Refused", "circuit breaker is open");
+
+        router.leaderChanged(LEFT, N2);
+        Request other =
+                inTable(Consistency.LINEARIZABLE, _ -> new Query.Get(List.of(Bytes.utf8("a"))));
+        router.requested(now(), other, 0);
+        assertThat(nodesAskedFor(other)).containsExactly(N2);
+    }
+
     private CurrentTime now() {
         return new CurrentTime(
                 millis * 1_000_000, TimeInterval.around(millis, 0), HybridTime.ofMillis(millis));

@@ -85,7 +85,13 @@ public final class CapstanClient implements AutoCloseable {
 
     public CapstanClient(List<Address> contacts, ClientOptions options, Duration deadline) {
         this(
-                new ClientEventLoop(contacts, options, Optional.empty(), Optional.empty(), true, () -> Requester.FOREGROUND),
+                new ClientEventLoop(
+                        contacts,
+                        options,
+                        Optional.empty(),
+                        Optional.empty(),
+                        true,
+                        () -> Requester.FOREGROUND),
                 deadline,
                 Optional.empty());
     }

@@ -51,14 +51,15 @@ public final class ClientBuilder {
         return this;
     }
 
-    /// Marks all requests as bulk work that nobody waits for. A busy node serves others first. When it
-    /// refuses such a request for overload, the client waits and sends it again until its deadline.
+    /// Marks all requests as bulk work that nobody waits for. A busy node serves others first. When
+    /// it refuses such a request for overload, the client waits and sends it again until its
+    /// deadline.
     public ClientBuilder background() {
         return requester(() -> Requester.BACKGROUND);
     }
 
-    /// For a client that works for many: `ofThread` is asked on the thread that submits a request or
-    /// begins a transaction.
+    /// For a client that works for many: `ofThread` is asked on the thread that submits a request
+    /// or begins a transaction.
     @Internal
     public ClientBuilder requester(Supplier<Requester> ofThread) {
         requester = ofThread;
@@ -132,7 +133,9 @@ public final class ClientBuilder {
     public CapstanClient buildFor(
             NodeLink node, ClientRuntime runtime, Supplier<TraceContext> callerTrace) {
         return new CapstanClient(
-                new ClientEventLoop(node, runtime, callerTrace, requester, options, total), deadline, level);
+                new ClientEventLoop(node, runtime, callerTrace, requester, options, total),
+                deadline,
+                level);
     }
 
     /// Creates the client, which connects at its first request.

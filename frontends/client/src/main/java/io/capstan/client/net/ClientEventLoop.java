@@ -55,8 +55,8 @@ import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/// Runs a session on an event loop: a [ClientCore] with its [connections][FrameConnections] on a loop
-/// of its own, or the session of a [LocalNode] on that node's loop.
+/// Runs a session on an event loop: a [ClientCore] with its [connections][FrameConnections] on a
+/// loop of its own, or the session of a [LocalNode] on that node's loop.
 ///
 /// Requests that several threads submit at the same time leave in one frame: the loop sends once it
 /// has taken all waiting ones.
@@ -91,7 +91,7 @@ final class ClientEventLoop implements AutoCloseable {
 
     private final Runnable disconnect;
     private final Map<Long, CompletableFuture<RequestResult>> pending = new HashMap<>();
-    
+
     private final ArrayDeque<RequestResult> finished = new ArrayDeque<>();
     private int unsentReads;
     private boolean drainScheduled;
@@ -104,7 +104,9 @@ final class ClientEventLoop implements AutoCloseable {
             List<Address> contacts,
             ClientOptions options,
             Optional<Duration> total,
-            Optional<Credentials> credentials, boolean isDirect, Supplier<Requester> requester) {
+            Optional<Credentials> credentials,
+            boolean isDirect,
+            Supplier<Requester> requester) {
         this.requester = requester;
         this.contacts = List.copyOf(contacts);
         endNanos = total.map(Duration::toNanos).orElse(Long.MAX_VALUE);
@@ -142,7 +144,10 @@ final class ClientEventLoop implements AutoCloseable {
     ClientEventLoop(
             NodeLink node,
             ClientRuntime runtime,
-            Supplier<TraceContext> callerTrace, Supplier<Requester> requester, ClientOptions options, Optional<Duration> total) {
+            Supplier<TraceContext> callerTrace,
+            Supplier<Requester> requester,
+            ClientOptions options,
+            Optional<Duration> total) {
         this.requester = requester;
         contacts = List.of(node.address());
         endNanos = total.map(Duration::toNanos).orElse(Long.MAX_VALUE);
@@ -187,7 +192,8 @@ final class ClientEventLoop implements AutoCloseable {
                 secret, contacts.size(), random, options, isDirect, this::now, this::drainSoon);
     }
 
-    private PortSession newPortSession(RequestPort port, SessionSecret secret, ClientOptions options) {
+    private PortSession newPortSession(
+            RequestPort port, SessionSecret secret, ClientOptions options) {
         return new PortSession(
                 port,
                 this::answered,
@@ -231,8 +237,11 @@ final class ClientEventLoop implements AutoCloseable {
         if (ownGroup.isEmpty() || !table.policy().has(Trait.BYZANTINE)) return;
         try {
             runtime.execute(() ->
-                    connections.orElseThrow().core().requireAttestations(
-                            table.id(), table.policy().replicas(), runtime::randomLong));
+                    connections
+                            .orElseThrow()
+                            .core()
+                            .requireAttestations(
+                                    table.id(), table.policy().replicas(), runtime::randomLong));
         } catch (RejectedExecutionException e) {
             // The client is closed.
         }
@@ -257,7 +266,8 @@ final class ClientEventLoop implements AutoCloseable {
     }
 
     /// The same for this requester, and as a part of this trace unless that is none.
-    CompletableFuture<RequestResult> submit(ClientRequest given, TraceContext trace, Requester forWhom) {
+    CompletableFuture<RequestResult> submit(
+            ClientRequest given, TraceContext trace, Requester forWhom) {
         ClientRequest request = withTrace(given, trace);
         CompletableFuture<RequestResult> future = runtime.newFuture();
         try {
@@ -316,7 +326,8 @@ final class ClientEventLoop implements AutoCloseable {
 
     /// The address of a contact or link that brought an answer.
     Address address(NodeId contact) {
-        return connections.flatMap(all -> all.addressOfLink(contact))
+        return connections
+                .flatMap(all -> all.addressOfLink(contact))
                 .orElseGet(() -> contacts.get(FrameConnections.contactIndex(contact)));
     }
 

@@ -44,7 +44,8 @@ final class FrameConnections implements NodeConnection.Listener, LinkConnections
             boolean isDirect,
             LongSupplier clock,
             Runnable onInput) {
-        List<NodeId> ids = IntStream.range(0, contacts).mapToObj(FrameConnections::contactId).toList();
+        List<NodeId> ids =
+                IntStream.range(0, contacts).mapToObj(FrameConnections::contactId).toList();
         core = new ClientCore(secret.endpoint(), secret.clientId(), ids, random, options, isDirect);
         this.isDirect = isDirect;
         this.clock = clock;

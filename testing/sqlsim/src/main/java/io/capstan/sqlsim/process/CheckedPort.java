@@ -14,10 +14,12 @@ import io.capstan.core.wire.RequestCodec;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
 
-/// A node's request port that looks for bytes which one side changes while the other still uses them.
+/// A node's request port that looks for bytes which one side changes while the other still uses
+/// them.
 ///
-/// Some requests go on as decoded copies, as over a network, so a run cannot depend on shared objects.
-/// Some other requests, and some outcomes, must still have the same encoding a while later.
+/// Some requests go on as decoded copies, as over a network, so a run cannot depend on shared
+/// objects. Some other requests, and some outcomes, must still have the same encoding a while
+/// later.
 final class CheckedPort implements RequestPort {
 
     private static final double COPY_CHANCE = 0.125;
@@ -47,7 +49,8 @@ final class CheckedPort implements RequestPort {
                         call.user(),
                         call.isBackground(),
                         call.isRetry()),
-                (id, outcome) -> receiver.answered(id, watchSometimes(outcome, OutcomeCodec.INSTANCE)));
+                (id, outcome) ->
+                        receiver.answered(id, watchSometimes(outcome, OutcomeCodec.INSTANCE)));
     }
 
     private Request pass(Request request) {

@@ -29,8 +29,8 @@ import java.util.function.Consumer;
 /// The SQL engine of one run of a node's process, with its client and its cached catalogs. It uses
 /// the node's clocks and ends when the node crashes.
 ///
-/// Most processes use their node's request port, as in production. The others exchange frames with it
-/// from a place of their own in the network, as the commands for backups do.
+/// Most processes use their node's request port, as in production. The others exchange frames with
+/// it from a place of their own in the network, as the commands for backups do.
 public final class SqlProcess implements Endpoint, NodeLink, Environment {
     /// A schema change must sometimes overtake the writing of a copy.
     private static final double COPIER_STALL_CHANCE = 0.01;

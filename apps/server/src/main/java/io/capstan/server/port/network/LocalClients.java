@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
-/// The clients in a node's own process. They run on the host's loop, between its turns, and use
-/// its request port. A caller of [#send] may still exchange frames, without a socket.
+/// The clients in a node's own process. They run on the host's loop, between its turns, and use its
+/// request port. A caller of [#send] may still exchange frames, without a socket.
 final class LocalClients implements LocalNode {
     private final Address address;
     private final EventLoop loop;
