@@ -42,7 +42,7 @@ begin_capstan
 begin_etcd
 
 repeats=$rounds capstan_cells put,txn-one-shard
-repeats=$rounds capstan_cells put,txn-two-shards,txn-read three
+repeats=$rounds capstan_cells put,txn-two-shards,txn-two-shards-3pc,txn-read three
 repeats=$rounds capstan_cells txn-counter
 [ -z "$etcd_pids" ] || for _ in $(seq "$rounds"); do etcd_cells txn; done
 if [ -n "$profile" ]; then

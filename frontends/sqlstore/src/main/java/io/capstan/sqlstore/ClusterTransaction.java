@@ -10,6 +10,7 @@ import io.capstan.client.transaction.Savepoint;
 import io.capstan.client.transaction.ScanPage;
 import io.capstan.core.Bytes;
 import io.capstan.core.request.Row;
+import io.capstan.core.transaction.CommitProtocol;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.core.transaction.WaitPolicy;
 import io.capstan.sql.store.KvPage;
@@ -207,6 +208,11 @@ final class ClusterTransaction implements KvTransaction {
     @Override
     public long heapBytes() {
         return transaction.heapBytes();
+    }
+
+    @Override
+    public void useCommitProtocol(CommitProtocol protocol) {
+        transaction.useCommitProtocol(protocol);
     }
 
     @Override

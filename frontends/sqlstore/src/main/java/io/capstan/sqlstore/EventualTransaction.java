@@ -3,7 +3,9 @@ package io.capstan.sqlstore;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.ClientRuntime;
 import io.capstan.core.Bytes;
+import io.capstan.core.transaction.CommitProtocol;
 import io.capstan.core.transaction.Isolation;
+import io.capstan.core.transaction.LockMode;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvScan;
@@ -218,6 +220,11 @@ final class EventualTransaction implements KvTransaction {
     @Override
     public long heapBytes() {
         return ordinary.heapBytes();
+    }
+
+    @Override
+    public void useCommitProtocol(CommitProtocol protocol) {
+        ordinary.useCommitProtocol(protocol);
     }
 
     @Override

@@ -27,9 +27,12 @@ import java.util.stream.Stream;
 ///
 /// @param reshards whether the run splits and merges shards; the clients then split them too
 /// @param hasDirectories whether it also has a directory table, whose partitions move
-public record SqlPlan(Optional<Isolation> isolation, boolean reshards, boolean hasDirectories)
+/// @param threePhase whether most sessions commit in three phases
+public record SqlPlan(
+        Optional<Isolation> isolation, boolean reshards, boolean hasDirectories, boolean threePhase)
         implements ExternalWorkload {
     private static final String NAME = "sql";
+    private static final String THREE_PHASE_NAME = "sql-3pc";
 
     /// Like [CampaignOverrides#withTransactions], and also accepts `sql`, `nodes`, `nodes-healing`
     /// and `regions`.
@@ -38,14 +41,16 @@ public record SqlPlan(Optional<Isolation> isolation, boolean reshards, boolean h
         if (workload.equals(NodesPlan.NAME)) return overrides.withWorkload(new NodesPlan());
         if (workload.equals(HealingPlan.NAME)) return overrides.withWorkload(new HealingPlan());
         if (workload.equals(RegionsPlan.NAME)) return overrides.withWorkload(new RegionsPlan());
-        if (!workload.equals(NAME)) return overrides.withTransactions(workload, level);
+        if (!workload.equals(NAME) && !workload.equals(THREE_PHASE_NAME))
+            return overrides.withTransactions(workload, level);
         return overrides.withWorkload(
                 new SqlPlan(
                         level.isEmpty()
                                 ? Optional.empty()
                                 : Optional.of(TransactionPlan.parseIsolation(level)),
                         overrides.reshard(),
-                        overrides.hasDirectories()));
+                        overrides.hasDirectories(),
+                        workload.equals(THREE_PHASE_NAME)));
     }
 
     /// The two databases. In some runs, transactions outlast the old versions of the first.
@@ -89,13 +94,15 @@ public record SqlPlan(Optional<Isolation> isolation, boolean reshards, boolean h
                         ? Isolation.READ_COMMITTED
                         : random.pick(List.of(Isolation.values()).reversed());
         return new SqlLoad(
-                run, new SqlRun(run, isolation.orElse(drawn), random, reshards), hasDirectories);
+                run,
+                new SqlRun(run, isolation.orElse(drawn), random, reshards, threePhase),
+                hasDirectories);
     }
 
     @Override
     public String toString() {
         return "--workload "
-                + NAME
+                + (threePhase ? THREE_PHASE_NAME : NAME)
                 + isolation.map(level -> " --isolation " + level.label()).orElse("");
     }
 }

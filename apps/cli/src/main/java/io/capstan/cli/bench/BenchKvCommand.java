@@ -71,6 +71,7 @@ final class BenchKvCommand implements Callable<Integer> {
                 "One or several of put, get and these transactions:",
                 "txn-one-shard: two writes in one shard;",
                 "txn-two-shards: two writes in different shards;",
+                "txn-two-shards-3pc: the same with three-phase commit;",
                 "txn-read: read-only, ten rows;",
                 "txn-counter: locks and increments one row."
             })

@@ -78,6 +78,9 @@ final class ActivityFormatter {
             case WAITING -> "waiting";
             case PREPARED -> "prepared";
             case FINISHING -> "finishing";
+            case VOTED -> "voted";
+            case PRE_COMMITTED -> "pre-committed";
+            case PRE_ABORTED -> "pre-aborted";
         };
     }
 
@@ -92,6 +95,9 @@ final class ActivityFormatter {
             case PREPARED ->
                     "it is committing, and is settled within seconds even if its coordinator"
                             + " failed. If it stays, check `capstan status`.";
+            case VOTED, PRE_COMMITTED, PRE_ABORTED ->
+                    "it is committing with 3pc, and is settled within seconds if a majority of its"
+                            + " shards answers. If it stays, check `capstan status`.";
             case FINISHING ->
                     "it has committed, and other shards are still applying it. If it stays, check"
                             + " `capstan status`.";

@@ -124,7 +124,9 @@ public final class KvTxnCommand implements Callable<Integer> {
         return server.withClient(
                 terminal,
                 client -> {
-                    ScriptRunner runner = new ScriptRunner(client, options, terminal.out(), json);
+                    ScriptRunner runner =
+                            new ScriptRunner(
+                                    client, options, flags.protocol(), terminal.out(), json);
                     try {
                         action.run(runner);
                         return ExitCode.OK;

@@ -9,6 +9,7 @@ import io.capstan.client.transaction.TransactionOptions;
 import io.capstan.core.catalog.TransactionalTables;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.transaction.CommitProtocol;
 import io.capstan.core.transaction.TransactionId;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -30,6 +31,7 @@ final class ScriptRunner {
 
     private final CapstanClient client;
     private final TransactionOptions options;
+    private final CommitProtocol protocol;
     private final PrintWriter out;
     private final StepPrinter printer;
     private final Map<String, Table> tables = new HashMap<>();
@@ -39,9 +41,15 @@ final class ScriptRunner {
     private boolean committing;
     private long line = 1;
 
-    ScriptRunner(CapstanClient client, TransactionOptions options, PrintWriter out, boolean json) {
+    ScriptRunner(
+            CapstanClient client,
+            TransactionOptions options,
+            CommitProtocol protocol,
+            PrintWriter out,
+            boolean json) {
         this.client = client;
         this.options = options;
+        this.protocol = protocol;
         this.out = out;
         this.printer = new StepPrinter(json, out::println);
     }
@@ -103,6 +111,7 @@ final class ScriptRunner {
 
     private StepExecutor start(Transaction transaction, StepPrinter results) {
         id = Optional.of(transaction.id());
+        transaction.useCommitProtocol(protocol);
         writesOrLocks = false;
         return new StepExecutor(transaction, options, this::tableOf, results);
     }

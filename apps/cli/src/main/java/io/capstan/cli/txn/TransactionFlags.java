@@ -1,9 +1,11 @@
 package io.capstan.cli.txn;
 
+import io.capstan.cli.common.CommitProtocolConverter;
 import io.capstan.cli.common.IsolationConverter;
 import io.capstan.cli.common.ServerOptions;
 import io.capstan.client.transaction.TransactionOptions;
 import io.capstan.core.consistency.ParseResult;
+import io.capstan.core.transaction.CommitProtocol;
 import io.capstan.core.transaction.Isolation;
 import java.time.Duration;
 import picocli.CommandLine.Model.CommandSpec;
@@ -43,6 +45,17 @@ final class TransactionFlags {
             names = "--commit-wait",
             description = "Wait out the clocks' error, for external consistency.")
     private boolean commitWait;
+
+    @Option(
+            names = "--commit",
+            paramLabel = "PROTOCOL",
+            converter = CommitProtocolConverter.class,
+            description = "2pc (default), or 3pc, which any majority of the shards can end.")
+    private CommitProtocol protocol = CommitProtocol.TWO_PHASE;
+
+    CommitProtocol protocol() {
+        return protocol;
+    }
 
     TransactionOptions options(ServerOptions server, boolean isFile) {
         Duration age =

@@ -12,8 +12,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
 
 /// `capstan tour`: shows on a real cluster how tables with different consistency settings behave.
 ///
@@ -34,12 +38,35 @@ public final class TourCommand implements Callable<Integer> {
     @Option(names = "--all", description = "Compare a table of each replication protocol instead.")
     private boolean all;
 
+    @Option(
+            names = "--commit",
+            description =
+                    "Compare commit protocols instead, in the simulator: which one blocks, which one splits.")
+    private boolean commit;
+
+    @Option(
+            names = "--seed",
+            paramLabel = "N",
+            description = "With --commit: the first seed (default: 1).")
+    private @Nullable Long seed;
+
+    @Spec private CommandSpec spec = CommandSpec.create();
+
     public TourCommand(Terminal terminal) {
         this.terminal = terminal;
     }
 
     @Override
     public Integer call() throws IOException, InterruptedException {
+        if (commit && all)
+            throw new ParameterException(
+                    spec.commandLine(), "--commit and --all are different tours; choose one");
+        if (seed != null && !commit)
+            throw new ParameterException(spec.commandLine(), "--seed needs --commit");
+        if (commit)
+            return new CommitTour(seed == null ? 1 : seed, this::tell).run()
+                    ? ExitCode.OK
+                    : ExitCode.FAILED;
         Path folder = TemporaryFolders.create("tour");
         try {
             NodeCommandLine launch = NodeLaunch.of(List.of());

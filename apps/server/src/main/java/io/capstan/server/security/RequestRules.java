@@ -190,7 +190,9 @@ final class RequestRules {
                     TransactionCommand.Prepare _,
                     TransactionCommand.Commit _,
                     TransactionCommand.Finish _,
-                    TransactionCommand.Complete _ ->
+                    TransactionCommand.Complete _,
+                    TransactionCommand.Elect _,
+                    TransactionCommand.PreDecide _ ->
                     require(Grant.EVERYTHING);
         }
     }

@@ -4,7 +4,9 @@ import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.Attempt;
+import io.capstan.core.transaction.CommitProtocol;
 import java.util.List;
+import java.util.Locale;
 
 /// Asks a node to coordinate the commit of a transaction. It may be sent again through any node.
 ///
@@ -20,7 +22,8 @@ public record CommitRequest(
         List<TablePart> tables,
         List<ShardId> preparedShards,
         HybridTime after,
-        boolean commitWait)
+        boolean commitWait,
+        CommitProtocol protocol)
         implements Operation {
     /// The reads and writes in one table.
     public record TablePart(TableId table, ReadWriteSet rows) {}
@@ -28,6 +31,26 @@ public record CommitRequest(
     public CommitRequest {
         tables = List.copyOf(tables);
         preparedShards = List.copyOf(preparedShards);
+    }
+
+    /// A two-phase commit.
+    public CommitRequest(
+            Attempt attempt,
+            int part,
+            boolean isLastPart,
+            List<TablePart> tables,
+            List<ShardId> preparedShards,
+            HybridTime after,
+            boolean commitWait) {
+        this(
+                attempt,
+                part,
+                isLastPart,
+                tables,
+                preparedShards,
+                after,
+                commitWait,
+                CommitProtocol.TWO_PHASE);
     }
 
     public long bytes() {
@@ -39,5 +62,21 @@ public record CommitRequest(
     @Override
     public boolean isTransactional() {
         return true;
+    }
+
+    /// Leaves out the default protocol, as in the golden files of earlier releases.
+    @Override
+    public String toString() {
+        return String.format(
+                Locale.ROOT,
+                "CommitRequest[attempt=%s, part=%d, isLastPart=%s, tables=%s, preparedShards=%s, after=%s, commitWait=%s%s]",
+                attempt,
+                part,
+                isLastPart,
+                tables,
+                preparedShards,
+                after,
+                commitWait,
+                protocol == CommitProtocol.TWO_PHASE ? "" : ", " + protocol);
     }
 }

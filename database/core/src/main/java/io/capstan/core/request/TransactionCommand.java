@@ -4,6 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.Attempt;
+import io.capstan.core.transaction.CommitBallot;
 import io.capstan.core.transaction.TransactionId;
 import java.util.List;
 import java.util.Locale;
@@ -37,32 +38,58 @@ public sealed interface TransactionCommand extends Command {
         }
     }
 
-    /// Checks the reads and reserves all rows until [Finish]. `decider` records the outcome.
+    /// Asks a shard for its vote in a three-phase commit among `voters`. The vote gets a later
+    /// timestamp than `after`.
+    record VoteRequest(List<ShardId> voters, HybridTime after) {
+        public VoteRequest {
+            voters = List.copyOf(voters);
+        }
+    }
+
+    /// Checks the reads and reserves all rows until [Finish]. `decider` records the outcome. In a
+    /// three-phase commit each shard is its own decider until it votes, with the last part.
     record Prepare(
             RequestTag tag,
             Attempt attempt,
             int part,
             ShardId decider,
             ReadWriteSet rows,
-            Optional<Batch> batch)
+            Optional<Batch> batch,
+            Optional<VoteRequest> voteRequest)
             implements TransactionCommand {
+        public Prepare(
+                RequestTag tag,
+                Attempt attempt,
+                int part,
+                ShardId decider,
+                ReadWriteSet rows,
+                Optional<Batch> batch) {
+            this(tag, attempt, part, decider, rows, batch, Optional.empty());
+        }
+
         public Prepare(
                 RequestTag tag, Attempt attempt, int part, ShardId decider, ReadWriteSet rows) {
             this(tag, attempt, part, decider, rows, Optional.empty());
         }
 
-        /// Leaves out a missing batch, as in the golden files of earlier releases.
+        @Override
+        public HybridTime after() {
+            return voteRequest.map(VoteRequest::after).orElse(HybridTime.ZERO);
+        }
+
+        /// Leaves out what is missing, as in the golden files of earlier releases.
         @Override
         public String toString() {
             return String.format(
                     Locale.ROOT,
-                    "Prepare[tag=%s, attempt=%s, part=%d, decider=%s, rows=%s%s]",
+                    "Prepare[tag=%s, attempt=%s, part=%d, decider=%s, rows=%s%s%s]",
                     tag,
                     attempt,
                     part,
                     decider,
                     rows,
-                    batch.map(write -> ", " + write).orElse(""));
+                    batch.map(write -> ", " + write).orElse(""),
+                    voteRequest.map(vote -> ", " + vote).orElse(""));
         }
     }
 
@@ -104,7 +131,8 @@ public sealed interface TransactionCommand extends Command {
         }
     }
 
-    /// Records that this attempt and all earlier ones cannot commit here, unless one already has.
+    /// Records that this attempt and all earlier ones cannot commit here, unless one already has. A
+    /// shard that has voted for the attempt waits for its outcome first.
     record Abort(RequestTag tag, Attempt attempt, TransactionResult.Aborted reason)
             implements TransactionCommand {}
 
@@ -124,6 +152,23 @@ public sealed interface TransactionCommand extends Command {
             transactions = List.copyOf(transactions);
         }
     }
+
+    /// One of the `voters` of an attempt. After a merge, another shard answers for it.
+    record Voter(Attempt attempt, List<ShardId> voters, ShardId shard) {
+        public Voter {
+            voters = List.copyOf(voters);
+        }
+    }
+
+    /// Asks a voter to follow no ballot before this one. If it has not voted yet, it never will: it
+    /// records an abort for this `reason`.
+    record Elect(RequestTag tag, Voter voter, CommitBallot ballot, TransactionResult.Aborted reason)
+            implements TransactionCommand {}
+
+    /// Asks a voter to pre-commit at `commitTime`, or to pre-abort if there is no such time.
+    record PreDecide(
+            RequestTag tag, Voter voter, CommitBallot ballot, Optional<HybridTime> commitTime)
+            implements TransactionCommand {}
 
     @Override
     default boolean isTransactional() {

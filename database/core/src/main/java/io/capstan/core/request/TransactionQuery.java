@@ -28,8 +28,19 @@ public sealed interface TransactionQuery extends Query {
     /// Asks for the outcome that the shard has recorded.
     record FindOutcome(Attempt attempt) implements TransactionQuery {}
 
-    /// Asks which transactions hold or wait for rows of the shard.
-    record ListActivity() implements TransactionQuery {}
+    /// Asks which transactions hold or wait for rows of the shard. Without `showsVotes`, a
+    /// three-phase commit shows as prepared, because older clients know no other state.
+    record ListActivity(boolean showsVotes) implements TransactionQuery {
+        public ListActivity() {
+            this(false);
+        }
+
+        /// As in the golden files of earlier releases.
+        @Override
+        public String toString() {
+            return showsVotes ? "ListActivity[showsVotes]" : "ListActivity[]";
+        }
+    }
 
     @Override
     default boolean isTransactional() {

@@ -5,6 +5,7 @@ import io.capstan.core.consistency.ReadPosition;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.Attempt;
+import io.capstan.core.transaction.CommitVote;
 import io.capstan.core.transaction.PageRead;
 import io.capstan.core.transaction.TransactionActivity;
 import java.util.List;
@@ -79,6 +80,10 @@ public sealed interface TransactionResult extends Result {
             activities = List.copyOf(activities);
         }
     }
+
+    /// The shard has voted yes in a three-phase commit, and does not know the outcome. Only
+    /// coordinators get this result.
+    record Voted(CommitVote vote) implements TransactionResult {}
 
     /// A position in the log of a shard.
     record ShardPosition(ShardId shard, ReadPosition position) {}

@@ -15,7 +15,13 @@ public record TransactionActivity(
         WAITING,
         PREPARED,
         /// It has committed here, and other shards have yet to finish it.
-        FINISHING
+        FINISHING,
+        /// Three-phase commit: it is prepared, and the shard has voted to commit it.
+        VOTED,
+        /// Three-phase commit: it commits once a majority of its shards is in this state.
+        PRE_COMMITTED,
+        /// Three-phase commit: it is aborted once a majority of its shards is in this state.
+        PRE_ABORTED
     }
 
     public TransactionActivity {

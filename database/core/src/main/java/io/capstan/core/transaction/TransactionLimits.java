@@ -26,6 +26,10 @@ public final class TransactionLimits {
     /// A leader releases the locks of a transaction whose client was silent for this long.
     public static final Duration LOCK_LEASE = Duration.ofMillis(1_500);
 
+    /// The most shards of a three-phase commit, each of which stores the list of all. More are
+    /// refused with `CAP-1804`.
+    public static final int MAX_VOTERS = 1_024;
+
     /// The most transactions that one message names as being waited for.
     public static final int MAX_BLOCKERS = 256;
 

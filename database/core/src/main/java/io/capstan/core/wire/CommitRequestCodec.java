@@ -5,8 +5,13 @@ import static io.capstan.core.wire.TransactionCodecs.ROWS;
 import static io.capstan.core.wire.TransactionCodecs.SHARD;
 import static io.capstan.core.wire.TransactionCodecs.TIME;
 
+import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.CommitRequest;
+import io.capstan.core.time.HybridTime;
+import io.capstan.core.transaction.Attempt;
+import io.capstan.core.transaction.CommitProtocol;
+import java.util.List;
 
 /// Encodes the request to commit a transaction.
 public enum CommitRequestCodec implements Codec<CommitRequest> {
@@ -17,6 +22,11 @@ public enum CommitRequestCodec implements Codec<CommitRequest> {
                     (part, out) -> ROWS.write(part.rows(), out.i64(part.table().value())),
                     in -> new CommitRequest.TablePart(new TableId(in.i64()), ROWS.read(in)));
 
+    /// The bits of the last byte. Before cluster version 10 it has only the first.
+    private static final int COMMIT_WAIT = 1;
+
+    private static final int THREE_PHASE = 2;
+
     @Override
     public void write(CommitRequest value, WireWriter out) {
         ATTEMPT.write(value.attempt(), out);
@@ -25,18 +35,32 @@ public enum CommitRequestCodec implements Codec<CommitRequest> {
         ListCodec.write(value.tables(), TABLE_PART, out);
         ListCodec.write(value.preparedShards(), SHARD, out);
         TIME.write(value.after(), out);
-        out.bool(value.commitWait());
+        out.u8(
+                (value.commitWait() ? COMMIT_WAIT : 0)
+                        | (value.protocol() == CommitProtocol.THREE_PHASE ? THREE_PHASE : 0));
     }
 
     @Override
     public CommitRequest read(WireReader in) {
+        Attempt attempt = ATTEMPT.read(in);
+        int part = in.varintAsInt();
+        boolean isLastPart = in.bool();
+        List<CommitRequest.TablePart> tables = ListCodec.read(in, TABLE_PART);
+        List<ShardId> preparedShards = ListCodec.read(in, SHARD);
+        HybridTime after = TIME.read(in);
+        int options = in.u8();
+        if (options > (COMMIT_WAIT | THREE_PHASE))
+            throw new MalformedDataException("unknown options of a commit: " + options);
         return new CommitRequest(
-                ATTEMPT.read(in),
-                in.varintAsInt(),
-                in.bool(),
-                ListCodec.read(in, TABLE_PART),
-                ListCodec.read(in, SHARD),
-                TIME.read(in),
-                in.bool());
+                attempt,
+                part,
+                isLastPart,
+                tables,
+                preparedShards,
+                after,
+                (options & COMMIT_WAIT) != 0,
+                (options & THREE_PHASE) != 0
+                        ? CommitProtocol.THREE_PHASE
+                        : CommitProtocol.TWO_PHASE);
     }
 }

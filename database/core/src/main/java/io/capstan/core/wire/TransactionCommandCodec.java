@@ -1,5 +1,9 @@
 package io.capstan.core.wire;
 
+import static io.capstan.core.wire.CommitVoteCodecs.BALLOT;
+import static io.capstan.core.wire.CommitVoteCodecs.COMMIT_TIME;
+import static io.capstan.core.wire.CommitVoteCodecs.VOTER;
+import static io.capstan.core.wire.CommitVoteCodecs.VOTE_REQUEST;
 import static io.capstan.core.wire.TransactionCodecs.ABORTED;
 import static io.capstan.core.wire.TransactionCodecs.ATTEMPT;
 import static io.capstan.core.wire.TransactionCodecs.ID;
@@ -10,7 +14,6 @@ import static io.capstan.core.wire.TransactionCodecs.optional;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.request.TransactionCommand;
-import io.capstan.core.time.HybridTime;
 import java.util.Optional;
 
 /// Encodes the steps of a commit.
@@ -24,14 +27,20 @@ public enum TransactionCommandCodec implements Codec<TransactionCommand> {
     private static final int COMPLETE = 5;
     private static final int PREPARE_BATCH = 6;
     private static final int COMMIT_BATCH = 7;
+    private static final int ELECT = 8;
+    private static final int PRE_DECIDE = 9;
 
-    private static final Codec<Optional<HybridTime>> COMMIT_TIME = optional(TIME);
+    /// A request for a vote, followed by the `Prepare` that carries it.
+    private static final int PREPARE_AND_VOTE = 10;
+
     private static final Codec<Optional<Bytes>> FAILED_KEY = optional(BytesCodec.INSTANCE);
 
     @Override
     public void write(TransactionCommand value, WireWriter out) {
         switch (value) {
             case TransactionCommand.Prepare prepare -> {
+                prepare.voteRequest()
+                        .ifPresent(vote -> VOTE_REQUEST.write(vote, out.u8(PREPARE_AND_VOTE)));
                 out.u8(prepare.batch().isEmpty() ? PREPARE : PREPARE_BATCH);
                 RequestTagCodec.INSTANCE.write(prepare.tag(), out);
                 ATTEMPT.write(prepare.attempt(), out);
@@ -64,6 +73,18 @@ public enum TransactionCommandCodec implements Codec<TransactionCommand> {
                 RequestTagCodec.INSTANCE.write(complete.tag(), out);
                 ListCodec.write(complete.transactions(), ID, out);
             }
+            case TransactionCommand.Elect elect -> {
+                RequestTagCodec.INSTANCE.write(elect.tag(), out.u8(ELECT));
+                VOTER.write(elect.voter(), out);
+                BALLOT.write(elect.ballot(), out);
+                ABORTED.write(elect.reason(), out);
+            }
+            case TransactionCommand.PreDecide preDecide -> {
+                RequestTagCodec.INSTANCE.write(preDecide.tag(), out.u8(PRE_DECIDE));
+                VOTER.write(preDecide.voter(), out);
+                BALLOT.write(preDecide.ballot(), out);
+                COMMIT_TIME.write(preDecide.commitTime(), out);
+            }
         }
         value.batch().ifPresent(batch -> writeBatch(batch, out));
     }
@@ -71,6 +92,20 @@ public enum TransactionCommandCodec implements Codec<TransactionCommand> {
     private static void writeBatch(TransactionCommand.Batch batch, WireWriter out) {
         RequestTagCodec.INSTANCE.write(batch.tag(), out);
         FAILED_KEY.write(batch.failedKey(), out);
+    }
+
+    private static TransactionCommand readPrepare(
+            Optional<TransactionCommand.VoteRequest> voteRequest, int kind, WireReader in) {
+        if (kind != PREPARE && kind != PREPARE_BATCH)
+            throw new MalformedDataException("a command of kind " + kind + " asks for a vote");
+        return new TransactionCommand.Prepare(
+                RequestTagCodec.INSTANCE.read(in),
+                ATTEMPT.read(in),
+                in.varintAsInt(),
+                SHARD.read(in),
+                ROWS.read(in),
+                kind == PREPARE ? Optional.empty() : readBatch(in),
+                voteRequest);
     }
 
     private static Optional<TransactionCommand.Batch> readBatch(WireReader in) {
@@ -83,14 +118,8 @@ public enum TransactionCommandCodec implements Codec<TransactionCommand> {
     public TransactionCommand read(WireReader in) {
         int kind = in.u8();
         return switch (kind) {
-            case PREPARE, PREPARE_BATCH ->
-                    new TransactionCommand.Prepare(
-                            RequestTagCodec.INSTANCE.read(in),
-                            ATTEMPT.read(in),
-                            in.varintAsInt(),
-                            SHARD.read(in),
-                            ROWS.read(in),
-                            kind == PREPARE ? Optional.empty() : readBatch(in));
+            case PREPARE, PREPARE_BATCH -> readPrepare(Optional.empty(), kind, in);
+            case PREPARE_AND_VOTE -> readPrepare(Optional.of(VOTE_REQUEST.read(in)), in.u8(), in);
             case COMMIT, COMMIT_BATCH ->
                     new TransactionCommand.Commit(
                             RequestTagCodec.INSTANCE.read(in),
@@ -110,6 +139,18 @@ public enum TransactionCommandCodec implements Codec<TransactionCommand> {
             case COMPLETE ->
                     new TransactionCommand.Complete(
                             RequestTagCodec.INSTANCE.read(in), ListCodec.read(in, ID));
+            case ELECT ->
+                    new TransactionCommand.Elect(
+                            RequestTagCodec.INSTANCE.read(in),
+                            VOTER.read(in),
+                            BALLOT.read(in),
+                            ABORTED.read(in));
+            case PRE_DECIDE ->
+                    new TransactionCommand.PreDecide(
+                            RequestTagCodec.INSTANCE.read(in),
+                            VOTER.read(in),
+                            BALLOT.read(in),
+                            COMMIT_TIME.read(in));
             default ->
                     throw new MalformedDataException(
                             "unknown kind of transaction command: " + kind);

@@ -22,6 +22,7 @@ public enum TransactionQueryCodec implements Codec<TransactionQuery> {
     private static final int RELEASE_LOCKS = 3;
     private static final int FIND_OUTCOME = 4;
     private static final int LIST_ACTIVITY = 5;
+    private static final int LIST_ACTIVITY_AND_VOTES = 6;
 
     private static final Codec<LockMode> MODE = oneOf(List.of(LockMode.SHARED, LockMode.EXCLUSIVE));
     private static final Codec<WaitPolicy> POLICY =
@@ -83,7 +84,8 @@ public enum TransactionQueryCodec implements Codec<TransactionQuery> {
                 out.u8(FIND_OUTCOME);
                 ATTEMPT.write(find.attempt(), out);
             }
-            case TransactionQuery.ListActivity unused -> out.u8(LIST_ACTIVITY);
+            case TransactionQuery.ListActivity list ->
+                    out.u8(list.showsVotes() ? LIST_ACTIVITY_AND_VOTES : LIST_ACTIVITY);
         }
     }
 
@@ -101,7 +103,8 @@ public enum TransactionQueryCodec implements Codec<TransactionQuery> {
                             ATTEMPT.read(in), ListCodec.read(in, ATTEMPT), in.bool());
             case RELEASE_LOCKS -> new TransactionQuery.ReleaseLocks(ATTEMPT.read(in));
             case FIND_OUTCOME -> new TransactionQuery.FindOutcome(ATTEMPT.read(in));
-            case LIST_ACTIVITY -> new TransactionQuery.ListActivity();
+            case LIST_ACTIVITY, LIST_ACTIVITY_AND_VOTES ->
+                    new TransactionQuery.ListActivity(kind == LIST_ACTIVITY_AND_VOTES);
             default ->
                     throw new MalformedDataException("unknown kind of transaction query: " + kind);
         };

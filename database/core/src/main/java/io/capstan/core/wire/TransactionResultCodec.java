@@ -27,6 +27,7 @@ public enum TransactionResultCodec implements Codec<TransactionResult> {
     private static final int NOT_COMMITTED = 6;
     private static final int UNDECIDED = 7;
     private static final int ACTIVITIES = 8;
+    private static final int VOTED = 9;
 
     private static final Codec<Optional<PageRead>> OPTIONAL_PAGE = optional(PAGE_READ);
     private static final Codec<TransactionActivity.State> STATE =
@@ -35,7 +36,10 @@ public enum TransactionResultCodec implements Codec<TransactionResult> {
                             TransactionActivity.State.HOLDS_LOCKS,
                             TransactionActivity.State.WAITING,
                             TransactionActivity.State.PREPARED,
-                            TransactionActivity.State.FINISHING));
+                            TransactionActivity.State.FINISHING,
+                            TransactionActivity.State.VOTED,
+                            TransactionActivity.State.PRE_COMMITTED,
+                            TransactionActivity.State.PRE_ABORTED));
 
     private static final Codec<TransactionResult.ShardPosition> POSITION =
             TransactionCodecs.of(
@@ -100,6 +104,8 @@ public enum TransactionResultCodec implements Codec<TransactionResult> {
                 out.u8(UNDECIDED);
                 out.bool(undecided.preparesParts());
             }
+            case TransactionResult.Voted voted ->
+                    CommitVoteCodecs.VOTE.write(voted.vote(), out.u8(VOTED));
             case TransactionResult.Activities list -> {
                 out.u8(ACTIVITIES);
                 ListCodec.write(list.activities(), ACTIVITY, out);
@@ -128,6 +134,7 @@ public enum TransactionResultCodec implements Codec<TransactionResult> {
                     new TransactionResult.Committed(TIME.read(in), ListCodec.read(in, POSITION));
             case NOT_COMMITTED -> ABORTED.read(in);
             case UNDECIDED -> new TransactionResult.Undecided(in.bool());
+            case VOTED -> new TransactionResult.Voted(CommitVoteCodecs.VOTE.read(in));
             case ACTIVITIES -> new TransactionResult.Activities(ListCodec.read(in, ACTIVITY));
             default ->
                     throw new MalformedDataException("unknown kind of transaction result: " + kind);

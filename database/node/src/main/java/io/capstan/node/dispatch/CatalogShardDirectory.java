@@ -24,6 +24,11 @@ public record CatalogShardDirectory(Catalog catalog, Runnable fetchCatalog)
     }
 
     @Override
+    public Optional<ShardDescriptor> shard(ShardId shard) {
+        return catalog.shard(shard);
+    }
+
+    @Override
     public boolean hasCommitWait(TableId table) {
         return catalog.replicaPolicy(table).filter(TablePolicy::commitWait).isPresent();
     }

@@ -21,7 +21,7 @@ import io.capstan.node.catalog.Catalog;
 import io.capstan.node.replica.DelayedAnswers;
 import io.capstan.node.replica.ReplicaSlot;
 import io.capstan.node.replica.Replicas;
-import io.capstan.storage.shard.PreparedPart;
+import io.capstan.storage.shard.PartInDoubt;
 import io.capstan.storage.shard.ShardStore;
 import io.capstan.storage.shard.UnfinishedCommit;
 import io.capstan.transaction.coordinator.TransactionCoordinator;
@@ -178,8 +178,8 @@ public final class Participants implements HostPart {
         }
 
         @Override
-        public void resolve(PreparedPart part, boolean mayAbort) {
-            actors.coordinator.resolve(slot.shard(), part, mayAbort);
+        public void resolve(PartInDoubt part) {
+            actors.coordinator.resolve(part);
             requests.fireNow(actors.coordinatorSlot, TransactionCoordinator.RECOVER);
         }
 

@@ -8,6 +8,7 @@ import io.capstan.core.request.CommitRequest;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Request;
+import io.capstan.core.transaction.CommitProtocol;
 import io.capstan.node.catalog.Catalog;
 import java.util.Optional;
 
@@ -21,6 +22,10 @@ public final class TransactionValidator {
         if (tooEarly.isPresent()) return tooEarly;
         if (!(request.operation() instanceof CommitRequest commit))
             return tableRefusal(request.table(), catalog);
+        if (commit.protocol() == CommitProtocol.THREE_PHASE) {
+            tooEarly = catalog.versionRefusal(Feature.THREE_PHASE_COMMIT, "commit=3pc");
+            if (tooEarly.isPresent()) return tooEarly;
+        }
         for (CommitRequest.TablePart part : commit.tables()) {
             Optional<Outcome.Refused> refusal = tableRefusal(part.table(), catalog);
             if (refusal.isPresent()) return refusal;

@@ -18,6 +18,7 @@ import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Request;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.TimeInterval;
+import io.capstan.core.trace.CoverageMark;
 import io.capstan.core.trace.TraceContext;
 import io.capstan.core.trace.TraceStage;
 import io.capstan.node.actor.HostObserver;
@@ -31,9 +32,11 @@ import io.capstan.node.version.ProgramVersions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +51,7 @@ public final class TestNode implements HostObserver {
     public final List<Boolean> diskFullChanges = new ArrayList<>();
     public final List<String> snapshots = new ArrayList<>();
     public final List<String> events = new ArrayList<>();
+    public final Set<CoverageMark> marks = new LinkedHashSet<>();
 
     /// The stages that traced requests reached here, and the client requests answered with their
     /// durations.
@@ -261,6 +265,7 @@ public final class TestNode implements HostObserver {
     @Override
     public void eventPublished(ActorAddress actor, ActorEvent fact) {
         if (fact instanceof ActorEvent.TraceRecorded(var event)) events.add(actor + " " + event);
+        if (fact instanceof ActorEvent.MarkReached(var mark)) marks.add(mark);
     }
 
     @Override

@@ -27,6 +27,7 @@ import java.nio.ByteBuffer;
 /// | `m` | n | writer's replica, epoch, number | the keys that a mutation wrote |
 /// | `h` | n | | the mutations held |
 /// | `x` | n | attempt, part | a prepared part of a transaction |
+/// | `y` | n | attempt | the shard's vote in a three-phase commit |
 /// | `t` | n | transaction: start, nonce | its outcome |
 /// | `g` | n | transaction | its commit, and others of the same start ([GroupedCommits]) |
 /// | `u` | n | transaction | a commit that other shards have yet to finish |
@@ -49,6 +50,7 @@ final class StoreKeys {
     static final byte MUTATIONS = 'm';
     static final byte HELD = 'h';
     static final byte PREPARED = 'x';
+    static final byte VOTES = 'y';
     static final byte OUTCOMES = 't';
     static final byte GROUPED_COMMITS = 'g';
     static final byte UNFINISHED = 'u';

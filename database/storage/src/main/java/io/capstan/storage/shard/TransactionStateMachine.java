@@ -44,15 +44,20 @@ public final class TransactionStateMachine {
     private final ShardRows rows;
     private final PreparedParts prepared;
     private final TransactionOutcomes outcomes;
+    private final CommitVotes votes;
+    private final ThreePhaseVoter voter;
 
     TransactionStateMachine(ShardRows rows, Partitioning partitioning) {
         this.rows = rows;
         prepared = new PreparedParts(rows.records(StoreKeys.PREPARED), partitioning);
         outcomes = new TransactionOutcomes(rows);
+        votes = new CommitVotes(rows.records(StoreKeys.VOTES));
+        voter = new ThreePhaseVoter(rows.layout().shard(), votes, outcomes);
     }
 
     void load(HybridTime applied) {
         prepared.load();
+        votes.load();
         outcomes.load(applied);
     }
 
@@ -64,6 +69,15 @@ public final class TransactionStateMachine {
         return outcomes;
     }
 
+    public CommitVotes votes() {
+        return votes;
+    }
+
+    /// Committed or aborted, as of the log's time `now`; empty if the attempt is undecided here.
+    public Optional<TransactionResult> outcome(Attempt attempt, HybridTime now) {
+        return voter.outcome(attempt, now);
+    }
+
     /// Why the step is not applied; empty if it is. What is decided is always finished.
     Optional<Outcome> refusal(TransactionCommand step, HybridTime stamp) {
         return switch (step) {
@@ -71,6 +85,10 @@ public final class TransactionStateMachine {
                     refusal(step.tag(), prepare.attempt(), stamp);
             case TransactionCommand.Commit commit -> refusal(step.tag(), commit.attempt(), stamp);
             case TransactionCommand.Abort abort -> refusal(step.tag(), abort.attempt(), stamp);
+            case TransactionCommand.Elect elect ->
+                    refusal(step.tag(), elect.voter().attempt(), stamp);
+            case TransactionCommand.PreDecide preDecide ->
+                    refusal(step.tag(), preDecide.voter().attempt(), stamp);
             case TransactionCommand.Finish _, TransactionCommand.Complete _ -> Optional.empty();
         };
     }
@@ -101,17 +119,38 @@ public final class TransactionStateMachine {
     Result apply(TransactionCommand step, HybridTime stamp, RunningDigest history) {
         return switch (step) {
             case TransactionCommand.Prepare prepare ->
-                    outcomes.of(prepare.attempt(), stamp).orElseGet(() -> prepare(prepare, stamp));
+                    outcome(prepare.attempt(), stamp)
+                            .orElseGet(() -> prepareOrVote(prepare, stamp));
             case TransactionCommand.Commit commit ->
-                    outcomes.of(commit.attempt(), stamp)
+                    outcome(commit.attempt(), stamp)
+                            .or(() -> awaitedVote(commit.attempt()))
                             .orElseGet(() -> commit(commit, stamp, history));
-            case TransactionCommand.Abort abort -> abort(abort.attempt(), abort.reason(), stamp);
+            case TransactionCommand.Abort abort ->
+                    outcome(abort.attempt(), stamp)
+                            .or(() -> awaitedVote(abort.attempt()))
+                            .orElseGet(() -> abort(abort.attempt(), abort.reason(), stamp));
+            case TransactionCommand.Elect elect -> voter.elect(elect, stamp);
+            case TransactionCommand.PreDecide preDecide -> voter.preDecide(preDecide, stamp);
             case TransactionCommand.Finish finish -> finish(finish, stamp, history);
             case TransactionCommand.Complete complete -> {
                 complete.transactions().forEach(outcomes::complete);
                 yield Result.WRITTEN;
             }
         };
+    }
+
+    /// A shard that has voted cannot decide alone any more.
+    private Optional<TransactionResult> awaitedVote(Attempt attempt) {
+        return votes.votedAttempt(attempt).map(TransactionResult.Blocked::new);
+    }
+
+    private TransactionResult prepareOrVote(TransactionCommand.Prepare prepare, HybridTime stamp) {
+        Attempt attempt = prepare.attempt();
+        return prepare.voteRequest()
+                .map(asked ->
+                        voter.vote(attempt, asked.voters(), stamp, () -> prepare(prepare, stamp)))
+                .or(() -> awaitedVote(attempt))
+                .orElseGet(() -> prepare(prepare, stamp));
     }
 
     private TransactionResult prepare(TransactionCommand.Prepare prepare, HybridTime stamp) {
@@ -172,6 +211,7 @@ public final class TransactionStateMachine {
     private Result finish(
             TransactionCommand.Finish finish, HybridTime stamp, RunningDigest history) {
         Attempt attempt = finish.attempt();
+        voter.finish(attempt, finish.commitTime());
         List<PreparedPart> parts = prepared.of(attempt);
         if (finish.commitTime().isEmpty()) {
             parts.forEach(prepared::remove);
@@ -217,6 +257,7 @@ public final class TransactionStateMachine {
 
     void drainTo(KvBatch batch, ClusterVersion version) {
         prepared.drainTo(batch);
+        votes.drainTo(batch);
         outcomes.drainTo(batch, version);
     }
 

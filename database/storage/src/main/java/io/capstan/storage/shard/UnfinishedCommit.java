@@ -10,8 +10,8 @@ import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
 import java.util.List;
 
-/// A commit that this shard has decided and that `participants` may not have finished yet. The
-/// record stays until they all have, however long that takes.
+/// A commit that this shard has decided or voted for, and that `participants` may not have finished
+/// yet. The record stays until they all have, however long that takes.
 public record UnfinishedCommit(Attempt attempt, HybridTime time, List<ShardId> participants) {
     Bytes encode() {
         WireWriter out = new WireWriter(64);

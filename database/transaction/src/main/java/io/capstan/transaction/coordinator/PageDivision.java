@@ -162,7 +162,8 @@ final class PageDivision {
                 commit.tables().stream().map(part -> replaceIn(part, shares)).toList(),
                 commit.preparedShards(),
                 commit.after(),
-                commit.commitWait());
+                commit.commitWait(),
+                commit.protocol());
     }
 
     private CommitRequest.TablePart replaceIn(CommitRequest.TablePart part, List<PageRead> shares) {

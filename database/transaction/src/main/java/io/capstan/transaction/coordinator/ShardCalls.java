@@ -1,15 +1,19 @@
 package io.capstan.transaction.coordinator;
 
 import io.capstan.core.Invariant;
+import io.capstan.core.actor.ActorEvent;
 import io.capstan.core.actor.Outbox;
 import io.capstan.core.actor.Timer;
 import io.capstan.core.consistency.Consistency;
+import io.capstan.core.consistency.ReadPosition;
 import io.capstan.core.consistency.SessionToken;
 import io.capstan.core.id.ClientId;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
+import io.capstan.core.request.CommitRequest;
+import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Request;
@@ -17,6 +21,7 @@ import io.capstan.core.request.RequestTag;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.TransactionCommand;
 import io.capstan.core.request.TransactionQuery;
+import io.capstan.core.request.TransactionResult;
 import io.capstan.core.time.CurrentTime;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.trace.TraceContext;
@@ -93,7 +98,16 @@ final class ShardCalls {
 
     /// For a transaction that the coordinator begins itself.
     TransactionId newTransaction() {
-        return new TransactionId(now().hybrid().millis(), client.value() + ++lastNumber);
+        return new TransactionId(now().hybrid().millis(), uniqueNumber());
+    }
+
+    /// A number that no other coordinator, and no other call of this method, is likely to get.
+    long uniqueNumber() {
+        return client.value() + ++lastNumber;
+    }
+
+    void mark(ThreePhaseMark mark) {
+        out().publish(new ActorEvent.MarkReached(mark));
     }
 
     private RequestTag tagUntil(HybridTime expiry) {
@@ -101,12 +115,17 @@ final class ShardCalls {
     }
 
     void command(ShardId shard, TransactionCommand command, Consumer<Outcome> then) {
-        call(command.tag(), shard, Consistency.LINEARIZABLE, TraceContext.NONE, command, then);
+        command(TraceContext.NONE, shard, command, then);
+    }
+
+    void command(
+            TraceContext trace, ShardId shard, TransactionCommand command, Consumer<Outcome> then) {
+        call(command.tag(), shard, Consistency.LINEARIZABLE, trace, command, then);
     }
 
     /// Sends a step that a client's commit waits for, as a part of its trace.
     void step(Request whole, ShardId shard, TransactionCommand command, Consumer<Outcome> then) {
-        call(command.tag(), shard, Consistency.LINEARIZABLE, whole.trace(), command, then);
+        command(whole.trace(), shard, command, then);
     }
 
     void query(ShardId shard, TransactionQuery query, Consumer<Outcome> then) {
@@ -166,6 +185,13 @@ final class ShardCalls {
         setTimer();
     }
 
+    /// The time that the commit timestamp must come after.
+    HybridTime timeBefore(CommitRequest commit) {
+        return commit.commitWait()
+                ? HybridTime.max(commit.after(), HybridTime.ofMillis(now().wall().latestMillis()))
+                : commit.after();
+    }
+
     /// Commit wait: passes the answer on once `time` has passed on every correct clock.
     void whenPast(Request request, HybridTime time, Outcome answer, Consumer<Outcome> then) {
         long millis = now().wall().commitWaitMillis(time.millis());
@@ -191,6 +217,22 @@ final class ShardCalls {
                             TIMER,
                             Duration.ofNanos(
                                     Math.max(0, delayed.firstKey() - now().monotonicNanos())));
+    }
+
+    /// An answer that comes from no shard, and so adds no position to the client's session.
+    static Outcome withoutPosition(Result result, HybridTime time) {
+        return new Outcome.Done(
+                result, ShardId.SYSTEM, ReadPosition.atIndex(0, HybridTime.ZERO), time);
+    }
+
+    /// Why an attempt is aborted after a step has failed in this way.
+    static TransactionResult.Aborted reasonOf(Outcome failure) {
+        if (resultOf(failure) instanceof TransactionResult.Aborted aborted) return aborted;
+        if (failure instanceof Outcome.Refused refused && refused.code() != ErrorCode.EXPIRED)
+            return new TransactionResult.Aborted(refused.code(), refused.message());
+        return new TransactionResult.Aborted(
+                ErrorCode.COMMIT_INTERRUPTED,
+                "a shard of the transaction did not answer in time; run it again, or check `capstan status`");
     }
 
     /// The result of a request that was carried out; null for any other outcome.

@@ -14,6 +14,8 @@ public interface ShardDirectory {
 
     Optional<ShardDescriptor> shardAt(TableId table, Bytes routingKey);
 
+    Optional<ShardDescriptor> shard(ShardId shard);
+
     /// Whether the answers of the table wait until their timestamps have passed.
     boolean hasCommitWait(TableId table);
 

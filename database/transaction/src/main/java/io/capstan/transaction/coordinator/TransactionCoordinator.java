@@ -7,7 +7,6 @@ import io.capstan.core.actor.ActorStatus;
 import io.capstan.core.actor.Message;
 import io.capstan.core.actor.Outbox;
 import io.capstan.core.actor.Timer;
-import io.capstan.core.consistency.ReadPosition;
 import io.capstan.core.id.ClientId;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.RequestId;
@@ -26,7 +25,8 @@ import io.capstan.core.request.TransactionResult;
 import io.capstan.core.time.CurrentTime;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.Attempt;
-import io.capstan.storage.shard.PreparedPart;
+import io.capstan.core.transaction.CommitProtocol;
+import io.capstan.storage.shard.PartInDoubt;
 import io.capstan.storage.shard.UnfinishedCommit;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -47,14 +47,25 @@ public final class TransactionCoordinator<M extends Message> implements Actor<M>
 
     private final ShardDirectory directory;
     private final ShardCalls calls;
-    private final CommitRecovery recovery;
+    private final CommitFinisher finisher;
+    private final TwoPhaseProtocol twoPhase;
+    private final ThreePhaseProtocol threePhase;
     private final List<Runnable> recoveries = new ArrayList<>();
 
     /// `client` names the coordinator's requests; it is drawn anew for every process.
     public TransactionCoordinator(NodeId self, ClientId client, ShardDirectory directory) {
         this.directory = directory;
         calls = new ShardCalls(self, client);
-        recovery = new CommitRecovery(calls, directory);
+        finisher = new CommitFinisher(calls, directory);
+        twoPhase = new TwoPhaseProtocol(calls, directory, finisher);
+        threePhase = new ThreePhaseProtocol(calls, directory, finisher, twoPhase);
+    }
+
+    private AtomicCommit protocol(CommitProtocol chosen) {
+        return switch (chosen) {
+            case TWO_PHASE -> twoPhase;
+            case THREE_PHASE -> threePhase;
+        };
     }
 
     /// Whether a client's request goes to the coordinator instead of the router. The router itself
@@ -64,14 +75,14 @@ public final class TransactionCoordinator<M extends Message> implements Actor<M>
                 || request.operation() instanceof TransactionQuery.Read;
     }
 
-    /// In its next step, finds out the outcome of a part that is prepared in `shard`.
-    public void resolve(ShardId shard, PreparedPart part, boolean mayAbort) {
-        recoveries.add(() -> recovery.resolve(shard, part, mayAbort));
+    /// In its next step, finds out the outcome of a prepared part.
+    public void resolve(PartInDoubt doubt) {
+        recoveries.add(() -> protocol(doubt.protocol()).recover(doubt));
     }
 
     /// In its next step, finishes a commit in all its shards.
-    public void finish(ShardId decider, UnfinishedCommit commit) {
-        recoveries.add(() -> recovery.finish(decider, commit));
+    public void finish(ShardId keeper, UnfinishedCommit commit) {
+        recoveries.add(() -> finisher.finish(List.of(keeper), commit));
     }
 
     @Override
@@ -146,7 +157,7 @@ public final class TransactionCoordinator<M extends Message> implements Actor<M>
                         HybridTime.ZERO,
                         directory.hasCommitWait(request.table()));
         return new TwoPhaseCommit(
-                calls, directory, recovery, request, commit, shardsOf(request).divide(rows));
+                calls, directory, finisher, request, commit, shardsOf(request).divide(rows));
     }
 
     private Optional<TableId> unknownTable(Request request) {
@@ -196,15 +207,11 @@ public final class TransactionCoordinator<M extends Message> implements Actor<M>
                     new Outcome.Refused(
                             ErrorCode.MALFORMED,
                             "a commit needs at least one key, and must name each table once"));
-        else new TwoPhaseCommit(calls, directory, recovery, request, commit, rows).start();
+        else protocol(commit.protocol()).commit(request, commit, rows);
     }
 
     private static Outcome readOnlyCommit(HybridTime time) {
-        return new Outcome.Done(
-                new TransactionResult.Committed(time, List.of()),
-                ShardId.SYSTEM,
-                ReadPosition.atIndex(0, HybridTime.ZERO),
-                time);
+        return ShardCalls.withoutPosition(new TransactionResult.Committed(time, List.of()), time);
     }
 
     @Override
@@ -215,6 +222,6 @@ public final class TransactionCoordinator<M extends Message> implements Actor<M>
 
     @Override
     public void checkInvariants() {
-        recovery.checkInvariants();
+        twoPhase.checkInvariants();
     }
 }

@@ -4,7 +4,6 @@ import io.capstan.core.Invariant;
 import io.capstan.core.consistency.BoundsVersion;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.request.CommitRequest;
-import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.ReadWriteSet;
 import io.capstan.core.request.RefusalCertainty;
@@ -39,6 +38,11 @@ import org.jspecify.annotations.Nullable;
 ///    may be committing the same attempt.
 /// 4. The client is answered once.
 final class TwoPhaseCommit {
+    /// The session needs its position in every shard. The client sends the request again.
+    static final Outcome LACKS_POSITION =
+            new Outcome.Unknown(
+                    "the transaction has committed, but one of its shards does not answer");
+
     /// How often and how long an abort waits for the catalog that has the deciding key's shard.
     /// Then the outcome is unknown, and the client asks another node.
     private static final int CATALOG_WAITS = 20;
@@ -47,7 +51,7 @@ final class TwoPhaseCommit {
 
     private final ShardCalls calls;
     private final ShardDirectory directory;
-    private final CommitRecovery recovery;
+    private final CommitFinisher finisher;
     private final Request request;
     private final CommitRequest commit;
     private final Map<ShardId, ReadWriteSet> toPrepare;
@@ -71,14 +75,14 @@ final class TwoPhaseCommit {
     TwoPhaseCommit(
             ShardCalls calls,
             ShardDirectory directory,
-            CommitRecovery recovery,
+            CommitFinisher finisher,
             Request request,
             CommitRequest commit,
             Map<ShardId, ReadWriteSet> rows) {
         Invariant.check(!rows.isEmpty(), "%s commits no rows", commit.attempt());
         this.calls = calls;
         this.directory = directory;
-        this.recovery = recovery;
+        this.finisher = finisher;
         this.request = request;
         this.commit = commit;
         receiver = outcome -> calls.reply(request, outcome);
@@ -93,12 +97,7 @@ final class TwoPhaseCommit {
         participants = new ArrayList<>(toPrepare.keySet());
         for (ShardId earlier : commit.preparedShards())
             if (!toPrepare.containsKey(earlier)) participants.add(earlier);
-        after =
-                commit.commitWait()
-                        ? HybridTime.max(
-                                commit.after(),
-                                HybridTime.ofMillis(calls.now().wall().latestMillis()))
-                        : commit.after();
+        after = calls.timeBefore(commit);
     }
 
     /// Commits a plain write. `then` gets the outcome of the attempt, or the answer that the write
@@ -174,7 +173,7 @@ final class TwoPhaseCommit {
         Invariant.check(!aborting, "%s is aborted twice", commit.attempt());
         aborting = true;
         if (failure instanceof Outcome.Done done && isEarlierAnswer(done)) earlierAnswer = done;
-        askToAbort(reasonOf(failure), CATALOG_WAITS);
+        askToAbort(ShardCalls.reasonOf(failure), CATALOG_WAITS);
     }
 
     private void askToAbort(TransactionResult.Aborted reason, int waitsLeft) {
@@ -188,7 +187,8 @@ final class TwoPhaseCommit {
                     if (!(outcome instanceof Outcome.Done done))
                         reply(
                                 RefusalCertainty.outcome(
-                                        reasonOf(outcome).asRefusal(), mayHaveCommitted));
+                                        ShardCalls.reasonOf(outcome).asRefusal(),
+                                        mayHaveCommitted));
                     else if (isDecision(done, holder)) decided(done);
                     else abortLater(reason, waitsLeft);
                 });
@@ -209,19 +209,9 @@ final class TwoPhaseCommit {
         else reply(new Outcome.Unknown("the shard that decides the commit was split or merged"));
     }
 
-    private static TransactionResult.Aborted reasonOf(Outcome failure) {
-        if (ShardCalls.resultOf(failure) instanceof TransactionResult.Aborted aborted)
-            return aborted;
-        if (failure instanceof Outcome.Refused refused && refused.code() != ErrorCode.EXPIRED)
-            return new TransactionResult.Aborted(refused.code(), refused.message());
-        return new TransactionResult.Aborted(
-                ErrorCode.COMMIT_INTERRUPTED,
-                "a shard of the transaction did not answer in time; run it again, or check `capstan status`");
-    }
-
     private void decided(Outcome.Done decision) {
         if (!(decision.result() instanceof TransactionResult.Committed committed)) {
-            recovery.discard(commit.attempt(), participants);
+            finisher.discard(commit.attempt(), participants);
             reply(decision);
             return;
         }
@@ -230,10 +220,7 @@ final class TwoPhaseCommit {
         // After a split, the rows that were sent to the deciding shard may lie in two.
         boolean mayLackShard = aborting && BoundsVersion.of(decision.position()) > 0;
         if (positions.size() < toPrepare.size() || mayLackShard) {
-            // The session needs its position in every shard. The client sends the request again.
-            reply(
-                    new Outcome.Unknown(
-                            "the transaction has committed, but one of its shards does not answer"));
+            reply(LACKS_POSITION);
             return;
         }
         Outcome answer =
@@ -250,9 +237,9 @@ final class TwoPhaseCommit {
     /// An earlier entry may have committed the attempt for a coordinator with other shards.
     private void finish(Outcome.Done decision, HybridTime time) {
         UnfinishedCommit unfinished = new UnfinishedCommit(commit.attempt(), time, participants);
-        if (decision.stamp().equals(time)) recovery.finish(decider, unfinished);
+        if (decision.stamp().equals(time)) finisher.finish(List.of(decider), unfinished);
         else if (BoundsVersion.of(decision.position()) == 0)
-            recovery.finishUnlessMoved(decider, unfinished);
+            finisher.finishUnlessMoved(decider, unfinished);
     }
 
     private void reply(Outcome outcome) {

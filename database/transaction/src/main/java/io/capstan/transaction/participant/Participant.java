@@ -16,11 +16,13 @@ import io.capstan.core.request.TransactionResult;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.time.TimeInterval;
 import io.capstan.core.transaction.Attempt;
+import io.capstan.core.transaction.CommitVote;
 import io.capstan.core.transaction.LockRequest;
 import io.capstan.core.transaction.RowsToRead;
 import io.capstan.core.transaction.TransactionActivity;
 import io.capstan.core.transaction.TransactionId;
 import io.capstan.core.transaction.WaitPolicy;
+import io.capstan.storage.shard.CommitVotes;
 import io.capstan.storage.shard.TransactionStateMachine;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -177,21 +179,28 @@ public final class Participant {
                 locks.release(release.attempt());
                 reply(request, Result.WRITTEN);
             }
-            case TransactionQuery.FindOutcome(Attempt attempt) ->
-                    context.answer(
-                            request,
-                            context.store()
-                                    .refusalOfAll()
-                                    .orElseGet(() ->
-                                            context.done(outcomeOf(attempt), HybridTime.ZERO)));
-            case TransactionQuery.ListActivity _ ->
-                    reply(request, new TransactionResult.Activities(activities()));
+            case TransactionQuery.FindOutcome(Attempt attempt) -> findOutcome(request, attempt);
+            case TransactionQuery.ListActivity(boolean showsVotes) ->
+                    reply(request, new TransactionResult.Activities(activities(showsVotes)));
         }
     }
 
+    /// An attempt that is pre-committed here may be acknowledged already, so the answer waits.
+    private void findOutcome(Request request, Attempt attempt) {
+        CommitVotes votes = state().votes();
+        Optional<Attempt> voted = votes.votedAttempt(attempt);
+        if (voted.flatMap(votes::of).flatMap(CommitVote::commitTime).isPresent())
+            waiters.add(voted.orElseThrow(), request, () -> findOutcome(request, attempt));
+        else
+            context.answer(
+                    request,
+                    context.store()
+                            .refusalOfAll()
+                            .orElseGet(() -> context.done(outcomeOf(attempt), HybridTime.ZERO)));
+    }
+
     private TransactionResult outcomeOf(Attempt attempt) {
-        return state().outcomes()
-                .of(attempt, context.store().appliedStamp())
+        return state().outcome(attempt, context.store().appliedStamp())
                 .orElseGet(() -> new TransactionResult.Undecided(locks.preparesParts(attempt)));
     }
 
@@ -207,10 +216,10 @@ public final class Participant {
         return keys.stream().filter(key -> !locks.holds(lock, key)).toList();
     }
 
-    private List<TransactionActivity> activities() {
+    private List<TransactionActivity> activities(boolean showsVotes) {
         List<TransactionActivity> all = new ArrayList<>();
         locks.addActivities(all);
-        waiters.addActivities(all);
+        waiters.addActivities(all, showsVotes);
         return all.stream()
                 .sorted(Comparator.comparing(TransactionActivity::transaction))
                 .limit(MAX_ACTIVITIES)

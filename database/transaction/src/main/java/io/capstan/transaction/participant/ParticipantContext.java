@@ -9,7 +9,7 @@ import io.capstan.core.request.Request;
 import io.capstan.core.request.Result;
 import io.capstan.core.time.CurrentTime;
 import io.capstan.core.time.HybridTime;
-import io.capstan.storage.shard.PreparedPart;
+import io.capstan.storage.shard.PartInDoubt;
 import io.capstan.storage.shard.ShardStore;
 import io.capstan.storage.shard.UnfinishedCommit;
 
@@ -36,11 +36,10 @@ public interface ParticipantContext {
     /// The participant wants [Participant#tick] to be called.
     void requestTicks();
 
-    /// Has the node find out the part's outcome and finish it; `mayAbort`: also if there is none
-    /// yet.
-    void resolve(PreparedPart part, boolean mayAbort);
+    /// Has the node find out the part's outcome and finish it.
+    void resolve(PartInDoubt part);
 
-    /// Has the node finish a commit that this shard decided.
+    /// Has the node finish a commit that this shard keeps as unfinished.
     void finish(UnfinishedCommit commit);
 
     /// An answer from the current state.

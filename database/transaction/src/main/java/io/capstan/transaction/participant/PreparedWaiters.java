@@ -6,7 +6,9 @@ import io.capstan.core.request.ReadWriteSet;
 import io.capstan.core.request.Request;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.Attempt;
+import io.capstan.core.transaction.CommitVote;
 import io.capstan.core.transaction.TransactionActivity;
+import io.capstan.storage.shard.PartInDoubt;
 import io.capstan.storage.shard.PreparedPart;
 import io.capstan.storage.shard.PreparedParts;
 import io.capstan.storage.shard.UnfinishedCommit;
@@ -14,6 +16,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /// The requests that wait until a prepared transaction is finished, and the recovery of
 /// transactions that stay prepared or unfinished because their coordinator has failed.
@@ -85,8 +88,8 @@ final class PreparedWaiters {
             PreparedPart part = prepared().of(attempt).getLast();
             long age = ageMillis(part.preparedAt());
             if (byBlocker.containsKey(attempt) && age >= ASK_AFTER_MILLIS)
-                context.resolve(part, age >= ABORT_AFTER_MILLIS);
-            else if (isLeader && age >= ABORT_UNNOTICED_AFTER_MILLIS) context.resolve(part, true);
+                resolve(part, age >= ABORT_AFTER_MILLIS);
+            else if (isLeader && age >= ABORT_UNNOTICED_AFTER_MILLIS) resolve(part, true);
         }
         if (!isLeader) return;
         for (UnfinishedCommit commit : context.store().transactions().outcomes().unfinished())
@@ -97,17 +100,29 @@ final class PreparedWaiters {
     void gaveWayTo(Attempt blocker) {
         List<PreparedPart> parts = prepared().of(blocker);
         long age = parts.isEmpty() ? 0 : ageMillis(parts.getLast().preparedAt());
-        if (age >= ASK_AFTER_MILLIS) context.resolve(parts.getLast(), age >= ABORT_AFTER_MILLIS);
+        if (age >= ASK_AFTER_MILLIS) resolve(parts.getLast(), age >= ABORT_AFTER_MILLIS);
     }
 
-    void addActivities(List<TransactionActivity> activities) {
+    private void resolve(PreparedPart part, boolean mayAbort) {
+        context.resolve(
+                new PartInDoubt(context.store().shard(), part, voteOf(part.attempt()), mayAbort));
+    }
+
+    private Optional<CommitVote> voteOf(Attempt attempt) {
+        return context.store().transactions().votes().of(attempt);
+    }
+
+    void addActivities(List<TransactionActivity> activities, boolean showsVotes) {
         for (Attempt attempt : prepared().attempts()) {
             List<PreparedPart> parts = prepared().of(attempt);
             int rows = parts.stream().mapToInt(part -> part.rows().writes().size()).sum();
             activities.add(
                     new TransactionActivity(
                             attempt.transaction(),
-                            TransactionActivity.State.PREPARED,
+                            voteOf(attempt)
+                                    .filter(_ -> showsVotes)
+                                    .map(CommitVote::state)
+                                    .orElse(TransactionActivity.State.PREPARED),
                             rows,
                             firstKey(parts.getFirst().rows()),
                             List.of()));

@@ -28,6 +28,11 @@ final class FixedShards implements ShardDirectory {
     }
 
     @Override
+    public Optional<ShardDescriptor> shard(ShardId shard) {
+        return shards.values().stream().filter(each -> each.shard().equals(shard)).findFirst();
+    }
+
+    @Override
     public boolean hasCommitWait(TableId table) {
         return false;
     }

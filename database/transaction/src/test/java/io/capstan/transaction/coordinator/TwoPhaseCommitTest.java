@@ -95,7 +95,7 @@ class TwoPhaseCommitTest {
         new TwoPhaseCommit(
                         calls,
                         directory,
-                        new CommitRecovery(calls, directory),
+                        new CommitFinisher(calls, directory),
                         request,
                         commit,
                         new TableShards(directory, TABLE).divide(rows))

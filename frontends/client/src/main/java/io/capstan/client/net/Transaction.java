@@ -13,6 +13,7 @@ import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Row;
 import io.capstan.core.time.HybridTime;
+import io.capstan.core.transaction.CommitProtocol;
 import io.capstan.core.transaction.LockMode;
 import io.capstan.core.transaction.TransactionId;
 import io.capstan.core.transaction.WaitPolicy;
@@ -21,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
@@ -33,10 +35,13 @@ import java.util.function.Consumer;
 /// an exceeded limit or deadline, and any failure of the commit end the transaction. After other
 /// failures, such as that of a `NOWAIT` lock, it can go on.
 public final class Transaction implements AutoCloseable {
+    private final Transactions transactions;
     private final EventLoopPort port;
     private final TransactionCore core;
+    private volatile CommitProtocol protocol = CommitProtocol.TWO_PHASE;
 
-    Transaction(EventLoopPort port, TransactionCore core) {
+    Transaction(Transactions transactions, EventLoopPort port, TransactionCore core) {
+        this.transactions = transactions;
         this.port = port;
         this.core = core;
     }
@@ -174,6 +179,12 @@ public final class Transaction implements AutoCloseable {
         port.run(() -> core.stopWaitingIf(condition));
     }
 
+    /// Chooses how this transaction commits, at any time before it does. The default is
+    /// [CommitProtocol#TWO_PHASE].
+    public void useCommitProtocol(CommitProtocol chosen) {
+        protocol = Objects.requireNonNull(chosen, "the commit protocol is null");
+    }
+
     /// Returns the commit timestamp. If the exception [is unknown][CapstanException#isUnknown], the
     /// transaction may have committed; [Transactions#resolve] finds out.
     public HybridTime commit() {
@@ -181,7 +192,13 @@ public final class Transaction implements AutoCloseable {
     }
 
     public CompletionStage<HybridTime> commitAsync() {
-        return port.start(core::commit);
+        CommitProtocol chosen = protocol;
+        if (chosen == CommitProtocol.TWO_PHASE) return port.start(core::commit);
+        return transactions
+                .ifUnderstood(chosen, () -> port.start(() -> core.commit(chosen)))
+                .whenComplete((time, failure) -> {
+                    if (failure != null) port.run(core::rollback);
+                });
     }
 
     /// Discards the writes and releases the locks; does nothing after a commit.
@@ -209,7 +226,8 @@ public final class Transaction implements AutoCloseable {
     Optional<CompletionStage<Transaction>> nextRun() {
         return port.call(core::canRunAgain)
                 ? Optional.of(
-                        port.start(core::nextRun).thenApply(next -> new Transaction(port, next)))
+                        port.start(core::nextRun)
+                                .thenApply(next -> new Transaction(transactions, port, next)))
                 : Optional.empty();
     }
 }

@@ -12,6 +12,7 @@ import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.catalog.TransactionalTables;
 import io.capstan.core.consistency.BoundsVersion;
 import io.capstan.core.consistency.Consistency;
+import io.capstan.core.format.Feature;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.ErrorCode;
@@ -25,6 +26,7 @@ import io.capstan.core.request.TransactionResult;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.Attempt;
+import io.capstan.core.transaction.CommitProtocol;
 import io.capstan.core.transaction.TransactionActivity;
 import io.capstan.core.transaction.TransactionId;
 import io.capstan.core.transaction.TransactionLimits;
@@ -38,6 +40,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Begins and retries the transactions of a client, and inspects those of the whole cluster.
@@ -82,21 +85,38 @@ public final class Transactions {
     private final CapstanClient client;
     private final ClientEventLoop connection;
     private final Duration requestDeadline;
+    private final FeatureCheck threePhase;
     private volatile boolean hasClusterTime;
+    private volatile boolean hasThreePhase;
 
     Transactions(CapstanClient client, ClientEventLoop connection, Duration requestDeadline) {
         this.client = client;
         this.connection = connection;
         this.requestDeadline = requestDeadline;
+        threePhase = new FeatureCheck(client, Feature.THREE_PHASE_COMMIT);
     }
 
     Transaction begin(TransactionOptions options) {
         EventLoopPort port = new EventLoopPort(connection, requestDeadline);
         TransactionId id = connection.newTransactionId(clusterMillis());
         return new Transaction(
+                this,
                 port,
                 port.call(() ->
                         TransactionCore.begin(port, id, options, TransactionLimits.MAX_PART_ROWS)));
+    }
+
+    /// Runs `commit` once the nodes are known to understand the protocol. An older one would not
+    /// answer, which would leave the outcome unknown.
+    CompletionStage<HybridTime> ifUnderstood(
+            CommitProtocol protocol, Supplier<CompletionStage<HybridTime>> commit) {
+        if (protocol == CommitProtocol.TWO_PHASE || hasThreePhase) return commit.get();
+        return threePhase
+                .requireAsync("commit=3pc")
+                .thenCompose(unused -> {
+                    hasThreePhase = true;
+                    return commit.get();
+                });
     }
 
     /// `tables`: empty for all. No snapshot is held once it is older than `maxAge`.
@@ -110,11 +130,12 @@ public final class Transactions {
     CompletionStage<HybridTime> commitSmallBatch(
             TableEntry table,
             List<Mutation> writes,
+            CommitProtocol protocol,
             Function<TransactionOptions, CompletionStage<HybridTime>> afterAbort) {
         long startNanos = connection.runtime().monotonicNanos();
         TransactionId id = connection.newTransactionId(clusterMillis());
         return connection
-                .submit(SmallBatch.request(id, table, writes, requestDeadline))
+                .submit(SmallBatch.request(id, table, writes, protocol, requestDeadline))
                 .thenCompose(result -> {
                     try {
                         Optional<HybridTime> time = SmallBatch.commitTime(id, result.outcome());
@@ -183,7 +204,10 @@ public final class Transactions {
     public ActivityReport list() {
         List<ShardActivity> activities = new ArrayList<>();
         List<ShardId> silent = new ArrayList<>();
-        for (ShardAnswer answer : askListedShards(new TransactionQuery.ListActivity())) {
+        if (!hasThreePhase && threePhase.isActive(ReadOptions.at(Consistency.EVENTUAL)))
+            hasThreePhase = true;
+        for (ShardAnswer answer :
+                askListedShards(new TransactionQuery.ListActivity(hasThreePhase))) {
             if (answer.result() instanceof TransactionResult.Activities found)
                 found.activities()
                         .forEach(each ->

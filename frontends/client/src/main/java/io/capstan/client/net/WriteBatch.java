@@ -6,9 +6,11 @@ import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.time.HybridTime;
+import io.capstan.core.transaction.CommitProtocol;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 
 /// Puts and deletes in any tables and shards that take effect together, or not at all. A batch
@@ -18,6 +20,8 @@ public final class WriteBatch {
 
     private final Transactions transactions;
     private final List<TableWrite> writes = new ArrayList<>();
+
+    private CommitProtocol protocol = CommitProtocol.TWO_PHASE;
 
     WriteBatch(Transactions transactions) {
         this.transactions = transactions;
@@ -38,6 +42,12 @@ public final class WriteBatch {
         return this;
     }
 
+    /// See [Transaction#useCommitProtocol].
+    public WriteBatch useCommitProtocol(CommitProtocol chosen) {
+        protocol = Objects.requireNonNull(chosen, "the commit protocol is null");
+        return this;
+    }
+
     /// Returns the commit timestamp.
     public HybridTime commit() {
         return CapstanClient.await(commitAsync());
@@ -53,10 +63,16 @@ public final class WriteBatch {
                 return commitAsTransaction(all, TransactionOptions.DEFAULT);
             rows.add(each.table().addExpiry(each.write()));
         }
-        return SmallBatch.accepts(table, rows)
-                ? transactions.commitSmallBatch(
-                        table, rows, options -> commitAsTransaction(all, options))
-                : commitAsTransaction(all, TransactionOptions.DEFAULT);
+        if (!SmallBatch.accepts(table, rows))
+            return commitAsTransaction(all, TransactionOptions.DEFAULT);
+        return transactions.ifUnderstood(
+                protocol,
+                () ->
+                        transactions.commitSmallBatch(
+                                table,
+                                rows,
+                                protocol,
+                                options -> commitAsTransaction(all, options)));
     }
 
     private CompletionStage<HybridTime> commitAsTransaction(
@@ -65,6 +81,7 @@ public final class WriteBatch {
                 transactions.begin(options),
                 transaction -> {
                     for (TableWrite each : all) transaction.write(each.table(), each.write());
+                    transaction.useCommitProtocol(protocol);
                     return transaction.commitAsync();
                 });
     }

@@ -8,6 +8,7 @@ import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.TransactionResult;
 import io.capstan.core.time.HybridTime;
+import io.capstan.core.transaction.CommitProtocol;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.core.transaction.TransactionId;
 import io.capstan.core.transaction.TransactionLimits;
@@ -27,6 +28,7 @@ final class CommitSender {
     private final TransactionBuffer buffer;
     private final TransactionLocks locks;
     private final TransactionReads reads;
+    private final CommitProtocol protocol;
     private final List<ShardId> shards = new ArrayList<>(1);
     private List<List<CommitRequest.TablePart>> parts = List.of();
     private HybridTime after = HybridTime.ZERO;
@@ -38,7 +40,9 @@ final class CommitSender {
             TransactionRequests requests,
             TransactionBuffer buffer,
             TransactionLocks locks,
-            TransactionReads reads) {
+            TransactionReads reads,
+            CommitProtocol protocol) {
+        this.protocol = protocol;
         this.requests = requests;
         this.buffer = buffer;
         this.locks = locks;
@@ -103,7 +107,8 @@ final class CommitSender {
                                 parts.get(nextPart),
                                 shards,
                                 after,
-                                reads.usesCommitWait()))
+                                reads.usesCommitWait(),
+                                protocol))
                 .then(this::answered);
     }
 
@@ -119,7 +124,11 @@ final class CommitSender {
         }
         addShards(((TransactionResult.Prepared) done.result()).positions());
         after = HybridTime.max(after, done.stamp());
-        if (nextPart++ == 0) locks.announceParts(shards.getFirst());
+        nextPart++;
+        // Until they vote, all shards of a three-phase commit decide for themselves.
+        boolean allDecide = protocol == CommitProtocol.THREE_PHASE;
+        if (nextPart == 1 || allDecide)
+            locks.announceParts(allDecide ? shards : shards.subList(0, 1));
         return AsyncResult.of(Optional.empty());
     }
 

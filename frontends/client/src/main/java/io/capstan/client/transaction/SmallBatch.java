@@ -14,6 +14,7 @@ import io.capstan.core.request.TransactionResult;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.trace.TraceContext;
 import io.capstan.core.transaction.Attempt;
+import io.capstan.core.transaction.CommitProtocol;
 import io.capstan.core.transaction.TransactionId;
 import io.capstan.core.transaction.TransactionLimits;
 import java.time.Duration;
@@ -44,7 +45,11 @@ public final class SmallBatch {
     }
 
     public static ClientRequest request(
-            TransactionId id, TableEntry table, List<Mutation> writes, Duration deadline) {
+            TransactionId id,
+            TableEntry table,
+            List<Mutation> writes,
+            CommitProtocol protocol,
+            Duration deadline) {
         var part =
                 new CommitRequest.TablePart(
                         table.id(), new ReadWriteSet(List.of(), List.of(), writes));
@@ -56,7 +61,8 @@ public final class SmallBatch {
                         List.of(part),
                         List.of(),
                         HybridTime.ZERO,
-                        table.policy().commitWait());
+                        table.policy().commitWait(),
+                        protocol);
         return new ClientRequest(
                         table.id(),
                         ShardId.NONE,

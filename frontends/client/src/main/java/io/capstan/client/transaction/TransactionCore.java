@@ -12,6 +12,7 @@ import io.capstan.core.request.Row;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.time.HybridTime;
+import io.capstan.core.transaction.CommitProtocol;
 import io.capstan.core.transaction.KeyRead;
 import io.capstan.core.transaction.LockMode;
 import io.capstan.core.transaction.RowsToRead;
@@ -258,9 +259,13 @@ public final class TransactionCore {
 
     /// Ends the transaction, whatever the result. Gives the commit timestamp.
     public AsyncResult<HybridTime> commit() {
+        return commit(CommitProtocol.TWO_PHASE);
+    }
+
+    public AsyncResult<HybridTime> commit(CommitProtocol protocol) {
         return step(() -> {
             committing = true;
-            return new CommitSender(requests, buffer, locks, reads)
+            return new CommitSender(requests, buffer, locks, reads, protocol)
                     .commit()
                     .map(time -> {
                         end(alreadyEnded("has committed"));

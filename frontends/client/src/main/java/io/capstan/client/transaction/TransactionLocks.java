@@ -130,9 +130,9 @@ final class TransactionLocks {
     }
 
     /// Keeps others from aborting a large commit while its parts are sent.
-    void announceParts(ShardId decider) {
+    void announceParts(List<ShardId> deciders) {
         preparesParts = true;
-        renewIn(decider);
+        deciders.forEach(this::renewIn);
         renew();
     }
 

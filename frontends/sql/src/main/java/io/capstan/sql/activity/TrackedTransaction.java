@@ -1,6 +1,8 @@
 package io.capstan.sql.activity;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.transaction.CommitProtocol;
+import io.capstan.core.transaction.LockMode;
 import io.capstan.sql.activity.LockGroup.Status;
 import io.capstan.sql.activity.SessionReport.Wait;
 import io.capstan.sql.store.KvPage;
@@ -93,6 +95,11 @@ final class TrackedTransaction implements KvTransaction {
     @Override
     public long heapBytes() {
         return store.heapBytes();
+    }
+
+    @Override
+    public void useCommitProtocol(CommitProtocol protocol) {
+        store.useCommitProtocol(protocol);
     }
 
     @Override

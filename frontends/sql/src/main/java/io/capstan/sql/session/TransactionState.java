@@ -151,7 +151,7 @@ final class TransactionState {
     void commit() {
         tableLocks.verify();
         advisoryLocks.verifyFor(started, isInBlock());
-        if (started != null) started.commit();
+        if (started != null) started.commit(settings.commitProtocol());
         started = null;
         end(true);
     }

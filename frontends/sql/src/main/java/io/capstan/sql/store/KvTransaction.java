@@ -1,6 +1,7 @@
 package io.capstan.sql.store;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.transaction.CommitProtocol;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -78,6 +79,9 @@ public interface KvTransaction {
 
     /// Undoes the writes since the savepoint, which stays valid. May release later locks.
     void rollbackTo(int savepoint);
+
+    /// Chooses how the commit agrees among shards. A store without shards has no choice to make.
+    default void useCommitProtocol(CommitProtocol protocol) {}
 
     /// Ends the transaction, also if it throws.
     void commit();

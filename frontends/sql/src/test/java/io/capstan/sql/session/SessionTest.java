@@ -3,6 +3,7 @@ package io.capstan.sql.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.transaction.CommitProtocol;
 import io.capstan.sql.api.Portal;
 import io.capstan.sql.store.KvException;
 import org.junit.jupiter.api.BeforeEach;
@@ -41,6 +42,15 @@ class SessionTest {
         failNextCommit(KvException.Kind.SERIALIZATION);
         assertThat(db.outcome(INCREMENT + ";" + INCREMENT)).isEqualTo("40001");
         assertThat(db.rows("table t")).containsExactly("1|0");
+    }
+
+    @Test
+    void aLocalCommitProtocolHoldsForOneTransaction() {
+        db.execute("begin;" + INCREMENT + "; set local capstan.commit = '3PC'; commit");
+        assertThat(db.store().lastCommitProtocol).isEqualTo(CommitProtocol.THREE_PHASE);
+        db.execute(INCREMENT);
+        assertThat(db.store().lastCommitProtocol).isEqualTo(CommitProtocol.TWO_PHASE);
+        assertThat(db.outcome("set capstan.commit = '4pc'")).isEqualTo("22023");
     }
 
     @Test

@@ -14,6 +14,7 @@ import io.capstan.core.policy.PolicyCheck;
 import io.capstan.core.policy.ProtocolRegistry;
 import io.capstan.core.request.RequestLimits;
 import io.capstan.core.shard.PartitionLayout;
+import io.capstan.core.transaction.CommitProtocol;
 import io.capstan.core.transaction.Isolation;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -48,6 +49,7 @@ public final class MemoryKvDatabase implements KvDatabase {
     private final Deque<Runnable> beforePinnedChanges = new ArrayDeque<>();
     long time;
     long roundTrips;
+    public volatile CommitProtocol lastCommitProtocol = CommitProtocol.TWO_PHASE;
     int maxRows = KvTransaction.MAX_ROWS;
 
     /// The number of reads, locks and writing commits so far.

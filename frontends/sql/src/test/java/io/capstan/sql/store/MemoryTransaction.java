@@ -2,7 +2,9 @@ package io.capstan.sql.store;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
+import io.capstan.core.transaction.CommitProtocol;
 import io.capstan.core.transaction.Isolation;
+import io.capstan.core.transaction.LockMode;
 import io.capstan.sql.store.MemoryKvDatabase.Address;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -180,6 +182,11 @@ final class MemoryTransaction implements KvTransaction {
     @Override
     public long heapBytes() {
         return writtenBytes;
+    }
+
+    @Override
+    public void useCommitProtocol(CommitProtocol protocol) {
+        database.lastCommitProtocol = protocol;
     }
 
     @Override

@@ -197,6 +197,16 @@ class TransactionCommandsIT {
     }
 
     @Test
+    void aThreePhaseCommitWritesAllTablesAndShowConfirmsIt() {
+        Run done = pipe("put p1 1\ntable other\nput p2 2\ncommit", "--commit=3pc");
+        assertThat(run("txn", "show", done.out().strip().replace("committed ", "")).out())
+                .startsWith("committed: ");
+        assertThat(pipe("get p1\ntable other\nget p2", "--linearizable").out())
+                .isEqualTo("p1\t1\np2\t2\n");
+        assertThat(run("kv", "txn", "--commit=4pc").err()).contains("use 2pc or 3pc, not '4pc'");
+    }
+
+    @Test
     void notCommittedIsFinal() {
         try (Transaction late = client.begin()) {
             late.put(client.table("demo"), Bytes.utf8("g"), Bytes.utf8("1"));

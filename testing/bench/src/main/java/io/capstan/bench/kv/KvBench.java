@@ -9,6 +9,7 @@ import io.capstan.client.transaction.TransactionOptions;
 import io.capstan.core.catalog.TransactionalTables;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.transaction.CommitProtocol;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -61,9 +62,26 @@ public final class KvBench {
         return switch (load.operation()) {
             case PUT, GET -> new SingleRowCall(table, load, rows);
             case TXN_ONE_SHARD ->
-                    new TwoWritesCall(target, sessions.getFirst().shards(), rows, false);
+                    new TwoWritesCall(
+                            target,
+                            sessions.getFirst().shards(),
+                            rows,
+                            false,
+                            CommitProtocol.TWO_PHASE);
             case TXN_TWO_SHARDS ->
-                    new TwoWritesCall(target, sessions.getFirst().shards(), rows, true);
+                    new TwoWritesCall(
+                            target,
+                            sessions.getFirst().shards(),
+                            rows,
+                            true,
+                            CommitProtocol.TWO_PHASE);
+            case TXN_TWO_SHARDS_3PC ->
+                    new TwoWritesCall(
+                            target,
+                            sessions.getFirst().shards(),
+                            rows,
+                            true,
+                            CommitProtocol.THREE_PHASE);
             case TXN_READ -> new SnapshotReadCall(target, rows, options.asReadOnly());
             case TXN_COUNTER -> CounterCall.startingAtZero(target, options);
         };

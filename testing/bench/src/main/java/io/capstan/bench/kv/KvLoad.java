@@ -33,6 +33,7 @@ public record KvLoad(
         GET,
         TXN_ONE_SHARD,
         TXN_TWO_SHARDS,
+        TXN_TWO_SHARDS_3PC,
         TXN_READ,
         TXN_COUNTER;
 

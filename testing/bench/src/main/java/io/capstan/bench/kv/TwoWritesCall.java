@@ -7,6 +7,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.core.transaction.CommitProtocol;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -15,9 +16,16 @@ final class TwoWritesCall implements BenchCall {
     private final Table table;
     private final Bytes value;
     private final boolean spansShards;
+    private final CommitProtocol protocol;
     private final List<List<Bytes>> keysByShard;
 
-    TwoWritesCall(Table table, List<ShardDescriptor> shards, BenchRows rows, boolean spansShards) {
+    TwoWritesCall(
+            Table table,
+            List<ShardDescriptor> shards,
+            BenchRows rows,
+            boolean spansShards,
+            CommitProtocol protocol) {
+        this.protocol = protocol;
         this.table = table;
         this.value = rows.value();
         this.spansShards = spansShards;
@@ -48,6 +56,7 @@ final class TwoWritesCall implements BenchCall {
         session.batch()
                 .put(table, keys.get(first), value)
                 .put(table, second, value)
+                .useCommitProtocol(protocol)
                 .commitAsync()
                 .whenComplete((_, failure) -> completed.accept(BenchCall.errorOf(failure)));
     }

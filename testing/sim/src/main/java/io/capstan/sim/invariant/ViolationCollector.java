@@ -45,7 +45,8 @@ public final class ViolationCollector {
     /// Replicas at the same position have different states.
     public static final String CONVERGENCE = "convergence";
 
-    /// Replicas applied different commands at the same index.
+    /// Replicas applied different commands at the same index, or shards different outcomes of a
+    /// commit.
     public static final String AGREEMENT = "agreement";
 
     /// An invariant of a replica, or across the replicas of a shard, does not hold.

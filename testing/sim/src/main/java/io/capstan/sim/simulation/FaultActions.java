@@ -25,6 +25,11 @@ final class FaultActions {
         this.stopped = stopped;
     }
 
+    /// Whether all faults have been ended.
+    boolean isStopped() {
+        return stopped.getAsBoolean();
+    }
+
     /// The shortest time without a leader before a voter starts an election.
     long electionTimeout() {
         return world.options().replication().electionTimeout().toNanos();

@@ -17,6 +17,7 @@ import io.capstan.recording.operation.OperationObserver;
 import io.capstan.sim.clock.VirtualTime;
 import io.capstan.sim.invariant.AgreementCheck;
 import io.capstan.sim.invariant.AllowedAnomalies;
+import io.capstan.sim.invariant.CommitAgreementCheck;
 import io.capstan.sim.invariant.Failovers;
 import io.capstan.sim.invariant.ReplicaInvariantCheck;
 import io.capstan.sim.invariant.ViolationCollector;
@@ -41,6 +42,7 @@ final class RunObserver implements WorldObserver, OperationObserver {
     private final Optional<TraceFormatter> lines;
     private final Optional<ReplicaInvariantCheck> replicaInvariants;
     private final Optional<AgreementCheck> agreement;
+    private final Optional<CommitAgreementCheck> commits;
     private Predicate<ActorAddress> expectedToStop = address -> false;
     private Optional<AllowedAnomalies> allowedAnomalies = Optional.empty();
     private Optional<Failovers> failovers = Optional.empty();
@@ -61,6 +63,7 @@ final class RunObserver implements WorldObserver, OperationObserver {
         this.lines = lines;
         this.replicaInvariants = replicaInvariants;
         this.agreement = replicaInvariants.map(on -> new AgreementCheck(violations));
+        this.commits = replicaInvariants.map(on -> new CommitAgreementCheck(violations));
     }
 
     /// Sets which replicas may stop permanently, because a fault damaged their data.
@@ -154,6 +157,7 @@ final class RunObserver implements WorldObserver, OperationObserver {
                 Outcome outcome) {
             if (agreement.isPresent())
                 agreement.get().applied(replica, at, stamp, command, outcome);
+            if (commits.isPresent()) commits.get().applied(replica, command);
             if (failovers.isPresent() && at instanceof Position.LogIndex(long index))
                 failovers.get().applied(replica, index, stamp);
             Resharding.commandApplied(replica.shard(), outcome, counters);

@@ -8,6 +8,7 @@ import io.capstan.sim.fault.Fault;
 import io.capstan.sim.fault.FaultKind;
 import io.capstan.sim.world.SimNode;
 import io.capstan.sim.world.World;
+import io.capstan.transaction.coordinator.ThreePhaseMark;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -24,6 +25,7 @@ final class TriggeredFaults {
     private final FaultActions actions;
     private final EventTriggers triggers;
     private final RunCounters counters;
+    private final CoordinatorFaults coordinators;
     private final List<NewLeaderFault> leaderFaults = new ArrayList<>();
     private Optional<MarkFault> markFault = Optional.empty();
 
@@ -49,6 +51,7 @@ final class TriggeredFaults {
         this.actions = actions;
         this.triggers = triggers;
         this.counters = counters;
+        coordinators = new CoordinatorFaults(world, actions);
     }
 
     /// Hits the current leader of a shard, then each of its successors until the fault ends.
@@ -68,6 +71,7 @@ final class TriggeredFaults {
     /// Waits for a coverage mark that was reached before. Of two random marks it takes the one that
     /// was first reached later.
     void hitAtMark(Fault fault) {
+        coordinators.begin(fault);
         Randomness random = RoleFaults.randomOf(fault);
         List<CoverageMark> known = counters.marksReached();
         if (known.isEmpty()) return;
@@ -126,6 +130,7 @@ final class TriggeredFaults {
 
     /// A replica has reached a coverage mark.
     void markReached(ActorAddress replica, CoverageMark mark) {
+        if (mark instanceof ThreePhaseMark step) coordinators.markReached(replica, step);
         MarkFault waiting = markFault.orElse(null);
         if (waiting == null || !waiting.mark.equals(mark)) return;
         markFault = Optional.empty();

@@ -1,13 +1,22 @@
 package io.capstan.sim.swarm;
 
 import io.capstan.core.random.Randomness;
+import io.capstan.core.trace.CoverageMark;
 import io.capstan.core.transaction.Isolation;
+import io.capstan.transaction.coordinator.ThreePhaseMark;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/// Makes the clients of a run use transactions: which programs, at which isolation level.
-public record TransactionPlan(List<Program> programs, Isolation isolation) implements WorkloadPlan {
+/// Makes the clients of a run use transactions: which programs, at which isolation level. With
+/// `threePhase`, most of them commit in three phases, and the others in two.
+public record TransactionPlan(List<Program> programs, Isolation isolation, boolean threePhase)
+        implements WorkloadPlan {
+    /// The share of the transactions that commit in three phases, in a run that has any.
+    public static final double THREE_PHASE_SHARE = 0.8;
+
+    private static final String THREE_PHASE = "3pc";
+
     /// What a transaction does.
     public enum Program {
         /// Reads lists and appends to them.
@@ -28,10 +37,13 @@ public record TransactionPlan(List<Program> programs, Isolation isolation) imple
 
     /// Throws [IllegalArgumentException] for an unknown name. An empty level is serializable.
     static TransactionPlan parse(String workload, String level) {
+        boolean threePhase = workload.equals(THREE_PHASE);
         List<Program> named =
                 Stream.of(Program.values())
                         .filter(each ->
-                                workload.equals("transactions") || each.label().equals(workload))
+                                threePhase
+                                        || workload.equals("transactions")
+                                        || each.label().equals(workload))
                         .toList();
         if (named.isEmpty())
             throw new IllegalArgumentException(
@@ -39,9 +51,11 @@ public record TransactionPlan(List<Program> programs, Isolation isolation) imple
                             + workload
                             + "'; there are "
                             + Stream.of(Program.values()).map(Program::label).toList()
-                            + ", 'transactions' for all of them, 'sql' and 'nodes'");
+                            + ", 'transactions' and '3pc' for all of them, 'sql', 'sql-3pc' and 'nodes'");
         return new TransactionPlan(
-                named, level.isEmpty() ? Isolation.SERIALIZABLE : parseIsolation(level));
+                named,
+                level.isEmpty() ? Isolation.SERIALIZABLE : parseIsolation(level),
+                threePhase);
     }
 
     /// Throws [IllegalArgumentException] for an unknown name.
@@ -72,11 +86,17 @@ public record TransactionPlan(List<Program> programs, Isolation isolation) imple
                         .withOptions(CampaignOverrides.parseOptions(age + ",partitioning=range")));
     }
 
+    @Override
+    public List<CoverageMark> marks() {
+        return threePhase ? List.of(ThreePhaseMark.values()) : List.of();
+    }
+
     /// The command-line options.
     @Override
     public String toString() {
+        String all = threePhase ? THREE_PHASE : "transactions";
         return "--workload "
-                + (programs.size() > 1 ? "transactions" : programs.getFirst().label())
+                + (programs.size() > 1 ? all : programs.getFirst().label())
                 + " --isolation "
                 + isolation.label();
     }

@@ -8,9 +8,11 @@ import io.capstan.client.transaction.TransactionFailure;
 import io.capstan.client.transaction.TransactionOptions;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.time.HybridTime;
+import io.capstan.core.transaction.CommitProtocol;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.core.transaction.TransactionId;
 import io.capstan.core.transaction.TransactionLimits;
+import io.capstan.sim.swarm.TransactionPlan;
 import io.capstan.sim.swarm.TransactionPlan.Program;
 import java.time.Duration;
 import java.util.List;
@@ -30,9 +32,15 @@ final class TransactionClient {
     private final SimulatedPort port;
     private final TransactionRecorder recorder;
     private final Randomness random;
+    private final boolean threePhase;
     private long process;
 
-    TransactionClient(SimulatedPort port, TransactionRecorder recorder, Randomness random) {
+    TransactionClient(
+            SimulatedPort port,
+            TransactionRecorder recorder,
+            Randomness random,
+            boolean threePhase) {
+        this.threePhase = threePhase;
         this.port = port;
         this.recorder = recorder;
         this.random = random;
@@ -42,7 +50,7 @@ final class TransactionClient {
 
     /// A client with the same session that runs beside this one.
     TransactionClient anotherProcess() {
-        return new TransactionClient(port, recorder, random);
+        return new TransactionClient(port, recorder, random, threePhase);
     }
 
     void transact(
@@ -110,7 +118,10 @@ final class TransactionClient {
             if (random.chance(NODE_CHANGES))
                 port.schedule(
                         Duration.ofNanos(random.below(10 * MILLI)), port.client()::switchNode);
-            return core.commit();
+            return core.commit(
+                    threePhase && random.chance(TransactionPlan.THREE_PHASE_SHARE)
+                            ? CommitProtocol.THREE_PHASE
+                            : CommitProtocol.TWO_PHASE);
         }
 
         private void committed(HybridTime time) {

@@ -75,7 +75,8 @@ public final class TransactionLoad implements ClientLoad {
                     new TransactionClient(
                             new SimulatedPort(world, session, deadline, () -> false),
                             recorder,
-                            random));
+                            random,
+                            plan.threePhase()));
     }
 
     /// Tables that faults create later are not used.

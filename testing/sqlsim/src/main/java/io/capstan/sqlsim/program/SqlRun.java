@@ -19,10 +19,16 @@ public final class SqlRun {
     private final Isolation isolation;
     private final Randomness random;
     private final boolean reshards;
+    private final boolean threePhase;
     private long lastNumber = 1_000;
 
     public SqlRun(
-            ExternalWorkload.Run run, Isolation isolation, Randomness random, boolean reshards) {
+            ExternalWorkload.Run run,
+            Isolation isolation,
+            Randomness random,
+            boolean reshards,
+            boolean threePhase) {
+        this.threePhase = threePhase;
         this.reshards = reshards;
         this.run = run;
         this.isolation = isolation;
@@ -67,6 +73,8 @@ public final class SqlRun {
                             case SERIALIZABLE -> "serializable";
                         }
                         + "'");
+        if (threePhase && random.chance(TransactionPlan.THREE_PHASE_SHARE))
+            connection.execute("SET capstan.commit = '3pc'");
         if (random.chance(SESSIONS_WITH_TIMEOUT))
             connection.execute(
                     "SET "

@@ -22,6 +22,11 @@ public enum Setting implements SettingDefinition {
     APPLICATION_NAME("application_name", "", ANY_TEXT, "The client's name."),
     ARRAY_NULLS("array_nulls", "on", SettingType.FIXED_BOOLEAN, "NULL in an array is a null."),
     BYTEA_OUTPUT("bytea_output", "hex", fixed("hex"), "How bytea is printed."),
+    COMMIT(
+            "capstan.commit",
+            "2pc",
+            oneOf("2pc", "3pc"),
+            "The commit protocol of transactions over several shards."),
     CONSISTENCY(
             "capstan.consistency",
             "",

@@ -1,5 +1,6 @@
 package io.capstan.sql.session.setting;
 
+import io.capstan.core.transaction.CommitProtocol;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.sql.activity.SessionActivity;
 import io.capstan.sql.api.OpenSessionRequest;
@@ -110,6 +111,10 @@ public final class Settings {
             case "repeatable read" -> Isolation.SNAPSHOT;
             default -> Isolation.READ_COMMITTED;
         };
+    }
+
+    public CommitProtocol commitProtocol() {
+        return CommitProtocol.named(get(Setting.COMMIT)).orElseThrow();
     }
 
     /// Sends the notice unless `client_min_messages` hides it.

@@ -1,6 +1,7 @@
 package io.capstan.sql.table.transaction;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.transaction.CommitProtocol;
 import io.capstan.core.transaction.LockMode;
 import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvScan;
@@ -85,6 +86,11 @@ record PartitionedTransaction(KvTransaction store) implements KvTransaction {
     @Override
     public void rollbackTo(int savepoint) {
         store.rollbackTo(savepoint);
+    }
+
+    @Override
+    public void useCommitProtocol(CommitProtocol protocol) {
+        store.useCommitProtocol(protocol);
     }
 
     @Override

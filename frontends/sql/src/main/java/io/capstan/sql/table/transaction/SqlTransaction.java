@@ -3,6 +3,7 @@ package io.capstan.sql.table.transaction;
 import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
 import io.capstan.core.consistency.Consistency;
+import io.capstan.core.transaction.CommitProtocol;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.SqlCatalog;
@@ -388,7 +389,8 @@ public final class SqlTransaction {
     }
 
     /// After a failure, the caller rolls back.
-    public void commit() {
+    public void commit(CommitProtocol protocol) {
+        if (writesOrLocks()) store.useCommitProtocol(protocol);
         for (TableVersionRow row : lockedDependencies())
             lockForDependency(committed.table(row.tableOid()));
         if (schemaChange == null) {

@@ -21,6 +21,7 @@ import io.capstan.core.time.HybridTime;
 import io.capstan.core.time.TimeInterval;
 import io.capstan.core.transaction.Attempt;
 import io.capstan.core.transaction.TransactionId;
+import io.capstan.storage.shard.PartInDoubt;
 import io.capstan.storage.shard.PreparedPart;
 import io.capstan.storage.shard.UnfinishedCommit;
 import java.lang.reflect.Proxy;
@@ -30,8 +31,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// The example of [CommitRecovery]: shard A decides, and shard B has prepared.
-class CommitRecoveryTest {
+/// The example of [TwoPhaseProtocol]: shard A decides, and shard B has prepared.
+class TwoPhaseProtocolTest {
     private static final ShardId A = new ShardId(11);
     private static final ShardId B = new ShardId(12);
     private static final HybridTime TIME = HybridTime.ofMillis(1_000);
@@ -41,7 +42,9 @@ class CommitRecoveryTest {
 
     private final List<Request> sent = new ArrayList<>();
     private final ShardCalls calls = new ShardCalls(new NodeId(1), new ClientId(1));
-    private final CommitRecovery recovery = new CommitRecovery(calls, new FixedShards());
+    private final CommitFinisher finisher = new CommitFinisher(calls, new FixedShards());
+    private final TwoPhaseProtocol recovery =
+            new TwoPhaseProtocol(calls, new FixedShards(), finisher);
 
     @BeforeEach
     void startStep() {
@@ -50,7 +53,7 @@ class CommitRecoveryTest {
 
     @Test
     void anAbortThatLosesAgainstTheCommitFinishesThePart() {
-        recovery.resolve(B, PART, true);
+        recovery.recover(new PartInDoubt(B, PART, Optional.empty(), true));
         answer(A, TransactionQuery.FindOutcome.class, new TransactionResult.Undecided(false));
         answer(A, TransactionCommand.Abort.class, new TransactionResult.Committed(TIME, List.of()));
         TransactionCommand.Finish finish =
@@ -61,7 +64,8 @@ class CommitRecoveryTest {
 
     @Test
     void aCommitWithoutParticipantsWouldNeverFinishAndBreaksAnInvariant() {
-        assertThatThrownBy(() -> recovery.finish(A, new UnfinishedCommit(ATTEMPT, TIME, List.of())))
+        assertThatThrownBy(() ->
+                        finisher.finish(List.of(A), new UnfinishedCommit(ATTEMPT, TIME, List.of())))
                 .isInstanceOf(Invariant.Violation.class)
                 .hasMessageContaining("has no shard to finish");
     }
