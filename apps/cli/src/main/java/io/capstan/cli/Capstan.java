@@ -21,6 +21,7 @@ import io.capstan.cli.kv.KvCommand;
 import io.capstan.cli.logs.LogsCommand;
 import io.capstan.cli.mutant.MutantsCommand;
 import io.capstan.cli.node.NodeCommand;
+import io.capstan.cli.overload.LimitCommand;
 import io.capstan.cli.recover.RecoverCommand;
 import io.capstan.cli.security.CertCommand;
 import io.capstan.cli.security.GrantCommand;
@@ -167,6 +168,7 @@ public final class Capstan {
         verbs.put("node", () -> NodeCommand.with(terminal));
         verbs.put("job", () -> new JobCommand(terminal));
         verbs.put("cluster", () -> SettingsCommands.addTo(ClusterCommand.with(terminal), terminal));
+        verbs.put("limit", () -> new LimitCommand(terminal));
         verbs.put("backup", () -> BackupCommand.with(terminal));
         verbs.put("recover", () -> new RecoverCommand(terminal));
         verbs.put("upgrade", () -> new UpgradeCommand(terminal));

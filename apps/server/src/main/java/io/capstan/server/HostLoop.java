@@ -192,6 +192,7 @@ public final class HostLoop implements CompletionListener, FrameInbox {
             long now = clock.monotonicNanos();
             if (running.hasWork() || running.nextTimerNanos() <= now) {
                 running.turn();
+                running.turnTook(clock.monotonicNanos() - now);
                 running.exclusion().ifPresent(excluded::complete);
                 lastTurnNanos = now;
                 latestStatus.publishAfterTurn(running, now);

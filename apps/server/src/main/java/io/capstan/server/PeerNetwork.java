@@ -21,6 +21,11 @@ record PeerNetwork(NettyNetwork sockets, NodeSettings settings) implements Netwo
         dial(address).ifPresent(at -> sockets.sendToAddress(at, frame));
     }
 
+    @Override
+    public void setReading(NodeId client, boolean reads) {
+        sockets.setReading(client, reads);
+    }
+
     void setAddress(NodeId node, String address) {
         dial(address).ifPresent(at -> sockets.setAddress(node, at));
     }

@@ -10,6 +10,7 @@ import io.capstan.server.health.ClusterProblems;
 import io.capstan.server.health.ClusterReport;
 import io.capstan.server.health.FaultTolerance;
 import io.capstan.server.health.NodeReport;
+import io.capstan.server.health.OverloadReport;
 import io.capstan.server.health.ShardReport;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +29,7 @@ record StatusFormatter(
         lines.add("cluster " + report.cluster());
         lines.add(report.version().line());
         lines.addAll(ClusterProblems.of(report).problems());
+        lines.addAll(OverloadReport.lines(report));
         lines.addAll(jobs.advice(report, shards, nodes));
         lines.add(FaultTolerance.describe(report, tables, shards));
         lines.add("");
@@ -107,6 +109,8 @@ record StatusFormatter(
         report.nodes().forEach(node -> lines.add(json(node)));
         report.shards().forEach(shard -> lines.add(json(shard)));
         lines.addAll(new SuspicionFormatter(report).json());
+        for (NodeReport node : report.reports())
+            node.overload().refusals().forEach(some -> lines.add(json(node, some)));
         lines.addAll(removals.json());
         lines.addAll(jobs.json());
         return lines;
@@ -120,6 +124,16 @@ record StatusFormatter(
                 .put("leads", node.leads())
                 .putAll(localities.fields(node.name()))
                 .put("state", report.state(node))
+                .toString();
+    }
+
+    private static String json(NodeReport node, OverloadReport.Refusals some) {
+        return new JsonObject()
+                .put("refused_by", node.name())
+                .put("table", some.table())
+                .put("kind", some.kind())
+                .put("reason", some.reason())
+                .put("per_second", some.perSecond())
                 .toString();
     }
 

@@ -3,8 +3,10 @@ package io.capstan.console.cluster;
 import io.capstan.server.health.ClusterProblems;
 import io.capstan.server.health.ClusterReport;
 import io.capstan.server.health.FaultTolerance;
+import io.capstan.server.health.OverloadReport;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// What `capstan status` says first: the problems with advice, and whether another node may fail.
 ///
@@ -17,7 +19,10 @@ public record Summary(
     static Summary of(ClusterSample sample) {
         ClusterReport report = sample.report();
         return new Summary(
-                ClusterProblems.of(report).problems(),
+                Stream.concat(
+                                ClusterProblems.of(report).problems().stream(),
+                                OverloadReport.lines(report).stream())
+                        .toList(),
                 FaultTolerance.describe(report, sample.tables(), sample.shards()),
                 FaultTolerance.of(report, sample.tables(), sample.shards())
                         .map(known -> known.weakest().spareNodes()),

@@ -25,7 +25,8 @@ public record NodeReport(
         List<LostReport> lost,
         List<PeerReport> peers,
         VersionsReport version,
-        List<AccusationReport> accusations) {
+        List<AccusationReport> accusations,
+        OverloadReport overload) {
     public NodeReport(
             String id,
             String name,
@@ -36,7 +37,18 @@ public record NodeReport(
             List<LostReport> lost,
             List<PeerReport> peers,
             VersionsReport version) {
-        this(id, name, cluster, stopped, disk, replicas, lost, peers, version, List.of());
+        this(
+                id,
+                name,
+                cluster,
+                stopped,
+                disk,
+                replicas,
+                lost,
+                peers,
+                version,
+                List.of(),
+                OverloadReport.NONE);
     }
 
     public NodeReport(
@@ -152,7 +164,8 @@ public record NodeReport(
                 objects(top, "lost").stream().map(NodeReport::lost).toList(),
                 objects(top, "peers").stream().map(NodeReport::peer).toList(),
                 VersionsReport.of(top),
-                objects(top, "accusations").stream().map(NodeReport::accusation).toList());
+                objects(top, "accusations").stream().map(NodeReport::accusation).toList(),
+                OverloadReport.of(top));
     }
 
     private static AccusationReport accusation(Map<String, Object> fields) {

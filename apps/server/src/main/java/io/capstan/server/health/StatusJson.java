@@ -3,6 +3,7 @@ package io.capstan.server.health;
 import io.capstan.core.actor.ActorStatus;
 import io.capstan.node.host.NodeStatus;
 import io.capstan.node.keys.Accusation;
+import io.capstan.node.overload.OverloadStatus;
 import java.io.StringWriter;
 import java.util.List;
 import java.util.Locale;
@@ -56,6 +57,33 @@ public final class StatusJson {
         objects("peers", status.peers(), this::peer);
         if (!status.accusations().isEmpty())
             objects("accusations", status.accusations(), this::accusation);
+        overload(status.overload());
+    }
+
+    private void overload(OverloadStatus overload) {
+        if (overload.queues().isEmpty() && overload.refusals().isEmpty()) return;
+        out.writeStringProperty("bottleneck", overload.bottleneck().description());
+        out.writeNumberProperty("paused_clients", overload.pausedClients());
+        objects("queues", overload.queues(), this::queue);
+        objects("refusals", overload.refusals(), this::refusals);
+    }
+
+    private void queue(OverloadStatus.Queue queue) {
+        out.writeStringProperty("table", queue.table());
+        out.writeStringProperty("kind", queue.lane().kind().label());
+        out.writeNumberProperty("waiting", queue.lane().waiting());
+        out.writeNumberProperty("wait_ms", queue.lane().longestWaitMillis());
+        out.writeNumberProperty("window", queue.lane().limit());
+        out.writeNumberProperty("service_ms", queue.lane().serviceMillis());
+        out.writeBooleanProperty("shedding", queue.lane().isShedding());
+    }
+
+    private void refusals(OverloadStatus.Refusals some) {
+        out.writeStringProperty("table", some.table());
+        out.writeStringProperty("kind", some.kind().label());
+        out.writeStringProperty("reason", some.reason().label());
+        out.writeStringProperty("limit", some.limit());
+        out.writeNumberProperty("per_second", some.perSecond());
     }
 
     private void accusation(Accusation accusation) {

@@ -90,6 +90,35 @@ enum Metric {
             "capstan.request.waiting",
             "capstan_request_waiting",
             "requests that wait in replicas on this node"),
+    ADMISSION_WAITING(
+            Kind.GAUGE,
+            "capstan.admission.waiting",
+            "capstan_admission_waiting",
+            "requests that wait for admission"),
+    ADMISSION_WAIT(
+            Kind.GAUGE,
+            "capstan.admission.wait",
+            "capstan_admission_wait_seconds",
+            "how long the oldest of them has waited"),
+    ADMISSION_PAUSED(
+            Kind.GAUGE,
+            "capstan.admission.clients.paused",
+            "capstan_admission_clients_paused",
+            "clients whose connections are not read, because too many of their requests wait"),
+    ADMISSION_SHED(
+            Kind.COUNTER,
+            "capstan.admission.shed",
+            "capstan_admission_shed_total",
+            "requests that admission has refused",
+            "cause"),
+    ADMISSION_SHEDDING(
+            Kind.GAUGE,
+            "capstan.admission.refusals.per.second",
+            "capstan_admission_refusals_per_second",
+            "the most frequent refusals of the last seconds, by table",
+            "table_name",
+            "kind",
+            "cause"),
     TURNS(
             Kind.COUNTER,
             "capstan.host.turns",

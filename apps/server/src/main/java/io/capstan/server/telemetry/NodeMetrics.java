@@ -50,6 +50,7 @@ public final class NodeMetrics implements AutoCloseable {
     private final RequestMetrics requestMetrics = new RequestMetrics(registry);
     private final ShardMetrics shardMetrics;
     private final StatisticsMetrics statisticsMetrics;
+    private final OverloadMetrics overloadMetrics;
     private volatile Optional<Instant> certificateExpiry = Optional.empty();
     private final Timer fsync;
     private final Map<ShardId, Counter> elections = new TreeMap<>();
@@ -65,6 +66,7 @@ public final class NodeMetrics implements AutoCloseable {
         this.latestStatus = latestStatus;
         shardMetrics = new ShardMetrics(registry, names);
         statisticsMetrics = new StatisticsMetrics(registry, latestStatus, names);
+        overloadMetrics = new OverloadMetrics(registry, latestStatus);
         fsync =
                 Timer.builder(Metric.FSYNC.key())
                         .description(Metric.FSYNC.doc())
@@ -320,6 +322,7 @@ public final class NodeMetrics implements AutoCloseable {
     public synchronized String scrape() {
         latestStatus.latest().ifPresent(now -> shardMetrics.refresh(now.status()));
         statisticsMetrics.refresh();
+        overloadMetrics.refresh();
         return registry.scrape();
     }
 

@@ -12,6 +12,7 @@ import io.capstan.core.keys.Lie;
 import io.capstan.node.host.NodeStatus;
 import io.capstan.node.host.VersionStatus;
 import io.capstan.node.keys.Accusation;
+import io.capstan.node.overload.OverloadStatus;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -51,7 +52,8 @@ class CaughtLiarTest {
                                 new NodeStatus.PeerStatus(
                                         liar, "n1", "", "", Liveness.ALIVE, Optional.empty(), "")),
                         VersionStatus.FIRST,
-                        List.of(new Accusation(new ShardId(2), liar, Lie.FALSE_ANSWER)));
+                        List.of(new Accusation(new ShardId(2), liar, Lie.FALSE_ANSWER)),
+                        OverloadStatus.IDLE);
         return node(number, NodeReport.parse(StatusJson.of(status)));
     }
 

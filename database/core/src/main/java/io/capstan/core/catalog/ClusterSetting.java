@@ -60,7 +60,19 @@ public enum ClusterSetting {
             Type.DURATION,
             "1m",
             "100ms",
-            "how long a node is up before the balancer gives it replicas");
+            "how long a node is up before the balancer gives it replicas"),
+    OVERLOAD(
+            "overload",
+            Type.SWITCH,
+            "on",
+            "off",
+            "delay and refuse requests under overload, and apply rate limits"),
+    MAX_WAIT(
+            "overload.max_wait",
+            Type.DURATION,
+            "2s",
+            "10ms",
+            "a growing queue sheds once requests wait this long, or half their deadline");
 
     /// Each type is read as a number: 0 or 1, milliseconds, bytes, or the count itself.
     private enum Type {

@@ -102,6 +102,15 @@ public final class ClusterSettings {
         return Duration.ofMillis(number(ClusterSetting.BALANCE_DELAY));
     }
 
+    public boolean protectsFromOverload() {
+        return isOn(ClusterSetting.OVERLOAD);
+    }
+
+    /// At most a minute, since no request waits longer.
+    public Duration maxWait() {
+        return Duration.ofMillis(Math.min(number(ClusterSetting.MAX_WAIT), 60_000));
+    }
+
     private boolean isOn(ClusterSetting setting) {
         return number(setting) == 1 && areAvailable();
     }

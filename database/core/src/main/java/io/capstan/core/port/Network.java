@@ -26,4 +26,7 @@ public interface Network {
     /// several addresses. They can answer to the client endpoint that the frame names as its
     /// sender.
     void sendToAddress(String address, Bytes frame);
+
+    /// Stops or resumes reading from a client's connection. Frames may arrive all the same.
+    default void setReading(NodeId client, boolean reads) {}
 }

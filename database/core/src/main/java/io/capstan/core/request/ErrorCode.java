@@ -20,7 +20,7 @@ public enum ErrorCode {
     OVERLOADED(
             1103,
             Retry.SAFE,
-            "A bounded queue is full, so the request was not accepted.",
+            "Too many requests are waiting, so this one was not accepted.",
             "Retry later, or send fewer requests at once."),
     SHARD_MOVED(
             1104,
@@ -73,6 +73,12 @@ public enum ErrorCode {
             Retry.SAFE,
             "None of the nodes answered in time.",
             "Check that the nodes are running and that their addresses are correct."),
+    RATE_LIMITED(
+            1114,
+            Retry.SAFE,
+            "The user or table sends more requests than an operator has allowed.",
+            "Send fewer, and retry after the time in the message. `capstan limit list` shows the"
+                    + " limits."),
     LEVEL_UNPROVEN(
             1201,
             Retry.SAFE,

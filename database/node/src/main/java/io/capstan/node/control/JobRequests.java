@@ -7,6 +7,7 @@ import io.capstan.core.catalog.Job;
 import io.capstan.core.catalog.JobCodec;
 import io.capstan.core.catalog.JobEntry;
 import io.capstan.core.catalog.JobKeys;
+import io.capstan.core.catalog.RateLimit;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.request.AdminOperation.ChangeSettings;
@@ -200,6 +201,14 @@ record JobRequests(Catalog catalog, CurrentTime now, Predicate<NodeId> alive) {
     private ClusterOperation set(SortedMap<String, String> values) {
         List<Mutation> mutations = new ArrayList<>();
         for (var entry : values.entrySet()) {
+            RateLimit limit = RateLimit.parse(entry.getKey(), entry.getValue()).orElse(null);
+            if (limit != null) {
+                Outcome.Refused unfit = RateLimitCheck.refusal(catalog, limit).orElse(null);
+                List<Bytes> read = List.of(CatalogKeys.table(limit.table()), CatalogKeys.ROLES);
+                if (unfit != null) return refuse(read, unfit.code(), unfit.message());
+                mutations.add(limit.mutation());
+                continue;
+            }
             Optional<String> problem = ClusterSetting.problem(entry.getKey(), entry.getValue());
             if (problem.isPresent()) return refuse(List.of(), ErrorCode.MALFORMED, problem.get());
             mutations.add(ClusterSetting.named(entry.getKey()).orElseThrow().put(entry.getValue()));

@@ -5,7 +5,7 @@ import io.capstan.core.request.Request;
 import io.capstan.core.time.CurrentTime;
 
 /// Decides whether and when the node works on a client's request. Every such request passes it
-/// once, after the access check. Requests that other nodes relay, and the calls of actors, do not.
+/// once, after the access check. The calls of actors do not.
 @FunctionalInterface
 public interface AdmissionGate {
 
@@ -13,7 +13,13 @@ public interface AdmissionGate {
     /// this turn or a later one. A client may repeat a request that is still in progress.
     void entered(EnteringRequest entering, CurrentTime now);
 
+    /// A request that another node relays has arrived. If this returns true, the gate has taken it,
+    /// and passes it to [RequestDispatcher#admitRelayed] or refuses it.
+    default boolean holdsRelayed(Request request, CurrentTime now) {
+        return false;
+    }
+
     /// An admitted request has its outcome; once for all repetitions that were in progress
     /// together. A request that expires at the coordinator of transactions has none.
-    default void finished(Request request, Outcome outcome, CurrentTime now) {}
+    default void finished(Request request, Outcome outcome, long begunNanos, CurrentTime now) {}
 }

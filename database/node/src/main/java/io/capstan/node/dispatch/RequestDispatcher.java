@@ -196,7 +196,7 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
                             envelope.epoch(),
                             access.user(request.origin()),
                             RequestMarks.of(envelope)));
-        else if (!isTakenByNode(request)) toReplica(request);
+        else if (!isTakenByNode(request) && !gate.holdsRelayed(request, now)) toReplica(request);
     }
 
     /// Lets in the requests that the request port has for this turn.
@@ -253,6 +253,16 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
                         : new Outcome.Refused(ErrorCode.OVERLOADED, why.message()));
     }
 
+    /// The [AdmissionGate] lets a relayed request in.
+    public void admitRelayed(Request request) {
+        toReplica(request);
+    }
+
+    /// Whether a request with this id was admitted and has no outcome yet.
+    public boolean isInProgress(RequestId id) {
+        return router.isPending(id) || actorRequests.contains(id);
+    }
+
     /// Takes a request that concerns no shard; false for any other.
     private boolean isTakenByNode(Request request) {
         if (request.operation() instanceof AdminOperation.StatisticsRequest wanted) {
@@ -295,7 +305,7 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
     }
 
     private void answer(Request request, Outcome outcome) {
-        if (request.origin().isClient()) gate.finished(request, outcome, now);
+        if (request.origin().isClient()) gate.finished(request, outcome, now.monotonicNanos(), now);
         reply(request, outcome);
     }
 
@@ -512,7 +522,7 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
         if (!request.origin().isClient()) return;
         observer.requestAnswered(request, outcome, begunNanos);
         access.finished(request, outcome);
-        gate.finished(request, outcome, now);
+        gate.finished(request, outcome, begunNanos, now);
     }
 
     /// An actor of the node itself answers a request that it was given.

@@ -16,6 +16,7 @@ import io.capstan.node.dispatch.RequestDispatcher;
 import io.capstan.node.handshake.StartOptions;
 import io.capstan.node.identity.InitialCluster;
 import io.capstan.node.message.IncomingFrames;
+import io.capstan.node.overload.OverloadProtection;
 import io.capstan.node.statistics.LocalStatistics;
 import io.capstan.node.version.ProgramVersions;
 import java.util.Optional;
@@ -46,6 +47,7 @@ public final class Host {
     private final HostPart rejection;
     private final RequestDispatcher requests;
     private final RequestPort requestPort;
+    private final OverloadProtection overload;
     private final JoinProgress join;
     private final Draining draining;
     private final StatusBuilder status;
@@ -93,6 +95,7 @@ public final class Host {
         rejection = wiring.rejection();
         requests = wiring.requests();
         requestPort = wiring.requestPort();
+        overload = wiring.overload();
         join = wiring.joinProgress();
         draining = wiring.draining();
         status = wiring.status();
@@ -146,6 +149,11 @@ public final class Host {
         if (lifecycle.isServing()) servingParts.run(now);
         // Not `else`: a message of this turn may have excluded the node.
         if (!lifecycle.isServing()) rejection.run(now);
+    }
+
+    /// The last turn has taken this long. A host that is told so keeps its turns short under load.
+    public void turnTook(long nanos) {
+        overload.turnTook(nanos);
     }
 
     /// Whether a turn would do something now, apart from due timers.

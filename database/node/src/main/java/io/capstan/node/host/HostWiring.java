@@ -48,6 +48,8 @@ import io.capstan.node.keys.NodeKeys;
 import io.capstan.node.message.IncomingFrames;
 import io.capstan.node.message.MessageSender;
 import io.capstan.node.message.OutgoingFrames;
+import io.capstan.node.overload.LoadSigns;
+import io.capstan.node.overload.OverloadProtection;
 import io.capstan.node.replica.LogWriter;
 import io.capstan.node.replica.OutdatedReplicas;
 import io.capstan.node.replica.ReplicaFactory;
@@ -105,6 +107,7 @@ final class HostWiring {
     private final Balancer balancer;
     private final NodeActors actors;
     private final RequestDispatcher requests;
+    private final OverloadProtection overload;
     private final ReplicaEvents events;
     private final MessageDispatcher messages;
     private final ResourceMonitor resources;
@@ -224,6 +227,14 @@ final class HostWiring {
                         statistics,
                         keys.keyring(),
                         clock.now());
+        overload =
+                new OverloadProtection(
+                        options.name(),
+                        requests,
+                        catalog,
+                        ports.network(),
+                        new LoadSigns(log, store, replicas));
+        requests.admitThrough(overload);
         events =
                 new ReplicaEvents(
                         replicas, actors, requests, timers, store, catalog, observer, tracer);
@@ -316,7 +327,8 @@ final class HostWiring {
                         frameSender);
         OutboxExecutor outboxes =
                 new OutboxExecutor(
-                        log, store, snapshots, outgoing, observer, tracer, requests, events);
+                        log, store, snapshots, outgoing, observer, tracer, requests, events,
+                        overload);
         ActorRunner runner =
                 new ActorRunner(
                         runQueue,
@@ -331,6 +343,7 @@ final class HostWiring {
                 // 1. Give the actors their inputs. Messages come before deadlines, so that an
                 // answer or a heartbeat that has arrived is not taken for a missing one.
                 messages::deliver,
+                overload,
                 requests.router(),
                 requests.participants(),
                 new ActorTimers(timers, actors, replicas),
@@ -447,7 +460,7 @@ final class HostWiring {
     }
 
     Draining draining() {
-        return new Draining(requests, resources, replicas);
+        return new Draining(requests, overload, resources, replicas);
     }
 
     Supplier<Optional<BalanceReport>> balance() {
@@ -465,7 +478,8 @@ final class HostWiring {
                 actors.liveness,
                 messages,
                 versions,
-                requests.lies());
+                requests.lies(),
+                overload);
     }
 
     MetricsBuilder metrics() {
@@ -503,6 +517,10 @@ final class HostWiring {
 
     RequestPort requestPort() {
         return local;
+    }
+
+    OverloadProtection overload() {
+        return overload;
     }
 
     RequestDispatcher requests() {

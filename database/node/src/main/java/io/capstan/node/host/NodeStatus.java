@@ -11,6 +11,7 @@ import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.node.keys.Accusation;
+import io.capstan.node.overload.OverloadStatus;
 import java.util.List;
 import java.util.Optional;
 
@@ -37,7 +38,8 @@ public record NodeStatus(
         List<LostReplica> lost,
         List<PeerStatus> peers,
         VersionStatus version,
-        List<Accusation> accusations) {
+        List<Accusation> accusations,
+        OverloadStatus overload) {
     /// Of a node that can write to its log, in a cluster that was never raised.
     public NodeStatus(
             NodeId id,
@@ -61,7 +63,8 @@ public record NodeStatus(
                 lost,
                 peers,
                 VersionStatus.FIRST,
-                List.of());
+                List.of(),
+                OverloadStatus.IDLE);
     }
 
     public NodeStatus {

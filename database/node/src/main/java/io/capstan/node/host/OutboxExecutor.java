@@ -19,6 +19,7 @@ import io.capstan.node.actor.HostObserver;
 import io.capstan.node.dispatch.ReplicaEvents;
 import io.capstan.node.dispatch.RequestDispatcher;
 import io.capstan.node.message.OutgoingFrames;
+import io.capstan.node.overload.OverloadProtection;
 import io.capstan.node.replica.CorruptRecord;
 import io.capstan.node.replica.LogWriter;
 import io.capstan.node.replica.ReplicaSlot;
@@ -49,6 +50,7 @@ final class OutboxExecutor {
     private final RequestTracer tracer;
     private final RequestDispatcher requests;
     private final ReplicaEvents events;
+    private final OverloadProtection overload;
     private final WireWriter scratch = new WireWriter(4096);
 
     OutboxExecutor(
@@ -59,7 +61,8 @@ final class OutboxExecutor {
             HostObserver observer,
             RequestTracer tracer,
             RequestDispatcher requests,
-            ReplicaEvents events) {
+            ReplicaEvents events,
+            OverloadProtection overload) {
         this.log = log;
         this.store = store;
         this.snapshots = snapshots;
@@ -68,6 +71,7 @@ final class OutboxExecutor {
         this.tracer = tracer;
         this.requests = requests;
         this.events = events;
+        this.overload = overload;
     }
 
     /// Step 1: the records of all stepped actors. Returns false if the device failed.
@@ -163,6 +167,12 @@ final class OutboxExecutor {
                         body));
     }
 
+    private void complete(
+            ActorSlot<?> slot, ReplicaSlot<?> replica, long ticket, FetchResult answer) {
+        if (replica.runs() && replica.equals(events.replicaOf(slot)))
+            slot.offer(new ActorInput.FetchCompleted<>(ticket, answer));
+    }
+
     /// Reads what the replica requested from its own log and state. Returns false if that is
     /// corrupt: then the replica has stopped.
     private boolean fetch(ActorSlot<?> slot, ReplicaSlot<?> replica, ActorOutbox.Fetch fetch) {
@@ -204,7 +214,11 @@ final class OutboxExecutor {
                             new FetchResult.Digest(
                                     replica.store.appliedIndex(), replica.store.digest());
         }
-        slot.offer(new ActorInput.FetchCompleted<>(fetch.ticket(), answer));
+        // Snapshots and repairs go on only when they get their answer.
+        if (fetch.what() instanceof FetchRequest.Chunk
+                || fetch.what() instanceof FetchRequest.Mutations)
+            overload.inBackground(() -> complete(slot, replica, fetch.ticket(), answer));
+        else slot.offer(new ActorInput.FetchCompleted<>(fetch.ticket(), answer));
         return true;
     }
 }

@@ -10,6 +10,7 @@ import io.capstan.node.catalog.Catalog;
 import io.capstan.node.dispatch.MessageDispatcher;
 import io.capstan.node.identity.Identity;
 import io.capstan.node.keys.WitnessedLies;
+import io.capstan.node.overload.OverloadProtection;
 import io.capstan.node.replica.ReplicaSlot;
 import io.capstan.node.replica.Replicas;
 import io.capstan.node.version.ClusterVersionTracker;
@@ -29,7 +30,8 @@ record StatusBuilder(
         LivenessActor liveness,
         MessageDispatcher messages,
         ClusterVersionTracker versions,
-        WitnessedLies lies) {
+        WitnessedLies lies,
+        OverloadProtection overload) {
     NodeStatus build() {
         return new NodeStatus(
                 identity.id(),
@@ -43,7 +45,8 @@ record StatusBuilder(
                 lost(),
                 peers(),
                 new VersionStatus(versions.active(), catalog.wantedVersion(), versions.program()),
-                lies.all());
+                lies.all(),
+                overload.status());
     }
 
     private List<NodeStatus.ReplicaStatus> openReplicas() {

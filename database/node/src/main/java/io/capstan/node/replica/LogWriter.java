@@ -171,6 +171,11 @@ public final class LogWriter {
         return level;
     }
 
+    /// How long the oldest sync has been under way; 0 if there is none.
+    public long oldestSyncAgeNanos(long nowNanos) {
+        return pendingSyncs.isEmpty() ? 0 : nowNanos - pendingSyncs.element().startNanos;
+    }
+
     /// When [#level] can change without any event.
     public long nextStallNanos() {
         return pendingSyncs.isEmpty() || level != Level.NORMAL

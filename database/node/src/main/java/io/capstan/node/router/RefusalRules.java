@@ -27,6 +27,7 @@ final class RefusalRules {
                     LEVEL_UNPROVEN ->
                     true;
             case OVERLOADED,
+                    RATE_LIMITED,
                     DISK_FULL,
                     EXPIRED,
                     FORGOTTEN,

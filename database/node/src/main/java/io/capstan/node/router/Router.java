@@ -107,6 +107,10 @@ public final class Router implements HostPart {
         return limits.status(nowNanos);
     }
 
+    public boolean isPending(RequestId id) {
+        return pending.containsKey(id);
+    }
+
     public NodeId leader(ShardId shard) {
         return leaders.of(shard);
     }

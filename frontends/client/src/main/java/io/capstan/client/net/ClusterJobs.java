@@ -7,6 +7,7 @@ import io.capstan.core.catalog.ClusterSettings;
 import io.capstan.core.catalog.Job;
 import io.capstan.core.catalog.JobCodec;
 import io.capstan.core.catalog.JobKeys;
+import io.capstan.core.catalog.RateLimit;
 import io.capstan.core.format.Feature;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.request.AdminOperation;
@@ -63,6 +64,12 @@ public record ClusterJobs(CapstanClient client) {
 
     public void set(Map<String, String> values) {
         run(new AdminOperation.ChangeSettings(new TreeMap<>(values)));
+    }
+
+    /// Sets the limit, or removes it if its rate is 0.
+    public void set(RateLimit limit) {
+        new FeatureCheck(client, Feature.OVERLOAD_PROTECTION).require("a rate limit");
+        set(Map.of(limit.settingName(), Long.toString(limit.perSecond())));
     }
 
     /// Creates a table that gets three replicas when the system group does. In a cluster of an

@@ -102,6 +102,11 @@ public final class FaultyNetwork implements Network {
         applyRules(address, () -> network.sendToAddress(address, frame));
     }
 
+    @Override
+    public void setReading(NodeId client, boolean reads) {
+        network.setReading(client, reads);
+    }
+
     private void applyRules(String address, Runnable send) {
         for (LinkRule line : address.isEmpty() ? List.<LinkRule>of() : rules) {
             if (!line.address.equals("*")

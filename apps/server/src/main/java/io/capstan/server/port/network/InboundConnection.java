@@ -24,7 +24,8 @@ import java.util.concurrent.atomic.AtomicLong;
 ///
 /// A malformed frame ends the connection, because the start of the next frame cannot be trusted
 /// either. A refused sender gets the reason in a last frame, and has [#LINGER_MILLIS] to read it.
-/// The connection is not read while the inbox is full, nor while its own answers wait to be taken.
+/// The connection is not read while the inbox is full, while its own answers wait to be taken, or
+/// while admission holds its client back.
 ///
 /// Used on its own event loop, except where stated otherwise.
 final class InboundConnection extends ByteToMessageDecoder
@@ -38,6 +39,9 @@ final class InboundConnection extends ByteToMessageDecoder
     /// The sender is notified of refused frames at most this often.
     private static final long NOTICE_INTERVAL_NANOS = 1_000_000_000L;
 
+    /// A client is held back at most this long, so that its incomplete frame is not taken for slow.
+    private static final long MAX_HELD_BACK_NANOS = 10_000_000_000L;
+
     private final NettyNetwork network;
     private final InboundConnections connections;
     private final SocketChannel channel;
@@ -46,6 +50,8 @@ final class InboundConnection extends ByteToMessageDecoder
     private volatile NodeId sender = NodeId.NONE;
     private boolean isFirstFrame = true;
     private boolean inboxFull;
+    private boolean isHeldBack;
+    private long heldBackSinceNanos;
     private final long connectedNanos = System.nanoTime();
     private long lastNoticeNanos = connectedNanos - NOTICE_INTERVAL_NANOS;
     private int refusedFrames;
@@ -205,6 +211,7 @@ final class InboundConnection extends ByteToMessageDecoder
                     "a frame was incomplete after "
                             + bounds.frameTimeout().toMillis()
                             + " ms; send it in one piece");
+        if (isHeldBack && now - heldBackSinceNanos > MAX_HELD_BACK_NANOS) setHeldBack(false);
         updateAnswerProgress(now);
         if (unreadAnswerNanos(now) > bounds.unreadAnswerTimeout().toNanos()) closeUnread();
     }
@@ -316,8 +323,17 @@ final class InboundConnection extends ByteToMessageDecoder
                 });
     }
 
+    /// Whether too many of the client's requests wait for admission. From any thread.
+    void setHeldBack(boolean held) {
+        onLoop(() -> {
+            isHeldBack = held;
+            heldBackSinceNanos = System.nanoTime();
+            updateReading();
+        });
+    }
+
     private void updateReading() {
-        boolean held = inboxFull || !channel.isWritable();
+        boolean held = inboxFull || isHeldBack || !channel.isWritable();
         channel.config().setAutoRead(state == State.CLOSING || !held);
     }
 

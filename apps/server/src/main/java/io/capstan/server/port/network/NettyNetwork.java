@@ -210,6 +210,12 @@ public final class NettyNetwork implements FrameInbox.Reader, AutoCloseable {
         probes.send(address, frame);
     }
 
+    /// See [io.capstan.core.port.Network#setReading].
+    public void setReading(NodeId client, boolean reads) {
+        InboundConnection connection = connectionsBySender.get(client);
+        if (connection != null) connection.setHeldBack(!reads);
+    }
+
     private void probeAnswered(SocketAddress peer, Bytes frame) {
         Optional<NodeId> from = senderUnlessRefused(peer, frame);
         if (from.isPresent() && inbox != null) inbox.received(from.get(), frame);

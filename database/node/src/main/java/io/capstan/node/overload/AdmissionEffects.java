@@ -1,0 +1,69 @@
+package io.capstan.node.overload;
+
+import io.capstan.core.actor.Liveness;
+import io.capstan.core.catalog.NodeEntry;
+import io.capstan.core.catalog.RateLimit;
+import io.capstan.core.id.NodeId;
+import io.capstan.core.id.RequestId;
+import io.capstan.core.id.TableId;
+import io.capstan.core.port.Network;
+import io.capstan.core.request.Request;
+import io.capstan.node.catalog.Catalog;
+import io.capstan.node.dispatch.EnteringRequest;
+import io.capstan.node.dispatch.RequestDispatcher;
+import io.capstan.overload.admission.Admission;
+import io.capstan.overload.admission.LaneKind;
+import io.capstan.overload.admission.ShedReason;
+
+/// Carries out the decisions of admission, and answers its questions about the node.
+record AdmissionEffects(
+        RequestDispatcher requests, Catalog catalog, Network network, RefusalCounts refusals)
+        implements Admission.Node<EnteringRequest> {
+    private static final long MILLI = 1_000_000;
+
+    @Override
+    public void admit(EnteringRequest work, long waitedNanos) {
+        if (!work.request().origin().isClient()) requests.admitRelayed(work.request());
+        else requests.admit(waitedNanos < MILLI ? work : work.after(waitedNanos / MILLI));
+    }
+
+    @Override
+    public void shed(EnteringRequest work, LaneKind kind, ShedReason reason, long retryAfterNanos) {
+        var cause = new RefusalCounts.Cause(work.request().table(), kind, reason, null);
+        Request request = work.request();
+        if (kind == LaneKind.RELAYED)
+            requests.replicaAnswered(request.origin(), request.id(), refusals.count(cause));
+        else requests.shed(work, refusals.count(cause), retryAfterNanos / MILLI);
+    }
+
+    @Override
+    public void shedFor(
+            RateLimit limit, EnteringRequest work, LaneKind kind, long retryAfterNanos) {
+        var cause =
+                new RefusalCounts.Cause(work.request().table(), kind, ShedReason.RATE_LIMIT, limit);
+        requests.shed(work, refusals.count(cause), retryAfterNanos / MILLI);
+    }
+
+    @Override
+    public void setReading(NodeId client, boolean reads) {
+        network.setReading(client, reads);
+    }
+
+    @Override
+    public boolean isInProgress(RequestId id) {
+        return requests.isInProgress(id);
+    }
+
+    @Override
+    public boolean hasTable(TableId table) {
+        return catalog.table(table).isPresent();
+    }
+
+    @Override
+    public boolean areAllNodesAlive() {
+        for (NodeEntry node : catalog.nodes())
+            if (!node.id().equals(requests.self())
+                    && requests.liveness(node.id()) != Liveness.ALIVE) return false;
+        return true;
+    }
+}

@@ -1,0 +1,244 @@
+package io.capstan.overload.admission;
+
+import io.capstan.core.catalog.RateLimit;
+import io.capstan.core.id.NodeId;
+import io.capstan.core.id.RequestId;
+import io.capstan.core.id.TableId;
+import io.capstan.core.request.Request;
+import io.capstan.overload.QueueDelay;
+import io.capstan.overload.WorkClass;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.PriorityQueue;
+import java.util.SortedMap;
+
+/// Admits, delays or refuses the requests that enter one node. `T` is the node's own record of a
+/// request. All times are those of the monotonic clock, in nanoseconds.
+///
+/// Invariants
+/// 1. A request that is shed was not admitted, and no request is shed while an earlier attempt of
+///    it is in progress here.
+/// 2. [WorkClass#ESSENTIAL] requests never wait.
+/// 3. A request that need not wait allocates nothing, unless it is background work or its lane has
+///    a limit.
+public final class Admission<T> {
+    private static final long MILLI = 1_000_000;
+
+    /// A rate limit refuses a request that it would delay longer: its client would soon take the
+    /// node for dead.
+    private static final long MAX_RATE_DELAY_NANOS = 400 * MILLI;
+
+    /// What admission asks of its node.
+    public interface Node<T> {
+        void admit(T work, long waitedNanos);
+
+        void shed(T work, LaneKind kind, ShedReason reason, long retryAfterNanos);
+
+        void shedFor(RateLimit limit, T work, LaneKind kind, long retryAfterNanos);
+
+        /// Stops or resumes reading from the client's connection.
+        void setReading(NodeId client, boolean reads);
+
+        boolean isInProgress(RequestId id);
+
+        boolean hasTable(TableId table);
+
+        boolean areAllNodesAlive();
+    }
+
+    private final Node<T> node;
+    private final Lanes<T> lanes;
+    private final WaitingMemory<T> memory;
+    private final Queues<T> queues;
+    private final TurnBudget budget = new TurnBudget();
+    private final BackgroundPace pace = new BackgroundPace();
+    private final RateLimiter limiter = new RateLimiter();
+    private final PriorityQueue<Waiting<T>> delayed =
+            new PriorityQueue<>(Comparator.comparingLong(Waiting::queuedNanos));
+    private boolean isOn;
+    private long maxWaitNanos;
+    private boolean makesRoom;
+
+    public Admission(Node<T> node) {
+        this.node = node;
+        lanes = new Lanes<>(node);
+        memory = new WaitingMemory<>(node);
+        queues = new Queues<>(node, budget, pace, memory);
+    }
+
+    /// While it is off, it admits everything. `maxWaitNanos`: the greatest patience of a request.
+    public void configure(boolean isOn, long maxWaitNanos) {
+        this.isOn = isOn;
+        this.maxWaitNanos = maxWaitNanos;
+        lanes.forgetDroppedTables();
+    }
+
+    /// `tables`: the names of all tables.
+    public void setRateLimits(List<RateLimit> limits, SortedMap<TableId, String> tables) {
+        limiter.set(limits, tables);
+    }
+
+    /// Whether flooded tables give up throughput, so that other tables get quick answers.
+    public void setMakesRoom(boolean wanted) {
+        makesRoom = wanted;
+    }
+
+    /// A request has arrived, whose answer is useful for `timeoutNanos`. A repetition of one that
+    /// waits is dropped, since that one will be answered.
+    public void offer(
+            T work,
+            Request request,
+            String user,
+            boolean isBackground,
+            long timeoutNanos,
+            long now) {
+        if (memory.contains(request.id())) return;
+        WorkClass workClass = RequestClasses.of(request, isBackground);
+        LaneKind kind =
+                isBackground || workClass == WorkClass.BACKGROUND
+                        ? LaneKind.BACKGROUND
+                        : RequestClasses.kindOf(request.operation());
+        Lane<T> lane = isOn ? lanes.findOrCreate(request.table(), kind, now) : null;
+        if (lane == null || timeoutNanos <= 0) {
+            node.admit(work, 0);
+            return;
+        }
+        lane.countOffered(now);
+        if (workClass == WorkClass.ESSENTIAL) {
+            queues.start(lane, request, now);
+            node.admit(work, 0);
+            return;
+        }
+        RateLimiter.Bucket empty = limiter.emptiest(lane.table, user, now);
+        if (empty == null && mayStart(lane, workClass, now)) {
+            limiter.charge(lane.table, user, now);
+            lane.queueOf(workClass).delay.serves(0, 0, 0, now);
+            queues.start(lane, request, now);
+            node.admit(work, 0);
+            return;
+        }
+        long patience = Math.min(timeoutNanos / 2, maxWaitNanos);
+        long delay = empty == null ? 0 : empty.waitNanos(now);
+        long maxDelay = Math.min(patience, MAX_RATE_DELAY_NANOS);
+        Lane.Queue<T> queue = lane.queueOf(workClass);
+        if (node.isInProgress(request.id())) {
+            node.admit(work, 0);
+        } else if (empty != null && delay > maxDelay && workClass == WorkClass.INTERACTIVE) {
+            node.shedFor(empty.limit, work, kind, delay);
+        } else if (queue.delay.refuses(queue.requests.size(), patience, now)) {
+            node.shed(work, kind, ShedReason.WAITING_TIME, QueueDelay.TARGET_NANOS);
+        } else if (memory.isFull(lane)) {
+            node.shed(work, kind, ShedReason.MEMORY, QueueDelay.TARGET_NANOS);
+        } else {
+            limiter.charge(lane.table, user, now);
+            hold(Waiting.of(work, request, workClass, lane, now, delay, patience, timeoutNanos));
+        }
+    }
+
+    /// Whether a request that another node has admitted can go to its replica now. If not, pass it
+    /// to [#holdRelayed].
+    public boolean passesRelayed(Request request, long now) {
+        WorkClass workClass = RequestClasses.of(request, false);
+        Lane<T> lane = isOn ? lanes.findOrCreate(request.table(), LaneKind.RELAYED, now) : null;
+        if (lane == null) return true;
+        if (workClass != WorkClass.ESSENTIAL && !mayStart(lane, workClass, now)) return false;
+        budget.admit();
+        return true;
+    }
+
+    /// It is never late: the window of its first node answers to the delay.
+    public void holdRelayed(T work, Request request, long timeoutNanos, long now) {
+        Lane<T> lane = Objects.requireNonNull(lanes.find(request.table(), LaneKind.RELAYED));
+        if (memory.contains(request.id())) return;
+        if (memory.isFull(lane)) {
+            node.shed(work, lane.kind, ShedReason.MEMORY, QueueDelay.TARGET_NANOS);
+            return;
+        }
+        WorkClass workClass = RequestClasses.of(request, false);
+        hold(Waiting.of(work, request, workClass, lane, now, 0, timeoutNanos, timeoutNanos));
+    }
+
+    private boolean mayStart(Lane<T> lane, WorkClass workClass, long now) {
+        return budget.remaining() > 0 && lane.isOpenTo(workClass) && pace.allows(lane, now);
+    }
+
+    private void hold(Waiting<T> waiting) {
+        memory.add(waiting);
+        if (waiting.queuedNanos() > waiting.enteredNanos()) delayed.add(waiting);
+        else queues.join(waiting);
+    }
+
+    /// A request that was admitted at `begunNanos` has its outcome.
+    public void finished(Request request, boolean isDone, long begunNanos, long now) {
+        if (!RequestClasses.isMeasured(request.operation())) return;
+        Lane<T> lane = lanes.find(request.table(), LaneKind.BACKGROUND);
+        if (lane == null) return;
+        if (!lane.window.release(request.id())) {
+            lane = lanes.find(request.table(), RequestClasses.kindOf(request.operation()));
+            if (lane == null) return;
+            lane.window.release(request.id());
+        }
+        double kept = makesRoom && lane.isFlooded(now) ? lane.keptPerNano() : 0;
+        if (!isDone) lane.window.failed(now - begunNanos);
+        else if (lane.window.succeeded(now - begunNanos, kept, now)
+                && lane.kind != LaneKind.BACKGROUND) pace.markBusy(now);
+    }
+
+    /// Admits waiting requests. Call it once in each turn, after the turn's arrivals.
+    public void run(long now) {
+        while (!delayed.isEmpty() && (!isOn || delayed.element().queuedNanos() <= now))
+            queues.join(delayed.remove());
+        queues.run(!isOn, now);
+        budget.close();
+    }
+
+    public void turnTook(long nanos) {
+        budget.turnTook(nanos, makesRoom);
+    }
+
+    public boolean hasWork() {
+        return queues.hasWork();
+    }
+
+    public long nextTimerNanos() {
+        long due = delayed.isEmpty() ? Long.MAX_VALUE : delayed.element().queuedNanos();
+        return Math.min(due, queues.nextTimerNanos());
+    }
+
+    /// Whether background work should yield.
+    public boolean isBusy(long now) {
+        return isOn && pace.isBusy(now);
+    }
+
+    public int waiting() {
+        return memory.requests();
+    }
+
+    public int pausedClients() {
+        return memory.pausedClients();
+    }
+
+    public List<TableId> floodedTables(long now) {
+        return lanes.all().stream()
+                .filter(lane -> lane.isFlooded(now))
+                .map(lane -> lane.table)
+                .toList();
+    }
+
+    /// The lanes in which requests wait or are refused.
+    public List<LaneStatus> status(long now) {
+        return lanes.all().stream()
+                .filter(lane -> lane.length() > 0 || lane.isShedding(now))
+                .map(lane ->
+                        new LaneStatus(
+                                lane.table,
+                                lane.kind,
+                                lane.length(),
+                                lane.longestWaitNanos(now) / MILLI,
+                                lane.window.limit(),
+                                lane.window.meanNanos() / MILLI,
+                                lane.isShedding(now)))
+                .toList();
+    }
+}
