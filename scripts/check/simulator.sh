@@ -26,6 +26,7 @@ directory     2  150 raft --ops 300 --reshard --policy partitioning=directory
 directory     2  100 raft --ops 400 --reshard --policy partitioning=directory --workload transactions
 directory     1   50 raft --ops 400 --reshard --policy partitioning=directory --workload sql
 regions       3   30 raft --ops 300 --workload regions
+memory        3   30 raft --ops 300 --workload memory
 alter         3   40 raft --ops 400 --alter replicas=5,commit_wait=on
 alter         3   40 quorum --ops 400 --alter replicas=5 --policy conditional=on
 alter         3   40 quorum --ops 400 --alter replicas=5 --policy consistency=linearizable
@@ -73,6 +74,7 @@ alter         /node/control/ /core/policy/
 reshard       /node/control/split/ /storage/shard/ /node/router/ /transaction/coordinator/
 directory     /node/control/directory/ /core/directory/
 regions       /core/locality/ /replication/quorum/ /node/router/
+memory        /replication/raft/ /replication/log/ /node/replica/ /storage/shard/Memory /storage/shard/HeapStore /sim/cache/
 corners       /replication/quorum/ /core/quorum/
 raft          /replication/raft/ /replication/log/ database/storage/ /node/host/ /node/router/
 quorum        /replication/quorum/ /replication/merge/ /core/version/

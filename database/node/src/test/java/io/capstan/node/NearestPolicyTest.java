@@ -23,14 +23,15 @@ class NearestPolicyTest {
     private static final Map<String, String> VALUES =
             options(
                     """
-                    replication=rafd replicas=0|1|2|3|4|5|6|7|9|12|x shards=0|1|4 durability=memory
-                    partitioning=hash|range|directory|x version_age=1ms|1h commit_wait=on|x
-                    consistency=linearizable|bounded(5s)|causal|eventual|x
-                    consistency_floor=linearizable|bounded(1s)|causal|eventual|x
-                    read_quorum=one|all|local_majority|4 write_quorum=one|all|local_majority|4|x
-                    conflict=lww|siblings|crdt|x ttl=1ms|1h sloppy=on|x conditional=on
-                    phase_one_quorum=0|1|2|5|majority|all phase_two_quorum=1|2|4|majority|auto
-                    grid_columns=1|2|3|5 ack=sync|semi_sync|async|x min_in_sync=0|1|3|5
+                            replication=rafd replicas=0|1|2|3|4|5|6|7|9|12|x shards=0|1|4 durability=memory
+                    max_bytes=1B|1MiB|x eviction=fifo|x
+                            partitioning=hash|range|directory|x version_age=1ms|1h commit_wait=on|x
+                            consistency=linearizable|bounded(5s)|causal|eventual|x
+                            consistency_floor=linearizable|bounded(1s)|causal|eventual|x
+                            read_quorum=one|all|local_majority|4 write_quorum=one|all|local_majority|4|x
+                            conflict=lww|siblings|crdt|x ttl=1ms|1h sloppy=on|x conditional=on
+                            phase_one_quorum=0|1|2|5|majority|all phase_two_quorum=1|2|4|majority|auto
+                            grid_columns=1|2|3|5 ack=sync|semi_sync|async|x min_in_sync=0|1|3|5
                     """);
 
     private final Random random = new Random(1);

@@ -3,6 +3,7 @@ package io.capstan.sqlsim;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.trace.CoverageMark;
 import io.capstan.core.transaction.Isolation;
+import io.capstan.sim.cache.MemoryPlan;
 import io.capstan.sim.simulation.ExternalWorkload;
 import io.capstan.sim.simulation.HealingPlan;
 import io.capstan.sim.simulation.NodesPlan;
@@ -40,6 +41,7 @@ public record SqlPlan(
             CampaignOverrides overrides, String workload, String level) {
         if (workload.equals(NodesPlan.NAME)) return overrides.withWorkload(new NodesPlan());
         if (workload.equals(HealingPlan.NAME)) return overrides.withWorkload(new HealingPlan());
+        if (workload.equals(MemoryPlan.NAME)) return overrides.withWorkload(new MemoryPlan());
         if (workload.equals(RegionsPlan.NAME)) return overrides.withWorkload(new RegionsPlan());
         if (!workload.equals(NAME) && !workload.equals(THREE_PHASE_NAME))
             return overrides.withTransactions(workload, level);

@@ -6,7 +6,7 @@ import static io.capstan.server.health.NodeReport.text;
 
 import io.capstan.cli.common.TextTable;
 import io.capstan.cli.shard.Usage;
-import io.capstan.core.catalog.ByteSizes;
+import io.capstan.core.consistency.ByteSizes;
 import io.capstan.server.health.NodeReport;
 import java.util.ArrayList;
 import java.util.Comparator;

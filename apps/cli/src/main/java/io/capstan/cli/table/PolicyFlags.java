@@ -56,6 +56,10 @@ public final class PolicyFlags {
                             "LEVEL",
                             "The weakest level that a request may use (default: any)."),
                     new Flag(
+                            "durability",
+                            "WHERE",
+                            "log, or memory for a cache that needs --max-bytes (default: log)."),
+                    new Flag(
                             "commit_wait",
                             "HOW",
                             "For tables with transactions: on gives external consistency; each write waits"

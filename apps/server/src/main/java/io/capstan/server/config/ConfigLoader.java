@@ -1,6 +1,6 @@
 package io.capstan.server.config;
 
-import io.capstan.core.catalog.ByteSizes;
+import io.capstan.core.consistency.ByteSizes;
 import io.capstan.core.consistency.ParseResult;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;

@@ -7,6 +7,7 @@ import io.capstan.node.host.HostOptions;
 import io.capstan.storage.log.LogOptions;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /// Settings of clocks, failure detection, log, store and new tables. The defaults come from
 /// [LivenessOptions], [LogOptions] and [HostOptions].
@@ -126,6 +127,16 @@ final class HostSchema {
                     DEFAULTS.rowCacheBytes(),
                     "The memory for recently read rows, which are then read without the store.");
 
+    static final Setting<Long> MEMORY_TABLES =
+            Setting.of(
+                    "storage.memory_tables",
+                    "",
+                    RangeType.size(0, 1024 * GIB),
+                    new DefaultValue.Derived<>(
+                            "a quarter of the heap",
+                            _ -> Optional.of((Runtime.getRuntime().maxMemory() / 4) >> 20 << 20)),
+                    "What the replicas of memory tables on this node may reserve together.");
+
     static final Setting<Consistency> DEFAULT_LEVEL =
             Setting.<Consistency>of(
                             "table.consistency",
@@ -152,6 +163,7 @@ final class HostSchema {
                     FLUSH_AFTER,
                     KEEP_FREE,
                     ROW_CACHE,
+                    MEMORY_TABLES,
                     DEFAULT_LEVEL);
 
     private HostSchema() {}

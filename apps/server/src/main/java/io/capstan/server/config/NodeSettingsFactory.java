@@ -100,6 +100,7 @@ public final class NodeSettingsFactory {
                 given.of(HostSchema.STALL_AFTER),
                 given.of(HostSchema.FLUSH_AFTER),
                 given.of(HostSchema.ROW_CACHE),
+                given.of(HostSchema.MEMORY_TABLES),
                 new LivenessOptions(
                         given.of(HostSchema.LIVENESS_INTERVAL),
                         given.of(HostSchema.SUSPECT_AFTER),

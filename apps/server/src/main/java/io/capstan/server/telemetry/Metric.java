@@ -205,6 +205,22 @@ enum Metric {
             "capstan.storage.row.cache",
             "capstan_storage_row_cache_bytes",
             "memory used by the row cache"),
+    MEMORY_TABLE_BYTES(
+            Kind.GAUGE,
+            "capstan.memory.table",
+            "capstan_memory_table_bytes",
+            "memory of memory tables: the node's limit, reserved, in rows, in old_versions",
+            "use"),
+    MEMORY_TABLE_EVICTIONS(
+            Kind.COUNTER,
+            "capstan.memory.table.evictions",
+            "capstan_memory_table_evictions_total",
+            "rows that leaders on this node have evicted"),
+    MEMORY_TABLE_RESETS(
+            Kind.COUNTER,
+            "capstan.memory.table.resets",
+            "capstan_memory_table_resets_total",
+            "shards that this node has begun again without their rows"),
     ROW_LOOKUPS(
             Kind.COUNTER,
             "capstan.storage.row.lookups",

@@ -5,6 +5,7 @@ import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Request;
 import io.capstan.node.host.HostMetrics;
 import io.capstan.node.host.NodeStatus;
+import io.capstan.node.replica.MemoryUsage;
 import io.capstan.server.port.network.RefusalReason;
 import io.capstan.sql.memory.NodeMemory;
 import io.micrometer.core.instrument.Counter;
@@ -99,6 +100,12 @@ public final class NodeMetrics implements AutoCloseable {
         hostGauge(Metric.WAL_SEGMENTS, HostMetrics::logSegments);
         hostGauge(Metric.UNFLUSHED, HostMetrics::unflushedBytes);
         hostGauge(Metric.ROW_CACHE, HostMetrics::rowCacheBytes);
+        memoryGauge("limit", MemoryUsage::limit);
+        memoryGauge("reserved", MemoryUsage::reserved);
+        memoryGauge("rows", MemoryUsage::rows);
+        memoryGauge("old_versions", MemoryUsage::oldVersions);
+        hostCounter(Metric.MEMORY_TABLE_EVICTIONS, host -> host.memoryTables().evictedRows());
+        hostCounter(Metric.MEMORY_TABLE_RESETS, host -> host.memoryTables().resets());
         hostCounter(Metric.ROW_LOOKUPS, "result", "hit", HostMetrics::rowCacheHits);
         hostCounter(Metric.ROW_LOOKUPS, "result", "miss", HostMetrics::rowCacheMisses);
         hostGauge(Metric.CLOCK_UNCERTAINTY, NodeMetrics::uncertainty);
@@ -166,6 +173,18 @@ public final class NodeMetrics implements AutoCloseable {
         Gauge.builder(metric.key(), latestStatus, board -> read(board, figure))
                 .description(metric.doc())
                 .baseUnit(unit(metric))
+                .register(registry);
+    }
+
+    private void memoryGauge(String use, ToDoubleFunction<MemoryUsage> figure) {
+        Metric metric = Metric.MEMORY_TABLE_BYTES;
+        Gauge.builder(
+                        metric.key(),
+                        latestStatus,
+                        board -> read(board, host -> figure.applyAsDouble(host.memoryTables())))
+                .description(metric.doc())
+                .baseUnit(unit(metric))
+                .tag("use", use)
                 .register(registry);
     }
 

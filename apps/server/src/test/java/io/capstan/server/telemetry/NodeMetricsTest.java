@@ -43,6 +43,7 @@ import io.capstan.core.time.TimeInterval;
 import io.capstan.core.trace.TraceContext;
 import io.capstan.node.host.HostMetrics;
 import io.capstan.node.host.NodeStatus;
+import io.capstan.node.replica.MemoryUsage;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -166,6 +167,7 @@ class NodeMetricsTest {
                         21,
                         22,
                         23,
+                        MemoryUsage.NONE,
                         new TimeInterval(0, 500),
                         40));
     }

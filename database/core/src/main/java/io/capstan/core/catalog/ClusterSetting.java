@@ -2,6 +2,7 @@ package io.capstan.core.catalog;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.Internal;
+import io.capstan.core.consistency.ByteSizes;
 import io.capstan.core.consistency.Durations;
 import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.request.Mutation;

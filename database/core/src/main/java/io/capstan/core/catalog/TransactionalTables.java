@@ -29,10 +29,13 @@ public final class TransactionalTables {
                         ErrorCode.NOT_TRANSACTIONAL,
                         "table "
                                 + table.name()
-                                + " has replication="
-                                + policy.replication()
+                                + " has "
+                                + policy.decisiveOption()
                                 + ": "
                                 + why
-                                + ", so it cannot take part in a transaction; use a table with replication=raft"));
+                                + ", so it cannot take part in a transaction; use a table with "
+                                + (policy.has(Trait.IN_MEMORY)
+                                        ? "durability=log"
+                                        : "replication=raft")));
     }
 }

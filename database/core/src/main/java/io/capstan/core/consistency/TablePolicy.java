@@ -99,7 +99,8 @@ public record TablePolicy(
         return ProtocolText.name(replication);
     }
 
-    /// The options that the protocol declares, such as `ack`. Empty for `raft` and `quorum`.
+    /// The options that the protocol declares, such as `ack`. Empty for durable `raft` tables and
+    /// `quorum`.
     public SortedMap<String, String> protocolOptions() {
         return ProtocolText.options(replication);
     }
@@ -125,8 +126,14 @@ public record TablePolicy(
             case REQUEST_QUORUMS -> quorum.isPresent();
             case LINEARIZABLE ->
                     supportsConditions() || consistency instanceof Consistency.Linearizable;
-            case EPOCHS, LOSSY_FAILOVER, BYZANTINE -> false;
+            case EPOCHS, LOSSY_FAILOVER, BYZANTINE, IN_MEMORY -> false;
         };
+    }
+
+    /// The option that a refusal names if the table lacks a trait, such as `replication=quorum`.
+    @Internal
+    public String decisiveOption() {
+        return has(Trait.IN_MEMORY) ? "durability=memory" : "replication=" + replication();
     }
 
     /// Whether writes may have conditions.

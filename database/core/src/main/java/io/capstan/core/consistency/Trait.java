@@ -41,6 +41,8 @@ public enum Trait {
 
     /// Replicas may lie, so that the answer of a single one proves nothing.
     BYZANTINE('B'),
+    /// Log and rows are only in memory. Rows may be evicted, and a shard may lose all of them.
+    IN_MEMORY('V'),
 
     /// Reads at `linearizable` are possible. It follows from a protocol's guarantees, and need not
     /// be declared.

@@ -25,6 +25,7 @@ public final class AlterRules {
 
     private static final List<Fixed> FIXED =
             List.of(
+                    new Fixed("durability", withAdvice("it decides where the rows are", EXPORT)),
                     new Fixed(
                             "replication",
                             withAdvice("each protocol stores rows in its own form", EXPORT)),
@@ -158,7 +159,9 @@ public final class AlterRules {
     }
 
     private static String value(Map<String, String> options, String name) {
-        return options.getOrDefault(name, "off").strip().toLowerCase(Locale.ROOT);
+        return options.getOrDefault(name, name.equals("durability") ? "log" : "off")
+                .strip()
+                .toLowerCase(Locale.ROOT);
     }
 
     static String withAdvice(String reason, String howToCopy) {

@@ -38,7 +38,9 @@ public final class DirectoryOptions {
             return new PolicyCheck.Refused(
                     "partitioning=directory gives partitions shards of their own, and only tables"
                             + " with a log and transactions can split",
-                    "replication=raft");
+                    accepted.policy().has(Trait.IN_MEMORY)
+                            ? "partitioning=range"
+                            : "replication=raft");
         return check;
     }
 

@@ -1,5 +1,7 @@
 package io.capstan.core.policy;
 
+import io.capstan.core.consistency.ByteSizes;
+import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.consistency.Suggestion;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,6 +60,17 @@ public final class OptionValues {
         throw refusal(
                 key + "=" + number + " is not within " + least + " to " + most,
                 key + "=" + Math.clamp(number, least, most));
+    }
+
+    /// A size such as `64MiB`, whose unit keeps its case. A refusal advises `example`.
+    Optional<Long> size(String key, long example) {
+        String text = given.get(key);
+        if (text == null) return Optional.empty();
+        return switch (ByteSizes.parse(text.strip())) {
+            case ParseResult.Value<Long>(Long bytes) -> Optional.of(bytes);
+            case ParseResult.Invalid<Long>(String why) ->
+                    throw refusal(key + ": " + why, key + "=" + ByteSizes.print(example));
+        };
     }
 
     /// Tells the user of a choice that works but has no benefit.

@@ -8,6 +8,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -66,6 +67,8 @@ public final class PolicyOptions {
             if (option.toString().contains(";"))
                 return new PolicyCheck.Refused(
                         "the option " + option + " has a semicolon", "omit it");
+        if (given.value("durability").equals(Optional.of("memory")))
+            return new PolicyCheck.Refused(MemoryOptions.NEEDS_RAFT, "replication=raft");
         SortedMap<String, String> own = new TreeMap<>(options);
         own.keySet().removeAll(COMMON);
         if (!options.containsKey("replicas")) own.put(DEFAULT_REPLICAS, "on");

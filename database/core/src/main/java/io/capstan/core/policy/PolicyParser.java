@@ -23,12 +23,14 @@ import java.util.Set;
 /// Reads the options that all tables have, and lets the protocol read its own. Throws
 /// [InvalidOptionException].
 record PolicyParser(ProtocolRegistry protocols, OptionValues given) {
-    private static final List<String> PLANNED = List.of("partition_key", "max_bytes");
+    private static final List<String> PLANNED = List.of("partition_key");
 
     PolicyCheck parse() {
         ProtocolRules rules = protocol();
+        if (MemoryOptions.isWanted(given) && !rules.equals(RaftRules.INSTANCE))
+            throw new InvalidOptionException(
+                    MemoryOptions.NEEDS_RAFT, "replication=raft, or durability=log");
         for (String key : given.names()) requireKnown(key, rules);
-        requireDurabilityOfLog();
         int replicas = given.number("replicas", rules.defaultReplicas(), 1, MAX_REPLICAS);
         ProtocolSettings settings = rules.parse(given, replicas);
         Partitioning partitioning = partitioning();
@@ -44,7 +46,8 @@ record PolicyParser(ProtocolRegistry protocols, OptionValues given) {
                         level("consistency_floor", usual),
                         settings.merging(),
                         commitWait(settings.traits()));
-        if (!ProtocolRegistry.BUILT_IN.all().contains(rules))
+        if (!ProtocolRegistry.BUILT_IN.all().contains(rules)
+                || settings.traits().contains(Trait.IN_MEMORY))
             policy = described(policy, rules, settings);
         check(policy, rules, usual);
         return new PolicyCheck.Accepted(policy, given.notices());
@@ -117,17 +120,9 @@ record PolicyParser(ProtocolRegistry protocols, OptionValues given) {
                 traits.contains(Trait.LEADER)
                         ? "commit_wait=on needs a table with transactions"
                         : "commit_wait=on needs a leader that gives all writes their timestamps",
-                "replication=raft, or commit_wait=off");
-    }
-
-    private void requireDurabilityOfLog() {
-        String value = given.value("durability").orElse("log");
-        if (value.equals("log")) return;
-        throw new InvalidOptionException(
-                value.equals("memory")
-                        ? "this release does not support durability=memory; use log"
-                        : "durability cannot be '" + value + "'",
-                "durability=log");
+                traits.contains(Trait.IN_MEMORY)
+                        ? "commit_wait=off"
+                        : "replication=raft, or commit_wait=off");
     }
 
     private Partitioning partitioning() {

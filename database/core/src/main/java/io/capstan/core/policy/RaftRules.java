@@ -3,6 +3,7 @@ package io.capstan.core.policy;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.consistency.Trait;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.TreeMap;
 
@@ -18,14 +19,32 @@ public record RaftRules() implements ProtocolRules {
 
     @Override
     public List<ProtocolOption> options() {
-        return List.of();
+        return MemoryOptions.DECLARED;
     }
 
     @Override
     public ProtocolSettings parse(OptionValues given, int replicas) {
         given.noteEvenReplicas(replicas);
-        return new ProtocolSettings(
-                Trait.ofConsensusLog(), new TreeMap<>(), Consistency.LINEARIZABLE);
+        EnumSet<Trait> traits = Trait.ofConsensusLog();
+        if (!MemoryOptions.isWanted(given)) {
+            MemoryOptions.requireAbsent(given);
+            return new ProtocolSettings(traits, new TreeMap<>(), Consistency.LINEARIZABLE);
+        }
+        traits.removeAll(List.of(Trait.TRANSACTIONS, Trait.SPLITS));
+        traits.add(Trait.IN_MEMORY);
+        return new ProtocolSettings(traits, MemoryOptions.parse(given), Consistency.LINEARIZABLE);
+    }
+
+    @Override
+    public void check(TablePolicy policy, OptionValues given) {
+        if (policy.has(Trait.IN_MEMORY)) MemoryOptions.check(policy, given);
+    }
+
+    @Override
+    public CardText card(Guarantees guarantees) {
+        return guarantees.policy().has(Trait.IN_MEMORY)
+                ? MemoryOptions.card(guarantees)
+                : CardText.ofLog(guarantees);
     }
 
     @Override

@@ -57,7 +57,7 @@ class PolicyOptionsTest {
             value = {
                 "replication=qorum | it is raft or quorum | replication=quorum",
                 "replication=magic | replication cannot be 'magic' | replication=raft",
-                "durability=memory | does not support durability=memory | durability=log",
+                "durability=memory | durability=memory needs max_bytes | max_bytes=64MiB",
                 "commit_wait=yes | must be on or off | commit_wait=off",
                 "partitioning=directory | capstan table create | partitioning=range",
                 "partitioning=modulo | partitioning cannot be 'modulo' | partitioning=hash",
@@ -73,7 +73,7 @@ class PolicyOptionsTest {
                         + " consistency=linearizable",
                 "read_quorum=1 | read_quorum is only valid with replication=quorum |"
                         + " replication=quorum conflict=lww, or omit read_quorum",
-                "max_bytes=1 | this release does not support the option max_bytes | omit it",
+                "max_bytes=1 | max_bytes is only valid with durability=memory | omit max_bytes",
                 "replica=3 | unknown option 'replica' | replicas=…",
                 "nonsense=1 | unknown option 'nonsense' | one of replication, replicas"
             })

@@ -53,8 +53,8 @@ record BoundsRequests(Catalog catalog, CurrentTime now) {
                     ErrorCode.IMPOSSIBLE_POLICY,
                     "table '"
                             + table.name()
-                            + "' has replication="
-                            + table.policy().replication()
+                            + "' has "
+                            + table.policy().decisiveOption()
                             + ", and only tables with a log and transactions split or"
                             + " merge; create a table with other shards and copy the rows");
         if (request instanceof SplitTable split && split.key().isEmpty())

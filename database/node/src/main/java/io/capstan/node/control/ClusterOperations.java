@@ -83,6 +83,7 @@ public final class ClusterOperations implements CatalogActor {
     private final Predicate<NodeId> alive;
     private final Optional<Consistency> defaultLevel;
     private final MemberVersions members;
+    private final MemoryCapacity memory;
     private final SortedMap<RequestId, PendingOperation> pending = new TreeMap<>();
     private final Map<RequestId, Outcome> completed = new LinkedHashMap<>();
 
@@ -93,7 +94,9 @@ public final class ClusterOperations implements CatalogActor {
             SystemTableRequests calls,
             Function<NodeId, Liveness> liveness,
             Optional<Consistency> usualLevel,
-            MemberVersions members) {
+            MemberVersions members,
+            long memoryTableBytes) {
+        memory = new MemoryCapacity(catalog, memoryTableBytes);
         this.catalog = catalog;
         this.calls = calls;
 
@@ -158,6 +161,11 @@ public final class ClusterOperations implements CatalogActor {
                     case AdminOperation.ChangeRoles roles ->
                             RoleUpdate.of(catalog, roles.changes());
                 };
+        Optional<Outcome.Refused> tooLarge = memory.refusal(requested, operation);
+        if (tooLarge.isPresent()) {
+            finish(tag.id(), tooLarge.get(), out);
+            return;
+        }
         List<Condition> conditions = new ArrayList<>(operation.conditions());
         List<Mutation> mutations = new ArrayList<>(operation.mutations());
         if (operation.overwrites())

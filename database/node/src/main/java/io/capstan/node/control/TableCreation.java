@@ -6,6 +6,7 @@ import io.capstan.core.catalog.JobKeys;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.catalog.TableEntryCodec;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.directory.Directory;
 import io.capstan.core.format.Feature;
 import io.capstan.core.id.NodeId;
@@ -75,6 +76,8 @@ public record TableCreation(TableEntry table, List<Condition> conditions, List<M
     private static Optional<Outcome.Refused> versionRefusal(Catalog catalog, TablePolicy policy) {
         if (policy.quorum().filter(quorum -> quorum.conflict() == ConflictRule.CRDT).isPresent())
             return catalog.versionRefusal(Feature.CRDTS, "conflict=crdt");
+        if (policy.has(Trait.IN_MEMORY))
+            return catalog.versionRefusal(Feature.MEMORY_TABLES, "durability=memory");
         if (policy.describesProtocol())
             return catalog.versionRefusal(
                     Feature.MORE_PROTOCOLS, "replication=" + policy.replication());

@@ -4,10 +4,12 @@ import io.capstan.core.actor.ActorInput;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.SessionToken;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.ClientId;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.policy.PolicyChange;
+import io.capstan.core.request.Command;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Request;
@@ -126,6 +128,8 @@ public final class Participants implements HostPart {
 
         @Override
         public HybridTime oldestReadableTime() {
+            // A memory table keeps versions by their size, not by their age.
+            if (slot.policy().has(Trait.IN_MEMORY)) return slot.versionsSince();
             return HybridTime.min(slot.versionsSince(), keptByPolicy(slot));
         }
 
@@ -167,7 +171,9 @@ public final class Participants implements HostPart {
                             Consistency.LINEARIZABLE,
                             SessionToken.NONE,
                             TraceContext.NONE,
-                            new TransactionCommand.Complete(tag, List.of()));
+                            slot.policy().has(Trait.IN_MEMORY)
+                                    ? new Command.EvaluatedWrite(tag, List.of())
+                                    : new TransactionCommand.Complete(tag, List.of()));
             requests.router().requested(now(), request, 0);
         }
 

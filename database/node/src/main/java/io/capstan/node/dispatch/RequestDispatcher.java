@@ -395,6 +395,7 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
         if (request.operation().isTransactional()
                 && (!slot.policy().has(Trait.TRANSACTIONS) || slot.shard().equals(ShardId.SYSTEM)))
             return TransactionValidator.notTransactional(slot.shard());
+        if (slot.policy().has(Trait.IN_MEMORY)) return slot.memoryRefusal(request);
         // Replicas that merge concurrent writes need no majority; each refuses for itself.
         if (slot.store.mergesConcurrentWrites()) return null;
         return fullDisks

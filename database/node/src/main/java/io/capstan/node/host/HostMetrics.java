@@ -1,6 +1,7 @@
 package io.capstan.node.host;
 
 import io.capstan.core.time.TimeInterval;
+import io.capstan.node.replica.MemoryUsage;
 
 /// The metrics of a host, at one moment between two turns. Counters begin at 0 with every start.
 ///
@@ -28,5 +29,6 @@ public record HostMetrics(
         long rowCacheHits,
         long rowCacheMisses,
         long rowCacheBytes,
+        MemoryUsage memoryTables,
         TimeInterval wall,
         long clockBehindMillis) {}

@@ -23,6 +23,7 @@ import java.util.Optional;
 ///   shard never pins the log. Default 128 MiB.
 /// - `rowCacheBytes`: the memory for recently read rows ([io.capstan.storage.shard.RowCache]).
 ///   Default 64 MiB.
+/// - `memoryTableBytes`: the memory for the replicas of memory tables. Default 256 MiB.
 /// - `liveness`: the heartbeats between nodes, and how long silence is tolerated.
 /// - `log`: segments, reserve and cache of the node's log.
 /// - `defaultLevel`: the default level of tables created without one; empty: the default of their
@@ -36,6 +37,7 @@ public record HostOptions(
         Duration diskStallAfter,
         long flushAfterBytes,
         long rowCacheBytes,
+        long memoryTableBytes,
         LivenessOptions liveness,
         LogOptions log,
         Optional<Consistency> defaultLevel,
@@ -56,6 +58,7 @@ public record HostOptions(
                 Duration.ofSeconds(2),
                 128L << 20,
                 64L << 20,
+                256L << 20,
                 LivenessOptions.DEFAULT,
                 LogOptions.DEFAULT,
                 Optional.empty(),
@@ -71,6 +74,7 @@ public record HostOptions(
                 diskStallAfter,
                 flushAfterBytes,
                 rowCacheBytes,
+                memoryTableBytes,
                 liveness,
                 log,
                 defaultLevel,
@@ -86,6 +90,7 @@ public record HostOptions(
                 diskStallAfter,
                 flushAfterBytes,
                 rowCacheBytes,
+                memoryTableBytes,
                 liveness,
                 log,
                 defaultLevel,
@@ -101,6 +106,7 @@ public record HostOptions(
                 diskStallAfter,
                 flushAfterBytes,
                 rowCacheBytes,
+                memoryTableBytes,
                 liveness,
                 log,
                 defaultLevel,
@@ -116,6 +122,7 @@ public record HostOptions(
                 diskStallAfter,
                 flushAfterBytes,
                 rowCacheBytes,
+                memoryTableBytes,
                 liveness,
                 other,
                 defaultLevel,

@@ -51,6 +51,7 @@ import io.capstan.node.message.OutgoingFrames;
 import io.capstan.node.overload.LoadSigns;
 import io.capstan.node.overload.OverloadProtection;
 import io.capstan.node.replica.LogWriter;
+import io.capstan.node.replica.MemoryTables;
 import io.capstan.node.replica.OutdatedReplicas;
 import io.capstan.node.replica.ReplicaFactory;
 import io.capstan.node.replica.ReplicaPolicies;
@@ -157,9 +158,18 @@ final class HostWiring {
         local = new LocalRequests(identity.cluster(), clock.hybrid());
         tracer = new RequestTracer(self, observer, sender);
         log = new LogWriter(nodeLog, tickets, tracer, options.diskStallAfter().toNanos());
+        MemoryTables memory =
+                new MemoryTables(
+                        options.memoryTableBytes(),
+                        options.replication().snapshotChunkBytes(),
+                        this::activeVersion);
         store =
                 new StoreWriter(
-                        ports.store(), nodeLog, this::activeVersion, options.flushAfterBytes());
+                        ports.store(),
+                        nodeLog,
+                        this::activeVersion,
+                        options.flushAfterBytes(),
+                        memory);
         rows = new RowCache(options.rowCacheBytes());
         snapshots =
                 new SnapshotTransfers(
@@ -294,7 +304,7 @@ final class HostWiring {
                         observer);
         lifecycle = new Lifecycle(self, options.name(), catalog, handshakes, log, observer);
         versionSync = new VersionSync(versions, actors, lifecycle);
-        snapshotInstalls = new SnapshotInstalls(snapshots, events);
+        snapshotInstalls = new SnapshotInstalls(snapshots, memory, events);
         inputs =
                 new HostInputs(
                         clock,
@@ -413,7 +423,12 @@ final class HostWiring {
                         program.rowsOfNewCluster()),
                 new CatalogFetcher(catalog, calls),
                 new ClusterOperations(
-                        catalog, calls, liveness::liveness, options.defaultLevel(), members),
+                        catalog,
+                        calls,
+                        liveness::liveness,
+                        options.defaultLevel(),
+                        members,
+                        options.memoryTableBytes()),
                 new JobRunner(
                         catalog,
                         moves,

@@ -36,6 +36,7 @@ record MetricsBuilder(
                 rows.hits(),
                 rows.misses(),
                 rows.bytes(),
+                replicas.memory().usage(),
                 clock.wall(),
                 clock.takeBehindMillis());
     }

@@ -67,6 +67,7 @@ final class ShardChoice {
     /// In the order of their keys.
     List<RecoveredShard> of(TableEntry table) {
         List<ShardCopy> own = copiesOf(table.id());
+        if (table.policy().has(Trait.IN_MEMORY)) return withLog(table, List.of());
         if (table.policy().has(Trait.ONE_ORDER)) return withLog(table, own);
         if (!catalog.hasAllShards(table.id()))
             throw new RecoveryException(

@@ -1,9 +1,12 @@
 package io.capstan.node.replica;
 
+import io.capstan.core.actor.ActorAddress;
 import io.capstan.core.actor.ActorInput;
 import io.capstan.core.actor.Message;
 import io.capstan.core.actor.Timer;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.consistency.Trait;
+import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
@@ -12,8 +15,10 @@ import io.capstan.core.protocol.ReplicationProtocol;
 import io.capstan.core.shard.Configuration;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.node.Protocols;
+import io.capstan.node.actor.HostObserver;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.storage.log.NodeLog;
+import io.capstan.storage.shard.HeapStore;
 import io.capstan.storage.shard.RowCache;
 import io.capstan.storage.shard.ShardStore;
 import java.util.ArrayList;
@@ -46,6 +51,8 @@ final class PendingReplicas {
     /// A waiting replica that has a state.
     record StoredReplica(ReplicaId replica, ShardDescriptor descriptor) {}
 
+    private final NodeId self;
+    private final HostObserver observer;
     private final Catalog catalog;
     private final NodeLog log;
     private final KvStore kv;
@@ -58,9 +65,12 @@ final class PendingReplicas {
     private final SortedMap<ShardId, ReplicaId> withoutTable = new TreeMap<>();
     private final SortedMap<ShardId, StoredReplica> stored = new TreeMap<>();
     private final SortedSet<ShardId> campaigns = new TreeSet<>();
+    private final SortedSet<ShardId> withoutRoom = new TreeSet<>();
     private long catalogChangesChecked = -1;
 
     PendingReplicas(
+            NodeId self,
+            HostObserver observer,
             Catalog catalog,
             NodeLog log,
             KvStore kv,
@@ -68,6 +78,8 @@ final class PendingReplicas {
             StoreWriter storeWriter,
             ReplicaFactory replicaFactory,
             SnapshotTransfers snapshots) {
+        this.self = self;
+        this.observer = observer;
         this.catalog = catalog;
         this.log = log;
         this.kv = kv;
@@ -110,7 +122,7 @@ final class PendingReplicas {
         creations.put(descriptor.shard(), new PendingCreation(made, storeWriter.create(made)));
     }
 
-    private static ShardDescriptor uninitializedDescriptor(ShardDescriptor row) {
+    static ShardDescriptor uninitializedDescriptor(ShardDescriptor row) {
         return new ShardDescriptor(
                 row.shard(),
                 row.table(),
@@ -186,6 +198,7 @@ final class PendingReplicas {
                 Protocols.named(policy.get().replication()).orElseThrow();
         policy.get().quorum().ifPresent(quorum -> store.useConflictRule(quorum.conflict()));
         stored.remove(store.shard());
+        if (policy.get().has(Trait.IN_MEMORY)) return openInMemory(protocol, policy.get(), store);
         ReplicaSlot<?> slot =
                 replicaFactory.open(
                         protocol,
@@ -196,6 +209,40 @@ final class PendingReplicas {
         if (campaigns.remove(store.shard()))
             slot.actor.offer(new ActorInput.TimerFired<>(Timer.CAMPAIGN));
         return Optional.of(slot);
+    }
+
+    /// Without room it waits like one without a table, unless it is only opened to be closed.
+    private Optional<ReplicaSlot<?>> openInMemory(
+            ReplicationProtocol<? extends Message> protocol,
+            TablePolicy policy,
+            ShardStore created) {
+        ShardId shard = created.shard();
+        boolean removed =
+                catalog.shard(shard)
+                        .filter(row ->
+                                row.epoch() >= created.creationEpoch()
+                                        && !row.configuration().contains(created.replica()))
+                        .isPresent();
+        if (!removed && !storeWriter.memory.fits(shard, policy)) {
+            withoutTable.put(shard, created.replica());
+            if (withoutRoom.add(shard))
+                observer.actorStopped(
+                        new ActorAddress(self, shard, created.replica()),
+                        new CorruptRecord(storeWriter.memory.whyNotOpened(policy)));
+            return Optional.empty();
+        }
+        withoutRoom.remove(shard);
+        HeapStore memory = new HeapStore(shard);
+        ReplicaSlot<?> slot =
+                replicaFactory.openInMemory(
+                        protocol, policy, catalog.policyChange(tableOf(created)), created, memory);
+        storeWriter.memory.add(slot, memory);
+        return Optional.of(slot);
+    }
+
+    /// Memory was freed after the catalog had changed.
+    void checkAgain() {
+        if (!withoutRoom.isEmpty()) catalogChangesChecked = -1;
     }
 
     private Optional<TablePolicy> policyOf(ShardStore store) {

@@ -21,6 +21,7 @@ import io.capstan.core.protocol.ReplicaContext;
 import io.capstan.core.protocol.ReplicationOptions;
 import io.capstan.core.protocol.ReplicationProtocol;
 import io.capstan.core.random.Randomness;
+import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.wire.Envelope;
 import io.capstan.node.actor.ActorOutbox;
 import io.capstan.node.actor.ActorSlot;
@@ -29,7 +30,9 @@ import io.capstan.node.actor.TicketSequence;
 import io.capstan.node.actor.Timers;
 import io.capstan.storage.log.NodeLog;
 import io.capstan.storage.recovery.ReplicaRecovery;
+import io.capstan.storage.shard.HeapStore;
 import io.capstan.storage.shard.ShardStore;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -83,10 +86,50 @@ public final class ReplicaFactory {
             Optional<PolicyChange> change,
             ShardStore store,
             Optional<SnapshotChunk> unfinished) {
+        return open(protocol, policy, change, store, recover(store, unfinished));
+    }
+
+    /// Opens a replica of a memory table. Its state on disk stays as it was `created`. If it has
+    /// run before, it begins in `memory` without a state, and only with its hard state.
+    <M extends Message> ReplicaSlot<M> openInMemory(
+            ReplicationProtocol<M> protocol,
+            TablePolicy policy,
+            Optional<PolicyChange> change,
+            ShardStore created,
+            HeapStore memory) {
+        RecoveredState onDisk = recover(created, Optional.empty());
+        ShardDescriptor descriptor =
+                onDisk.hardState().isEmpty()
+                        ? created.descriptor()
+                        : PendingReplicas.uninitializedDescriptor(created.descriptor());
+        memory.begin(created.replica(), descriptor, created.creationEpoch());
+        RecoveredState recovered =
+                new RecoveredState(
+                        created.replica(),
+                        onDisk.hardState(),
+                        0,
+                        0,
+                        List.of(),
+                        0,
+                        0,
+                        0,
+                        descriptor,
+                        List.of(),
+                        Optional.empty(),
+                        onDisk.heldMutations(),
+                        onDisk.createdWithGroup());
+        return open(protocol, policy, change, memory.open(created.replica()), recovered);
+    }
+
+    private <M extends Message> ReplicaSlot<M> open(
+            ReplicationProtocol<M> protocol,
+            TablePolicy policy,
+            Optional<PolicyChange> change,
+            ShardStore store,
+            RecoveredState recovered) {
         ShardId shard = store.shard();
         ReplicaId replica = store.replica();
         ActorAddress address = new ActorAddress(self, shard, replica);
-        RecoveredState recovered = recover(store, unfinished);
         // A replica that restarts for a change must not draw the request ids of its last run again.
         String stream = shard + "/" + replica + change.map(its -> "/" + its.step()).orElse("");
         ReplicaContext context =

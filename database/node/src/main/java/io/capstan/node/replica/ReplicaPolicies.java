@@ -33,8 +33,11 @@ public final class ReplicaPolicies {
                             .flatMap(shard -> catalog.policyChange(shard.table()))
                             .orElse(null);
             if (change == null || change.equals(slot.policyChange) || !slot.runs()) continue;
-            if (needsRestart(slot, change)) outdated.add(slot);
+            if (needsRestart(slot, change)
+                    || !replicas.memory().fits(slot.shard(), change.replicaPolicy()))
+                outdated.add(slot);
             else slot.policyChanged(change);
+            if (slot.memory != null) replicas.memory().policyChanged(slot.memory);
             if (!change.from().versionAge().equals(change.to().versionAge()))
                 versionGc.retentionChanged(slot, nowNanos);
         }

@@ -91,6 +91,9 @@ public final class ReplicaSlot<M extends Message> {
     /// The applied state; replaced by another object when a snapshot is installed.
     public ShardStore store;
 
+    /// Where the state is if its table has `durability=memory`; else null.
+    @Nullable MemoryShard memory;
+
     /// The newest descriptor that the replica uses, committed or not.
     public ShardDescriptor activeDescriptor;
 
@@ -141,6 +144,11 @@ public final class ReplicaSlot<M extends Message> {
     /// A new request waits here.
     public void requested(Request request) {
         if (!Objects.requireNonNull(gate).takes(request)) participant().requested(request);
+    }
+
+    /// Why a memory table does not take the request; null if it does, and for other tables.
+    public @Nullable Outcome memoryRefusal(Request request) {
+        return memory == null ? null : memory.refusal(request);
     }
 
     /// Time has passed. Returns whether a split or merge still waits for transactions.

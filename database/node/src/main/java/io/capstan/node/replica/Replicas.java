@@ -89,7 +89,16 @@ public final class Replicas implements ReplicaReplacer.LocalReplicas {
         this.snapshots = snapshots;
         this.observer = observer;
         pending =
-                new PendingReplicas(catalog, log, kv, rows, storeWriter, replicaFactory, snapshots);
+                new PendingReplicas(
+                        self,
+                        observer,
+                        catalog,
+                        log,
+                        kv,
+                        rows,
+                        storeWriter,
+                        replicaFactory,
+                        snapshots);
         closedReplicas = new ClosedReplicas(log, kv, storeWriter, snapshots);
     }
 
@@ -105,6 +114,10 @@ public final class Replicas implements ReplicaReplacer.LocalReplicas {
 
     public Collection<ReplicaSlot<?>> all() {
         return Collections.unmodifiableCollection(open.values());
+    }
+
+    public MemoryTables memory() {
+        return storeWriter.memory;
     }
 
     /// Replicas that have lost data and are not replaced yet.
@@ -286,6 +299,7 @@ public final class Replicas implements ReplicaReplacer.LocalReplicas {
         logWriter.close(slot.shard(), slot.replica());
         closedReplicas.add(slot.shard(), slot.replica(), hasChangedBounds(slot.store));
         snapshots.forget(slot);
+        pending.checkAgain();
     }
 
     /// Creates the replica that a row names, unless it exists here or once did.

@@ -89,6 +89,7 @@ public final class SnapshotTransfers {
 
     /// The replica was closed.
     void forget(ReplicaSlot<?> slot) {
+        store.memory.forget(slot);
         incoming.remove(slot.shard());
         source.closeAllOf(slot.shard());
         scheduleCleanup(slot.shard());
@@ -102,6 +103,7 @@ public final class SnapshotTransfers {
 
     /// A chunk of the local replica's state. If replicas may lie, receivers compare their chunks.
     public FetchResult chunk(ReplicaSlot<?> slot, FetchRequest.Chunk wanted) {
+        if (slot.memory != null) return store.memory.chunk(slot.memory, wanted);
         if (slot.policy.has(Trait.BYZANTINE))
             return source.canonicalChunk(slot.shard(), wanted.index(), wanted.number(), nowNanos);
         return source.chunk(slot.shard(), wanted.index(), wanted.number(), nowNanos);
@@ -110,6 +112,10 @@ public final class SnapshotTransfers {
     /// Queues a chunk for installation. A replica requests the next chunk only when this one is
     /// installed, so only a few can wait.
     public void install(ReplicaSlot<?> slot, SnapshotChunk chunk) {
+        if (slot.memory != null) {
+            store.memory.install(slot.memory, chunk);
+            return;
+        }
         incoming.computeIfAbsent(
                         slot.shard(),
                         shard ->

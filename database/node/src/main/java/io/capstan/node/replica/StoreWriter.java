@@ -36,6 +36,7 @@ public final class StoreWriter {
     private final NodeLog log;
     private final ClusterVersion version;
     private final long flushAfterBytes;
+    final MemoryTables memory;
     private final Set<ReplicaSlot<?>> backlog = new LinkedHashSet<>();
     private final List<ShardStore> writing = new ArrayList<>();
     private final List<ShardStore> created = new ArrayList<>();
@@ -50,7 +51,13 @@ public final class StoreWriter {
     private long requestedFlush;
     private boolean postponed;
 
-    public StoreWriter(KvStore store, NodeLog log, ClusterVersion version, long flushAfterBytes) {
+    public StoreWriter(
+            KvStore store,
+            NodeLog log,
+            ClusterVersion version,
+            long flushAfterBytes,
+            MemoryTables memory) {
+        this.memory = memory;
         this.store = store;
         this.log = log;
         this.version = version;
@@ -149,7 +156,10 @@ public final class StoreWriter {
                 touched.add(slot);
                 continue;
             }
-            if (slot.store.hasPending()) writing.add(slot.store);
+            if (slot.store.hasPending()) {
+                if (slot.memory == null) writing.add(slot.store);
+                else memory.write(slot.memory);
+            }
             touched.add(slot);
             if (!slot.hasSteps()) backlog.remove(slot);
         }

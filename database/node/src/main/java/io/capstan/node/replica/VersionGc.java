@@ -89,6 +89,8 @@ public final class VersionGc implements HostPart {
     }
 
     private void schedule(ReplicaSlot<?> slot, long changedNanos, VectorClock everywhere) {
+        // A memory table keeps as many old versions as it has room for.
+        if (slot.memory != null) return;
         ShardRun run =
                 new ShardRun(changedNanos + retention(slot).toNanos(), changedNanos, everywhere);
         runs.put(slot, run);

@@ -87,7 +87,7 @@ public final class AppendHandler {
         if (state.log.lastIndex() > state.log.durable())
             state.mark(LogMark.TRUNCATED_BEFORE_DURABLE);
         state.log.truncateFrom(from);
-        state.out.persist(new LogRecord.TruncateSuffix(from));
+        state.persistLog(new LogRecord.TruncateSuffix(from));
         replica.reconfiguration.truncated(from);
     }
 
@@ -98,7 +98,7 @@ public final class AppendHandler {
             state.log.append(entry, null);
             if (entry.kind() == Entry.Kind.CONFIGURATION) replica.reconfiguration.appended(entry);
         }
-        state.log.wrote(state.out.persist(new LogRecord.Append(entries)));
+        state.log.wrote(state.persistLog(new LogRecord.Append(entries)));
     }
 
     /// Acknowledges everything up to `match` once it is durable here.

@@ -174,7 +174,7 @@ public final class Applier {
         if (upTo - state.log.previousIndex() <= (full ? 0 : retained / 4)) return;
         state.mark(LogMark.LOG_COMPACTED);
         state.log.compact(upTo);
-        state.out.persist(new LogRecord.Compact(upTo));
+        state.persistLog(new LogRecord.Compact(upTo));
     }
 
     /// The last applied entry that no other member is likely to need. A leader knows what its

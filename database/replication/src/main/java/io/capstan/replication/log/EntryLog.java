@@ -50,6 +50,7 @@ public final class EntryLog {
     private @Nullable Command[] proposed = new Command[64];
     private long cacheFirst;
     private long cacheBytes;
+    private boolean keepsAll;
 
     private final ArrayDeque<PendingWrite> writes = new ArrayDeque<>();
 
@@ -264,11 +265,27 @@ public final class EntryLog {
 
     /// Evicts entries beyond the memory limits, but none after `keepAfter`.
     public void evict(long keepAfter) {
+        if (keepsAll) return;
         long until = Math.min(keepAfter, durable);
         while (cacheFirst <= until
                 && (cacheBytes > CACHE_BYTES || lastIndex - cacheFirst >= CACHE_ENTRIES)) {
             forget(cacheFirst++);
         }
+    }
+
+    /// For a log that is on no disk: entries leave memory only when they are compacted.
+    public void keepAllInMemory() {
+        keepsAll = true;
+    }
+
+    /// The weight of the entries in memory.
+    public long cachedBytes() {
+        return cacheBytes;
+    }
+
+    /// The number of entries in memory.
+    public long cachedEntries() {
+        return lastIndex - cacheFirst + 1;
     }
 
     /// Removes the entries up to `upTo` from the beginning of the log.

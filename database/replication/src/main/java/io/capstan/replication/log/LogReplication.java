@@ -151,7 +151,7 @@ public final class LogReplication {
     public void write() {
         flushing = false;
         if (!state.log.hasUnwritten()) return;
-        state.log.wrote(state.out.persist(new LogRecord.Append(state.log.unwritten())));
+        state.log.wrote(state.persistLog(new LogRecord.Append(state.log.unwritten())));
     }
 
     /// Writes new entries to the disk and sends them to all members.

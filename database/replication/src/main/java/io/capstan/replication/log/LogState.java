@@ -178,6 +178,11 @@ public class LogState {
         return hardTicket;
     }
 
+    /// Writes a change of the log; the ticket covers it.
+    public long persistLog(LogRecord change) {
+        return out.persist(change);
+    }
+
     /// A protocol may store more than the shared parts need.
     protected Bytes encode(HardState next) {
         return next.encoded();

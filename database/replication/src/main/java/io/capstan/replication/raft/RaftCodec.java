@@ -1,5 +1,6 @@
 package io.capstan.replication.raft;
 
+import io.capstan.core.time.HybridTime;
 import io.capstan.core.wire.Codec;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
@@ -15,6 +16,10 @@ enum RaftCodec implements Codec<RaftMessage> {
     private static final int PRE_VOTE_RESPONSE = 2;
     private static final int VOTE_REQUEST = 3;
     private static final int VOTE_RESPONSE = 4;
+    private static final int REFILL_REQUEST = 32;
+    private static final int REFILL_TARGET = 33;
+    private static final int RESET_REQUEST = 34;
+    private static final int RESET_RESPONSE = 35;
 
     @Override
     public void write(RaftMessage value, WireWriter out) {
@@ -29,6 +34,22 @@ enum RaftCodec implements Codec<RaftMessage> {
                             .varint(m.lastTerm())
                             .bool(m.transfer());
             case RaftMessage.VoteResponse m -> begin(out, VOTE_RESPONSE, m).bool(m.granted());
+            case RaftMessage.RefillRequest m ->
+                    begin(out, REFILL_REQUEST, m).i64(m.nonce()).varint(m.verified());
+            case RaftMessage.RefillTarget m ->
+                    begin(out, REFILL_TARGET, m).i64(m.nonce()).varint(m.lastIndex());
+            case RaftMessage.ResetRequest m ->
+                    begin(out, RESET_REQUEST, m)
+                            .i64(m.round())
+                            .bool(m.binding())
+                            .varint(m.membersTerm())
+                            .varint(m.membersEpoch());
+            case RaftMessage.ResetResponse m ->
+                    begin(out, RESET_RESPONSE, m)
+                            .i64(m.round())
+                            .bool(m.granted())
+                            .bool(m.lostRows())
+                            .i64(m.quietSince().value());
             case LogMessage shared -> LogMessageCodec.write(shared, out);
         }
     }
@@ -47,6 +68,14 @@ enum RaftCodec implements Codec<RaftMessage> {
             case VOTE_REQUEST ->
                     new RaftMessage.VoteRequest(term, in.varint(), in.varint(), in.bool());
             case VOTE_RESPONSE -> new RaftMessage.VoteResponse(term, in.bool());
+            case REFILL_REQUEST -> new RaftMessage.RefillRequest(term, in.i64(), in.varint());
+            case REFILL_TARGET -> new RaftMessage.RefillTarget(term, in.i64(), in.varint());
+            case RESET_REQUEST ->
+                    new RaftMessage.ResetRequest(
+                            term, in.i64(), in.bool(), in.varint(), in.varint());
+            case RESET_RESPONSE ->
+                    new RaftMessage.ResetResponse(
+                            term, in.i64(), in.bool(), in.bool(), new HybridTime(in.i64()));
             default -> (RaftMessage) LogMessageCodec.read(kind, term, in, RaftMessages.INSTANCE);
         };
     }

@@ -27,6 +27,28 @@ public sealed interface RaftMessage extends Message {
 
     record VoteResponse(long term, boolean granted) implements RaftMessage {}
 
+    /// The messages that only the replicas of a memory table send.
+    sealed interface OfMemory extends RaftMessage {}
+
+    /// A replica that has lost its rows asks the leader how far it must catch up. Its log equals
+    /// the leader's only up to `verified`, whatever it has acknowledged before. `nonce` is new with
+    /// every loss.
+    record RefillRequest(long term, long nonce, long verified) implements OfMemory {}
+
+    /// The leader's log ended at `lastIndex` when it got the request.
+    record RefillTarget(long term, long nonce, long lastIndex) implements OfMemory {}
+
+    /// Asks for a vote to begin the shard again without rows. Unless it is `binding`, it is a
+    /// pre-vote. `membersTerm` and `membersEpoch` are those of the sender's [DurableMembers].
+    record ResetRequest(long term, long round, boolean binding, long membersTerm, long membersEpoch)
+            implements OfMemory {}
+
+    /// `lostRows`: the sender cannot vote in an ordinary election. `quietSince`: it has accepted no
+    /// entry after this time.
+    record ResetResponse(
+            long term, long round, boolean granted, boolean lostRows, HybridTime quietSince)
+            implements OfMemory {}
+
     // The others are explained in LogMessage.
 
     record AppendRequest(

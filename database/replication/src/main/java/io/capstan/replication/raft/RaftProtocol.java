@@ -1,6 +1,7 @@
 package io.capstan.replication.raft;
 
 import io.capstan.core.actor.Replica;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.log.RecoveredState;
 import io.capstan.core.policy.ProtocolRules;
 import io.capstan.core.policy.RaftRules;
@@ -9,7 +10,6 @@ import io.capstan.core.protocol.ReplicaContext;
 import io.capstan.core.protocol.ReplicationProtocol;
 import io.capstan.core.trace.CoverageMark;
 import io.capstan.core.wire.Codec;
-import io.capstan.replication.log.LogGroupInvariants;
 import java.util.List;
 
 /// Raft, complete. See the package's documentation.
@@ -26,12 +26,14 @@ public final class RaftProtocol implements ReplicationProtocol<RaftMessage> {
 
     @Override
     public Replica<RaftMessage> open(ReplicaContext context, RecoveredState recovered) {
-        return new RaftReplica(context, recovered);
+        return context.policy().has(Trait.IN_MEMORY)
+                ? new MemoryReplica(new MemoryState(context, recovered), recovered)
+                : new RaftReplica(context, recovered);
     }
 
     @Override
     public GroupInvariants<RaftMessage> groupInvariants() {
-        return new LogGroupInvariants<>();
+        return new HistoryInvariants();
     }
 
     @Override

@@ -10,11 +10,15 @@ import io.capstan.replication.log.LogState;
 
 /// One replica of a shard with `replication=raft`: the shared parts, with majorities as quorums and
 /// a leader chosen by [Election].
-final class RaftReplica extends LogReplica<RaftMessage> {
+sealed class RaftReplica extends LogReplica<RaftMessage> permits MemoryReplica {
     private final Election election;
 
     RaftReplica(ReplicaContext context, RecoveredState recovered) {
-        super(new LogState(context, recovered, RaftMessages.INSTANCE), recovered);
+        this(new LogState(context, recovered, RaftMessages.INSTANCE), recovered);
+    }
+
+    RaftReplica(LogState state, RecoveredState recovered) {
+        super(state, recovered);
         election = new Election(this, state);
     }
 
@@ -22,6 +26,7 @@ final class RaftReplica extends LogReplica<RaftMessage> {
     protected void received(ActorAddress from, RaftMessage message) {
         switch (message) {
             case LogMessage shared -> receivedShared(from, shared);
+            case RaftMessage.OfMemory _ -> {}
             case RaftMessage.PreVoteRequest m -> {
                 if (accepts(from, m)) election.on(from, m);
             }

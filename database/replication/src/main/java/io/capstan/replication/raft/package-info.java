@@ -8,6 +8,9 @@
 /// [RaftReplica] adds [Election] (thesis 3.4, 3.6.1, 9.6) to the parts in
 /// [io.capstan.replication.log], which do everything else.
 ///
+/// [MemoryReplica] is the replica of a table with `durability=memory`. Its [Refill] and
+/// [ResetElection] replace the disk.
+///
 /// # Invariants
 ///
 /// 1. *Election safety.* At most one leader per term: one vote per term and replica, durable before

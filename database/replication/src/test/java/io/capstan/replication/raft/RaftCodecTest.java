@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /// Encoding of Raft's messages, and compatibility with the bytes of earlier releases.
@@ -65,6 +66,23 @@ final class RaftCodecTest {
                     new RaftMessage.SnapshotResponse(8, -5, 3),
                     new RaftMessage.TimeoutNow(8));
 
+    private static final List<RaftMessage> OF_MEMORY =
+            List.of(
+                    new RaftMessage.RefillRequest(8, 5, 3),
+                    new RaftMessage.RefillTarget(8, 5, 4),
+                    new RaftMessage.ResetRequest(8, 5, true, 7, 2),
+                    new RaftMessage.ResetResponse(8, 5, true, false, new HybridTime(9)));
+
+    @Test
+    void theBytesOfMemoryTablesAreFrozen() {
+        assertThat(OF_MEMORY.stream().map(message -> encoded(message).hex()))
+                .containsExactly(
+                        "2008000000000000000503",
+                        "2108000000000000000504",
+                        "22080000000000000005010702",
+                        "2308000000000000000501000000000000000009");
+    }
+
     private static Bytes encoded(RaftMessage message) {
         WireWriter out = new WireWriter();
         RaftCodec.INSTANCE.write(message, out);
@@ -80,10 +98,14 @@ final class RaftCodecTest {
 
     @Test
     void everyKindOfMessageRoundTrips() {
-        assertThat(SAMPLES.stream().<Class<?>>map(Object::getClass))
-                .containsExactlyInAnyOrder(RaftMessage.class.getPermittedSubclasses());
-        for (RaftMessage message : SAMPLES)
-            assertThat(decoded(encoded(message))).isEqualTo(message);
+        List<RaftMessage> all = Stream.concat(SAMPLES.stream(), OF_MEMORY.stream()).toList();
+        assertThat(all.stream().<Class<?>>map(Object::getClass))
+                .containsExactlyInAnyOrderElementsOf(
+                        Stream.of(RaftMessage.class, RaftMessage.OfMemory.class)
+                                .flatMap(type -> Stream.of(type.getPermittedSubclasses()))
+                                .filter(Class::isRecord)
+                                .toList());
+        for (RaftMessage message : all) assertThat(decoded(encoded(message))).isEqualTo(message);
     }
 
     @Test

@@ -104,6 +104,7 @@ public final class RowCache {
 
         /// Adds a row that was read from the store.
         void add(Bytes routingKey, Optional<Row> newest) {
+            if (maxBytes == 0) return;
             wasFilled = true;
             put(new RowKey(state, copy(routingKey)), new CachedRow(newest.map(RowCache::copy)));
         }

@@ -18,6 +18,7 @@ import java.nio.ByteBuffer;
 /// | `s` | 0 | generation and section, user's space | empty: a claim ([SectionClaims]) |
 /// | `a` | n | | applied: index, term, stamp, history |
 /// | `d` | n | | descriptor |
+/// | `e` | n | | in memory tables: the fence of the state's [io.capstan.core.log.EmptyState] |
 /// | `f` | n | | the epoch in which the shard was frozen for a merge |
 /// | `l` | n | | where `v`, `t` and `g` lie after a split or merge ([StateLayout]) |
 /// | `r` | n | client | dedup record |
@@ -55,6 +56,7 @@ final class StoreKeys {
     static final byte GROUPED_COMMITS = 'g';
     static final byte UNFINISHED = 'u';
     static final byte GC_HORIZON = 'k';
+    static final byte FENCE = 'e';
 
     /// The generation number for data that outlives the generations.
     static final long NO_GENERATION = 0;

@@ -60,6 +60,10 @@ record TableOptions(Map<String, String> ofPolicy, SortedMap<String, String> ofPl
     PolicyCheck.Accepted newPolicy(ProtocolRegistry protocols) {
         PolicyCheck.Accepted accepted =
                 require(DirectoryOptions.parse(ofNewPolicy(protocols), protocols));
+        if (accepted.policy().has(Trait.IN_MEMORY))
+            throw SqlException.unsupported("durability='memory' in a SQL table")
+                    .withHint(
+                            "SQL cannot lose rows behind its constraints. Use capstan table create for a cache.");
         ConflictRule conflict =
                 accepted.policy().quorum().map(QuorumPolicy::conflict).orElse(ConflictRule.LWW);
         if (conflict == ConflictRule.LWW) return accepted;

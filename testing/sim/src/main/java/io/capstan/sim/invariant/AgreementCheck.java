@@ -17,7 +17,9 @@ public final class AgreementCheck {
     private static final int FIRST_ROOM = 1_024;
 
     private final ViolationCollector violations;
-    private final Map<ShardId, CommandDigests> shards = new TreeMap<>();
+
+    /// A shard in memory that begins again skips to an index with other upper bits.
+    private final Map<ShardId, Map<Long, CommandDigests>> shards = new TreeMap<>();
 
     private boolean allowsLostEntries;
 
@@ -39,8 +41,10 @@ public final class AgreementCheck {
             ActorAddress replica, Position at, HybridTime stamp, Command command, Outcome outcome) {
         if (command instanceof Command.Merge || !(at instanceof Position.LogIndex)) return;
         if (allowsLostEntries && !replica.shard().equals(ShardId.SYSTEM)) return;
-        CommandDigests applied = shards.computeIfAbsent(replica.shard(), s -> new CommandDigests());
-        int index = Math.toIntExact(at.index());
+        CommandDigests applied =
+                shards.computeIfAbsent(replica.shard(), _ -> new TreeMap<>())
+                        .computeIfAbsent(at.index() >> Integer.SIZE, _ -> new CommandDigests());
+        int index = (int) at.index();
         if (index >= applied.digests.length)
             applied.digests = Arrays.copyOf(applied.digests, index * 2);
         long digest = digest(stamp, command, outcome);

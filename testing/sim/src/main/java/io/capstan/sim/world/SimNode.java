@@ -16,6 +16,7 @@ import io.capstan.node.host.Host;
 import io.capstan.node.host.HostOptions;
 import io.capstan.node.host.NodeStatus;
 import io.capstan.node.host.Ports;
+import io.capstan.node.replica.MemoryUsage;
 import io.capstan.node.version.ProgramVersions;
 import io.capstan.sim.clock.SimClock;
 import io.capstan.sim.fault.FaultKind;
@@ -116,6 +117,13 @@ public final class SimNode implements Endpoint {
 
     public boolean isRemovalExpected() {
         return removalExpected;
+    }
+
+    /// What its memory tables take; nothing while the node is down.
+    public MemoryUsage memoryUsage() {
+        return isUp() && eventLoop.hasStarted()
+                ? eventLoop.host().metrics().memoryTables()
+                : MemoryUsage.NONE;
     }
 
     /// The host's status; empty while the node is down.

@@ -127,6 +127,7 @@ public final class World {
                         options.diskStallAfter(),
                         options.flushAfterBytes(),
                         ROW_CACHE_BYTES,
+                        Long.MAX_VALUE,
                         LivenessOptions.DEFAULT,
                         options.log(),
                         Optional.empty(),

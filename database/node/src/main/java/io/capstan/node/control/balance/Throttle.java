@@ -1,9 +1,9 @@
 package io.capstan.node.control.balance;
 
-import io.capstan.core.catalog.ByteSizes;
 import io.capstan.core.catalog.ClusterSettings;
 import io.capstan.core.catalog.Job;
 import io.capstan.core.catalog.JobEntry;
+import io.capstan.core.consistency.ByteSizes;
 import io.capstan.core.consistency.Durations;
 import io.capstan.core.policy.PolicyChange;
 import io.capstan.node.catalog.Catalog;

@@ -1,7 +1,6 @@
-package io.capstan.core.catalog;
+package io.capstan.core.consistency;
 
 import io.capstan.core.Internal;
-import io.capstan.core.consistency.ParseResult;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
