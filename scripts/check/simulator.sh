@@ -25,6 +25,9 @@ reshard       1    6 raft --ops 400 --reshard --workload sql
 directory     2  150 raft --ops 300 --reshard --policy partitioning=directory
 directory     2  100 raft --ops 400 --reshard --policy partitioning=directory --workload transactions
 directory     1   50 raft --ops 400 --reshard --policy partitioning=directory --workload sql
+feeds         2  300 raft --ops 300 --reshard --workload feeds
+feeds         2   30 paxos --ops 300 --reshard --workload feeds
+feeds         2   30 primary_backup --ops 300 --reshard --workload feeds --policy ack=sync
 regions       3   30 raft --ops 300 --workload regions
 memory        3   30 raft --ops 300 --workload memory
 alter         3   40 raft --ops 400 --alter replicas=5,commit_wait=on
@@ -73,6 +76,7 @@ nodes         /node/control/ /node/catalog/ /node/identity/ database/membership/
 alter         /node/control/ /core/policy/
 reshard       /node/control/split/ /storage/shard/ /node/router/ /transaction/coordinator/
 directory     /node/control/directory/ /core/directory/
+feeds         /feed/ /storage/shard/
 regions       /core/locality/ /replication/quorum/ /node/router/
 memory        /replication/raft/ /replication/log/ /node/replica/ /storage/shard/Memory /storage/shard/HeapStore /sim/cache/
 corners       /replication/quorum/ /core/quorum/

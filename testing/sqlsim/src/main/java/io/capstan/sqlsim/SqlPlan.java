@@ -4,6 +4,7 @@ import io.capstan.core.random.Randomness;
 import io.capstan.core.trace.CoverageMark;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.sim.cache.MemoryPlan;
+import io.capstan.sim.feed.FeedPlan;
 import io.capstan.sim.simulation.ExternalWorkload;
 import io.capstan.sim.simulation.HealingPlan;
 import io.capstan.sim.simulation.NodesPlan;
@@ -35,13 +36,14 @@ public record SqlPlan(
     private static final String NAME = "sql";
     private static final String THREE_PHASE_NAME = "sql-3pc";
 
-    /// Like [CampaignOverrides#withTransactions], and also accepts `sql`, `nodes`, `nodes-healing`
-    /// and `regions`.
+    /// Like [CampaignOverrides#withTransactions], and also accepts `sql`, `nodes`, `nodes-healing`,
+    /// `feeds` and `regions`.
     public static CampaignOverrides withWorkload(
             CampaignOverrides overrides, String workload, String level) {
         if (workload.equals(NodesPlan.NAME)) return overrides.withWorkload(new NodesPlan());
         if (workload.equals(HealingPlan.NAME)) return overrides.withWorkload(new HealingPlan());
         if (workload.equals(MemoryPlan.NAME)) return overrides.withWorkload(new MemoryPlan());
+        if (workload.equals(FeedPlan.NAME)) return overrides.withWorkload(new FeedPlan());
         if (workload.equals(RegionsPlan.NAME)) return overrides.withWorkload(new RegionsPlan());
         if (!workload.equals(NAME) && !workload.equals(THREE_PHASE_NAME))
             return overrides.withTransactions(workload, level);

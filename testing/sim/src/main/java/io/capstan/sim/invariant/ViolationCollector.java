@@ -32,6 +32,9 @@ public final class ViolationCollector {
     /// A scan skipped or repeated a row.
     public static final String SCAN = "scan";
 
+    /// A feed left out, repeated, reordered or made up a change, or broke its resolved time.
+    public static final String FEED = "feed";
+
     /// The shards of a table leave a gap or overlap.
     public static final String BOUNDS = "bounds";
 
@@ -69,6 +72,7 @@ public final class ViolationCollector {
                     CONSTRAINT,
                     SEQUENCE,
                     SCAN,
+                    FEED,
                     BOUNDS,
                     SYSTEM_GROUP,
                     LIVENESS,

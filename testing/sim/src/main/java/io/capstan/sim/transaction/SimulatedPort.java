@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 
 /// Connects transactions to a simulated client. Once `isDead` holds, it sends and hears nothing, as
 /// if the program had crashed.
-record SimulatedPort(
+public record SimulatedPort(
         World world, SimClient client, Duration requestDeadline, BooleanSupplier isDead)
         implements TransactionPort {
     @Override
