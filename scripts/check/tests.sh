@@ -6,7 +6,7 @@
 # Tests in these packages use sockets and real clocks; all other modules' tests only compute. The two lists take about
 # equally long, and run at the same time.
 process_packages='client verify bench cli acceptance.node acceptance.start acceptance.verify'
-cluster_packages='backup server acceptance'
+cluster_packages='backup saga server acceptance'
 
 # Each list has its own ports, or a test could take one that a test of the other has found free. Chromium refuses some
 # ports below 10100, and the verifier takes those from 12000.

@@ -23,6 +23,7 @@ import io.capstan.cli.mutant.MutantsCommand;
 import io.capstan.cli.node.NodeCommand;
 import io.capstan.cli.overload.LimitCommand;
 import io.capstan.cli.recover.RecoverCommand;
+import io.capstan.cli.saga.SagaCommand;
 import io.capstan.cli.security.CertCommand;
 import io.capstan.cli.security.GrantCommand;
 import io.capstan.cli.security.RoleCommand;
@@ -159,6 +160,7 @@ public final class Capstan {
                 () ->
                         KvCommand.with(terminal)
                                 .addSubcommand(new KvTxnCommand(terminal, System.in)));
+        verbs.put("saga", () -> SagaCommand.with(terminal));
         verbs.put("crdt", () -> new CrdtCommand(terminal));
         verbs.put(
                 "shard",

@@ -19,6 +19,7 @@ import io.capstan.console.http.RequestRefusedException;
 import io.capstan.console.keyspace.KeySpacePage;
 import io.capstan.console.keyspace.KeySpaces;
 import io.capstan.console.lab.FaultLab;
+import io.capstan.console.saga.SagaPage;
 import io.capstan.console.table.LevelComparison;
 import io.capstan.console.table.RowRequests;
 import io.capstan.console.table.SqlScript;
@@ -103,6 +104,16 @@ final class Routes implements AutoCloseable {
                 SqlScript.Request.class,
                 (query, body) -> SqlScript.run(access, query, body));
         post("compare", ROWS, LevelComparison.Request.class, this::compare);
+        post(
+                "rows/sagas",
+                ROWS,
+                SagaPage.ListRequest.class,
+                (query, body) -> SagaPage.list(access.client(query).sagas(), body));
+        post(
+                "rows/saga",
+                ROWS,
+                SagaPage.OneRequest.class,
+                (query, body) -> SagaPage.one(access.client(query).sagas(), body));
     }
 
     private void addKeySpaceRoutes(KeySpaces pages) {

@@ -1,11 +1,13 @@
 package io.capstan.server;
 
 import io.capstan.client.net.Address;
+import io.capstan.client.net.LocalNode;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.format.ClusterVersion;
 import io.capstan.core.format.SupportedVersions;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.port.Disk;
+import io.capstan.core.request.Request;
 import io.capstan.core.wire.NodeIdentity;
 import io.capstan.node.actor.HostObserver;
 import io.capstan.node.catalog.JoinCheck;
@@ -46,6 +48,7 @@ import io.capstan.server.postgres.NodeSessions;
 import io.capstan.server.postgres.PeerSessions;
 import io.capstan.server.postgres.PostgresProtocol;
 import io.capstan.server.postgres.SessionPages;
+import io.capstan.server.saga.NodeSagas;
 import io.capstan.server.security.NodeSecurity;
 import io.capstan.server.telemetry.NodeMetrics;
 import io.capstan.server.telemetry.Telemetry;
@@ -91,6 +94,7 @@ public final class NodeRunner implements AutoCloseable {
     private final Optional<NodeSecurity> security;
     private final NodeSessions openSessions;
     private final ClusterSessions sqlSessions;
+    private final NodeSagas sagas;
 
     /// Opened last, so that clients with several hosts pass over a node that is not ready.
     private volatile Optional<Listener> sqlPort = Optional.empty();
@@ -198,11 +202,11 @@ public final class NodeRunner implements AutoCloseable {
                                     security));
             metrics.registerConnections("admin", admin, AdminHttp::connections);
             Address advertised = Address.parse(settings.host().address());
+            LocalNode local = sockets.listenLocally(advertised, inbox, loop.requestPort(host));
             sqlSessions =
                     register(
                             new ClusterSessions(
-                                    sockets.listenLocally(
-                                            advertised, inbox, loop.requestPort(host)),
+                                    local,
                                     security,
                                     settings.sql(),
                                     openSessions,
@@ -211,6 +215,12 @@ public final class NodeRunner implements AutoCloseable {
             admin.mountSessions(new SessionPages(openSessions, security.isPresent())::handle);
             telemetry.names().readSqlNamesWith(sqlSessions::tableNames);
             metrics.registerSqlMemory(sqlSessions.memory());
+            sagas =
+                    register(
+                            new NodeSagas(
+                                    name(), local, settings.sagaHosts(), sqlSessions, security));
+            host.passSagaRequestsTo(this::answerSagaRequest);
+            metrics.registerSagas(sagas::counts, sagas::openBreakers);
             joinVerifier.ifPresent(JoinVerifier::verify);
             loop.start(
                     host,
@@ -236,9 +246,26 @@ public final class NodeRunner implements AutoCloseable {
             LockSupport.parkNanos(this, POLL_NANOS);
         }
         folder.markAsOriginal();
-        if (sqlPort.isEmpty()) openSqlPort();
+        if (sqlPort.isEmpty()) {
+            openSqlPort();
+            sagas.start();
+        }
         admin.markStarted();
         telemetry.logReady();
+    }
+
+    private void answerSagaRequest(Request request) {
+        sagas.requested(
+                request,
+                outcome -> {
+                    var _ =
+                            loop.query(
+                                    host,
+                                    its -> {
+                                        its.answer(request.id(), outcome);
+                                        return outcome;
+                                    });
+                });
     }
 
     private void openSqlPort() {
@@ -416,6 +443,7 @@ public final class NodeRunner implements AutoCloseable {
         admin.markStopping();
         telemetry.logStopping();
         sqlPort.ifPresent(Listener::close);
+        sagas.close();
         long until = System.nanoTime() + MAX_DRAIN.toNanos();
         try {
             loop.query(
@@ -462,6 +490,7 @@ public final class NodeRunner implements AutoCloseable {
     private void stopLoop() {
         // Sessions need the loop to roll back.
         sqlPort.ifPresent(Listener::close);
+        sagas.close();
         if (!loop.ended().isDone()) loop.stop();
         loop.ended().exceptionally(_ -> null).join();
     }

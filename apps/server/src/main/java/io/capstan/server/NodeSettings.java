@@ -1,6 +1,7 @@
 package io.capstan.server;
 
 import io.capstan.node.host.HostOptions;
+import io.capstan.saga.http.AllowedHosts;
 import io.capstan.server.postgres.PostgresSettings;
 import io.capstan.server.telemetry.LogFormat;
 import java.net.InetSocketAddress;
@@ -22,6 +23,7 @@ import java.util.Optional;
 /// - `logFormat`: the format of log lines, if the process runs this node alone.
 /// - `otlpEndpoint`: the OTLP/HTTP address that receives spans of traced requests, if any.
 /// - `dialOverrides`: replaces the dialled address of some peers; tests put proxies there.
+/// - `sagaHosts`: the hosts that the HTTP steps of sagas may call.
 public record NodeSettings(
         HostOptions host,
         BootstrapSource bootstrapSource,
@@ -33,7 +35,8 @@ public record NodeSettings(
         int loops,
         LogFormat logFormat,
         Optional<String> otlpEndpoint,
-        Map<String, String> dialOverrides) {
+        Map<String, String> dialOverrides,
+        AllowedHosts sagaHosts) {
     public NodeSettings {
         dialOverrides = Map.copyOf(dialOverrides);
     }
@@ -61,7 +64,8 @@ public record NodeSettings(
                 loops,
                 logFormat,
                 otlpEndpoint,
-                dialOverrides);
+                dialOverrides,
+                AllowedHosts.NONE);
     }
 
     /// The address to dial for a peer that is known by this one.

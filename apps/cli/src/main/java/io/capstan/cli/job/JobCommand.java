@@ -4,7 +4,9 @@ import io.capstan.cli.common.ExitCode;
 import io.capstan.cli.common.ServerOptions;
 import io.capstan.cli.common.Terminal;
 import io.capstan.cli.common.TextTable;
+import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
+import io.capstan.client.net.ClusterCatalog;
 import io.capstan.client.net.ClusterJobs;
 import io.capstan.core.catalog.Job;
 import io.capstan.core.request.AdminOperation.ControlJob;
@@ -65,8 +67,16 @@ public final class JobCommand implements Runnable {
                     boolean json) {
         return server.withCatalog(
                 terminal,
-                (_, catalog) -> {
-                    List<JobView> jobs = JobView.all(catalog);
+                (client, catalog) -> {
+                    List<JobView> jobs = new ArrayList<>(JobView.all(catalog));
+                    try {
+                        jobs.addAll(SagaJobs.latest(client, catalog));
+                    } catch (CapstanException e) {
+                        terminal.err()
+                                .println(
+                                        "capstan job list: the sagas are left out: "
+                                                + e.getMessage());
+                    }
                     if (json) jobs.forEach(job -> terminal.out().println(job.json()));
                     else
                         lines(all ? jobs : withoutOldAutomatic(jobs))
@@ -102,21 +112,23 @@ public final class JobCommand implements Runnable {
     int show(@Mixin ServerOptions server, @Mixin OneJob wanted) {
         return server.withCatalog(
                 terminal,
-                (_, catalog) -> {
-                    JobView job =
-                            JobView.all(catalog).stream()
-                                    .filter(each -> each.id().equals(wanted.id))
-                                    .findFirst()
-                                    .orElseThrow(() ->
-                                            CapstanException.refused(
-                                                    ErrorCode.MALFORMED,
-                                                    "there is no job "
-                                                            + wanted.id
-                                                            + "; see capstan job list"));
+                (client, catalog) -> {
+                    JobView job = find(client, catalog, wanted.id);
                     if (wanted.json) terminal.out().println(job.json());
                     else job.facts().forEach(terminal.out()::println);
                     return ExitCode.OK;
                 });
+    }
+
+    private static JobView find(CapstanClient client, ClusterCatalog catalog, String id) {
+        if (id.startsWith(SagaJobs.PREFIX)) return SagaJobs.get(client, id);
+        return JobView.all(catalog).stream()
+                .filter(each -> each.id().equals(id))
+                .findFirst()
+                .orElseThrow(() ->
+                        CapstanException.refused(
+                                ErrorCode.MALFORMED,
+                                "there is no job " + id + "; see capstan job list"));
     }
 
     @Command(
@@ -147,6 +159,11 @@ public final class JobCommand implements Runnable {
         if (job.id.startsWith("alter-"))
             throw server.usage(
                     "the change of a policy cannot be paused or cancelled; when it is done, capstan table alter can change it back");
+        if (job.id.startsWith(SagaJobs.PREFIX))
+            throw server.usage(
+                    "a saga has commands of its own: capstan saga "
+                            + (action == ControlJob.Action.RESUME ? "resume " : "compensate ")
+                            + job.id.substring(SagaJobs.PREFIX.length()));
         if (!job.id.matches("\\d{1,18}"))
             throw server.usage("'" + job.id + "' is not the number of a job; see capstan job list");
         return server.withClient(

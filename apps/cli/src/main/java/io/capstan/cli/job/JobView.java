@@ -137,7 +137,8 @@ public record JobView(
                     instant(job.started()) + (job.automatic() ? " by the cluster" : " by a user"));
             facts.row(job.hasEnded() ? "ended" : "updated", instant(job.updated()));
         });
-        if (!hasEnded()) facts.row("can stop", canStop() ? "yes" : "no");
+        if (!hasEnded() && !id.startsWith(SagaJobs.PREFIX))
+            facts.row("can stop", canStop() ? "yes" : "no");
         return facts.lines();
     }
 

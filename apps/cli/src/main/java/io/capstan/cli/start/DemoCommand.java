@@ -18,9 +18,11 @@ import io.capstan.console.lab.SampleTables;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.SystemGroupSize;
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.locality.Locality;
 import io.capstan.node.Protocols;
+import io.capstan.saga.http.AllowedHosts;
 import io.capstan.server.Addresses;
 import io.capstan.server.ProgramClasses;
 import io.capstan.server.RestartableNode;
@@ -117,6 +119,12 @@ public final class DemoCommand implements Callable<Integer> {
                     "Create the SQL database 'sample', a small library, unless it has tables already.")
     private boolean sample;
 
+    @Option(
+            names = "--saga-hosts",
+            paramLabel = "HOST[:PORT][,..]",
+            description = "The hosts that the HTTP steps of sagas may call (default: none).")
+    private @Nullable String sagaHosts;
+
     private Optional<DemoSecurity> security = Optional.empty();
     private boolean ended;
 
@@ -134,9 +142,12 @@ public final class DemoCommand implements Callable<Integer> {
             throw usage(regions + " regions need as many nodes; add --nodes " + regions);
         if (port != null && port != 0 && (port < FIRST_PORT || port > LAST_PORT))
             throw usage("--port takes 0 or " + FIRST_PORT + " to " + LAST_PORT + ", not " + port);
+        AllowedHosts hosts = allowedHosts();
         Path folder = keep != null ? keep : TemporaryFolders.create("demo");
         OptionalInt base = port == null ? OptionalInt.empty() : OptionalInt.of(port);
-        LocalCluster.Plan plan = new LocalCluster.Plan(folder, nodes, base, disk == DiskKind.HELD);
+        LocalCluster.Plan plan =
+                new LocalCluster.Plan(folder, nodes, base, disk == DiskKind.HELD)
+                        .withSagaHosts(hosts);
         Shutdown shutdown = new Shutdown();
         try {
             AsyncLogHandler.installQuiet(LogFormat.AUTO, "demo");
@@ -167,6 +178,15 @@ public final class DemoCommand implements Callable<Integer> {
                             + failure.getMessage()
                             + "; start the demo without --sample");
         }
+    }
+
+    private AllowedHosts allowedHosts() {
+        if (sagaHosts == null) return AllowedHosts.NONE;
+        return switch (AllowedHosts.parse(sagaHosts)) {
+            case ParseResult.Value<AllowedHosts>(AllowedHosts hosts) -> hosts;
+            case ParseResult.Invalid<AllowedHosts>(String why) ->
+                    throw usage("--saga-hosts: " + why);
+        };
     }
 
     private int run(LocalCluster cluster, Path folder, Shutdown shutdown) throws SQLException {

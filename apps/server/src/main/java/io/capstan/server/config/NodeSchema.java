@@ -1,6 +1,7 @@
 package io.capstan.server.config;
 
 import io.capstan.core.locality.Locality;
+import io.capstan.saga.http.AllowedHosts;
 import io.capstan.server.local.LocalPorts;
 import io.capstan.server.port.network.EventLoops;
 import java.nio.file.Path;
@@ -101,8 +102,28 @@ final class NodeSchema {
                     new DefaultValue.Fixed<>((long) EventLoops.DEFAULT),
                     "The number of event loops, one thread each.");
 
+    static final Setting<AllowedHosts> SAGA_HOSTS =
+            Setting.of(
+                    AllowedHosts.SETTING,
+                    "--saga-hosts",
+                    new AllowedHostsType(),
+                    new DefaultValue.None<>(),
+                    "The hosts that the HTTP steps of sagas may call; without it, none. A host may"
+                            + " begin with *. and a port may be *.");
+
     static final List<Setting<?>> ALL =
-            List.of(NAME, DATA, LISTEN, ADMIN, ADVERTISE, JOIN, LOCALITY, CERTS, INSECURE, LOOPS);
+            List.of(
+                    NAME,
+                    DATA,
+                    LISTEN,
+                    ADMIN,
+                    ADVERTISE,
+                    JOIN,
+                    LOCALITY,
+                    CERTS,
+                    INSECURE,
+                    LOOPS,
+                    SAGA_HOSTS);
 
     private NodeSchema() {}
 

@@ -4,6 +4,7 @@ import io.capstan.core.locality.Locality;
 import io.capstan.core.protocol.ReplicationOptions;
 import io.capstan.membership.liveness.LivenessOptions;
 import io.capstan.node.host.HostOptions;
+import io.capstan.saga.http.AllowedHosts;
 import io.capstan.server.Addresses;
 import io.capstan.server.BootstrapSource;
 import io.capstan.server.NodeSettings;
@@ -56,7 +57,8 @@ public final class NodeSettingsFactory {
                 number(given, NodeSchema.LOOPS),
                 given.of(TelemetrySchema.LOG_FORMAT),
                 given.find(TelemetrySchema.OTLP_ENDPOINT),
-                via);
+                via,
+                given.find(NodeSchema.SAGA_HOSTS).orElse(AllowedHosts.NONE));
     }
 
     /// The OTLP address that receives the node's log lines, if any.

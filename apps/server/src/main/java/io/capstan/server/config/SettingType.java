@@ -7,6 +7,7 @@ import io.capstan.core.consistency.ParseResult;
 /// Law: a printed value is read back unchanged.
 public sealed interface SettingType<T>
         permits RangeType,
+                AllowedHostsType,
                 EnumType,
                 EndpointType,
                 EndpointListType,

@@ -6,6 +6,7 @@ import io.capstan.core.id.NodeId;
 import io.capstan.node.host.HostOptions;
 import io.capstan.node.host.NodeExcluded;
 import io.capstan.node.identity.InitialCluster;
+import io.capstan.saga.http.AllowedHosts;
 import io.capstan.server.Addresses;
 import io.capstan.server.BootstrapSource;
 import io.capstan.server.NodeRunner;
@@ -39,11 +40,26 @@ public final class LocalCluster implements AutoCloseable {
     ///   ports already stored in the folder, or [LocalPorts#NATIVE].
     /// - `heldDisk`: see [io.capstan.server.port.disk.UnsyncedLossDisk].
     /// - `loops`: event loops of each node, 1 to [EventLoops#MAX].
-    public record Plan(Path folder, int nodes, OptionalInt basePort, boolean heldDisk, int loops) {
+    /// - `sagaHosts`: the hosts that sagas may call.
+    public record Plan(
+            Path folder,
+            int nodes,
+            OptionalInt basePort,
+            boolean heldDisk,
+            int loops,
+            AllowedHosts sagaHosts) {
         public static final int MAX_NODES = 9;
 
         public Plan(Path folder, int nodes, OptionalInt basePort, boolean heldDisk) {
             this(folder, nodes, basePort, heldDisk, EventLoops.DEFAULT);
+        }
+
+        public Plan(Path folder, int nodes, OptionalInt basePort, boolean heldDisk, int loops) {
+            this(folder, nodes, basePort, heldDisk, loops, AllowedHosts.NONE);
+        }
+
+        public Plan withSagaHosts(AllowedHosts hosts) {
+            return new Plan(folder, nodes, basePort, heldDisk, loops, hosts);
         }
     }
 
@@ -159,7 +175,8 @@ public final class LocalCluster implements AutoCloseable {
                         plan.loops(),
                         LogFormat.AUTO,
                         Optional.empty(),
-                        Map.of()),
+                        Map.of(),
+                        plan.sagaHosts()),
                 transport,
                 false,
                 certificates);

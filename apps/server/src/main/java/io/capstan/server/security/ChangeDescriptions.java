@@ -42,6 +42,8 @@ record ChangeDescriptions(Catalog catalog, ShardId shard) {
                     List.of("alter table " + alter.name() + " to " + options(alter.to()));
             case AdminOperation.DropTable drop -> List.of("drop table " + drop.name());
             case AdminOperation.StatisticsRequest _ -> List.of();
+            // The code that answers it audits it.
+            case AdminOperation.SagaRequest _ -> List.of();
             case AdminOperation.DropTableWithId drop -> List.of("drop table " + drop.name());
             case AdminOperation.RenameTables rename ->
                     rename.tables().stream()

@@ -124,6 +124,14 @@ public final class ClientAccess implements AccessControl {
         };
     }
 
+    /// Who has sent this request; empty if it came from no client, or its connection has ended.
+    public Optional<Caller> sender(Request request) {
+        return Optional.ofNullable(sessions.get(request.origin()))
+                .map(List::getLast)
+                .filter(session -> session.owns(request))
+                .map(Session::caller);
+    }
+
     /// For gateways that check permissions themselves. Returns the denial, which is audited; empty
     /// if the user has the grant.
     public Optional<String> denial(Caller caller, Grant needed) {

@@ -225,6 +225,8 @@ final class RequestRules {
                     require(Grant.on(ADMINISTER, table(bounds.table()).name()));
             case ReadStatistics read -> statistics(read);
             case ReadSize size -> size(size);
+            // SagaAccess decides, because it depends on who owns the saga.
+            case AdminOperation.SagaRequest _ -> {}
             case AdminOperation.ChangeRoles roles when setsOwnPassword(roles.changes()) -> {}
             case AdminOperation.ChangeRoles _,
                     AdminOperation.ChangeMembers _,

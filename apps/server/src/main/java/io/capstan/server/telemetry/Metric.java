@@ -166,6 +166,27 @@ enum Metric {
             "capstan.sql.memory.limit",
             "capstan_sql_memory_limit_bytes",
             "the setting sql.memory; near it, large statements fail with 53200"),
+    SAGAS_RUNNING(
+            Kind.GAUGE,
+            "capstan.saga.running",
+            "capstan_saga_running",
+            "sagas that this node runs"),
+    SAGAS_STUCK(
+            Kind.GAUGE,
+            "capstan.saga.needing.decision",
+            "capstan_saga_needing_decision",
+            "those of them in which something keeps failing that cannot be given up"),
+    SAGAS_ENDED(
+            Kind.COUNTER,
+            "capstan.saga.ended",
+            "capstan_saga_ended_total",
+            "sagas that this node has ended or paused",
+            "state"),
+    SAGA_BREAKERS(
+            Kind.GAUGE,
+            "capstan.saga.open.breakers",
+            "capstan_saga_open_breakers",
+            "HTTP hosts that this node does not call, because they keep failing"),
     CONNECTIONS_REFUSED(
             Kind.COUNTER,
             "capstan.network.connections.refused",

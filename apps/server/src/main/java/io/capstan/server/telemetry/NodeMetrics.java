@@ -6,6 +6,7 @@ import io.capstan.core.request.Request;
 import io.capstan.node.host.HostMetrics;
 import io.capstan.node.host.NodeStatus;
 import io.capstan.node.replica.MemoryUsage;
+import io.capstan.saga.engine.SagaCounts;
 import io.capstan.server.port.network.RefusalReason;
 import io.capstan.sql.memory.NodeMemory;
 import io.micrometer.core.instrument.Counter;
@@ -31,6 +32,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -267,6 +269,10 @@ public final class NodeMetrics implements AutoCloseable {
                 .description(Metric.SQL_MEMORY_LIMIT.doc())
                 .baseUnit("bytes")
                 .register(registry);
+    }
+
+    public void registerSagas(Supplier<SagaCounts> counts, Supplier<Number> openBreakers) {
+        new SagaMetrics(counts, openBreakers).bindTo(registry);
     }
 
     /// Counters that other objects keep.

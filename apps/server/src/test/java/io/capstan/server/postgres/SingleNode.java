@@ -1,6 +1,7 @@
 package io.capstan.server.postgres;
 
 import io.capstan.node.host.HostOptions;
+import io.capstan.saga.http.AllowedHosts;
 import io.capstan.server.Addresses;
 import io.capstan.server.BootstrapSource;
 import io.capstan.server.NodeRunner;
@@ -41,7 +42,8 @@ final class SingleNode implements AutoCloseable {
                                 1,
                                 LogFormat.AUTO,
                                 Optional.empty(),
-                                Map.of()),
+                                Map.of(),
+                                AllowedHosts.NONE),
                         transport);
     }
 

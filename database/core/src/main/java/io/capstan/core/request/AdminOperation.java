@@ -114,6 +114,11 @@ public sealed interface AdminOperation extends Operation {
         }
     }
 
+    /// Starts, reads or controls sagas. The node only passes `body` on, to the code beside it that
+    /// runs them. The answer is [Result.Rows].
+    @Internal
+    record SagaRequest(Bytes body) implements ClusterAdminOperation {}
+
     /// Like [DropTable], if the name still belongs to this id.
     @Internal
     record DropTableWithId(TableId id, String name) implements ClusterAdminOperation {}

@@ -36,6 +36,7 @@ public enum AdminOperationCodec implements Codec<AdminOperation> {
     private static final int CREATE_PLACED_TABLE = 40;
     private static final int PLACE_TABLE = 41;
     private static final int DIRECTORY_OPERATION = 50;
+    private static final int SAGA_REQUEST = 70;
 
     @Override
     public void write(AdminOperation value, WireWriter out) {
@@ -82,6 +83,7 @@ public enum AdminOperationCodec implements Codec<AdminOperation> {
                     DirectoryOperationCodec.INSTANCE.write(operation, out.u8(DIRECTORY_OPERATION));
             case AdminOperation.JobOperation job ->
                     JobOperationCodec.INSTANCE.write(job, out.u8(JOB_OPERATION));
+            case AdminOperation.SagaRequest(Bytes body) -> out.u8(SAGA_REQUEST).bytes(body);
             case AdminOperation.DropTable(String name) -> out.u8(DROP_TABLE).text(name);
             case AdminOperation.StatisticsRequest request ->
                     StatisticsRequestCodec.INSTANCE.write(request, out.u8(STATISTICS));
@@ -133,6 +135,7 @@ public enum AdminOperationCodec implements Codec<AdminOperation> {
                             in.text(),
                             TablePolicyCodec.INSTANCE.read(in),
                             TablePolicyCodec.INSTANCE.read(in));
+            case SAGA_REQUEST -> new AdminOperation.SagaRequest(in.bytes());
             case DROP_TABLE -> new AdminOperation.DropTable(in.text());
             case STATISTICS -> StatisticsRequestCodec.INSTANCE.read(in);
             case DROP_TABLE_WITH_ID ->

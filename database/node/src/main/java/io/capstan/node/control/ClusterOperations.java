@@ -144,8 +144,8 @@ public final class ClusterOperations implements CatalogActor {
                     case AdminOperation.AlterTable alter ->
                             TableAlteration.of(catalog, alter, placementTargets().size(), alive);
                     case AdminOperation.DropTable(String name) -> TableRemoval.of(catalog, name);
-                    case AdminOperation.StatisticsRequest _ ->
-                            throw Invariant.violation("%s changes nothing", requested);
+                    case AdminOperation.StatisticsRequest _, AdminOperation.SagaRequest _ ->
+                            throw Invariant.violation("%s does not change the catalog", requested);
                     case AdminOperation.DropTableWithId drop ->
                             TableRemoval.of(catalog, drop.name());
                     case AdminOperation.RenameTables rename -> TableRenaming.of(catalog, rename);
@@ -203,7 +203,8 @@ public final class ClusterOperations implements CatalogActor {
                             catalog.versionRefusal(Feature.POLICY_CHANGES, "altering a table");
                     case AdminOperation.DropTable(String name) ->
                             TableRemoval.refusal(catalog, name);
-                    case AdminOperation.StatisticsRequest _ -> Optional.empty();
+                    case AdminOperation.StatisticsRequest _, AdminOperation.SagaRequest _ ->
+                            Optional.empty();
                     case AdminOperation.DropTableWithId drop ->
                             TableRenaming.refusalUnlessNamed(catalog, drop.id(), drop.name())
                                     .or(() -> TableRemoval.refusal(catalog, drop.name()));

@@ -6,6 +6,7 @@ import io.capstan.core.actor.ActorInput;
 import io.capstan.core.actor.Liveness;
 import io.capstan.core.actor.Timer;
 import io.capstan.core.consistency.Trait;
+import io.capstan.core.format.Feature;
 import io.capstan.core.id.ClientId;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
@@ -55,6 +56,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -92,6 +94,7 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
     private CurrentTime now;
     private boolean stopping;
     private AccessControl access = AccessControl.INSECURE;
+    private Consumer<Request> sagas = _ -> {};
     private AdmissionGate gate = (entering, _) -> admit(entering);
 
     public RequestDispatcher(
@@ -167,6 +170,10 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
 
     public void admitThrough(AdmissionGate admission) {
         gate = admission;
+    }
+
+    public void passSagaRequestsTo(Consumer<Request> receiver) {
+        sagas = receiver;
     }
 
     CurrentTime now() {
@@ -270,9 +277,17 @@ public final class RequestDispatcher implements RouterContext, ReplicaSlot.Outco
             return true;
         }
         if (!(request.operation() instanceof AdminOperation.ClusterAdminOperation)) return false;
-        if (actorRequests.add(request, now.monotonicNanos(), Long.MAX_VALUE))
-            actors.operationsSlot.offer(new ActorInput.RequestReceived<>(request));
+        if (!actorRequests.add(request, now.monotonicNanos(), Long.MAX_VALUE)) return true;
+        if (request.operation() instanceof AdminOperation.SagaRequest) toSagas(request);
+        else actors.operationsSlot.offer(new ActorInput.RequestReceived<>(request));
         return true;
+    }
+
+    private void toSagas(Request request) {
+        catalog.versionRefusal(Feature.SAGAS, "a saga")
+                .ifPresentOrElse(
+                        why -> nodeActorAnswered(new ActorOutbox.Reply(request.id(), why)),
+                        () -> sagas.accept(request));
     }
 
     private void route(Request request, long remainingMillis, long hintTag) {

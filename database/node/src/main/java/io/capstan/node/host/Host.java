@@ -4,9 +4,13 @@ import io.capstan.core.Bytes;
 import io.capstan.core.format.ClusterVersion;
 import io.capstan.core.id.ClusterId;
 import io.capstan.core.id.NodeId;
+import io.capstan.core.id.RequestId;
+import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Request;
 import io.capstan.core.request.RequestPort;
 import io.capstan.core.statistics.NodeStatistics;
 import io.capstan.core.time.CurrentTime;
+import io.capstan.node.actor.ActorOutbox;
 import io.capstan.node.actor.HostObserver;
 import io.capstan.node.actor.HostPart;
 import io.capstan.node.catalog.Catalog;
@@ -20,6 +24,7 @@ import io.capstan.node.overload.OverloadProtection;
 import io.capstan.node.statistics.LocalStatistics;
 import io.capstan.node.version.ProgramVersions;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /// A complete node that does no I/O of its own.
@@ -56,6 +61,7 @@ public final class Host {
     private final Catalog catalog;
     private final Supplier<Optional<BalanceReport>> balance;
     private long turns;
+    private boolean hasUnsentAnswers;
 
     /// Recovers everything from disk and store before it returns. Throws
     /// [io.capstan.core.Invariant.Violation] if the data folder is unusable: it has lost its
@@ -143,6 +149,7 @@ public final class Host {
         lifecycle.stopIfSyncFailed();
         if (!lifecycle.isRunning()) return;
         turns++;
+        hasUnsentAnswers = false;
         CurrentTime now = inputs.takeAll();
         handshakes.run(now);
         lifecycle.checkExclusion();
@@ -162,7 +169,7 @@ public final class Host {
         if (lifecycle.isAboutToStop()) return true;
         if (!lifecycle.isRunning()) return false;
         if (!lifecycle.isServing()) return turns == 0 || inputs.hasFrames();
-        return !inputs.isEmpty() || servingParts.hasWork();
+        return hasUnsentAnswers || !inputs.isEmpty() || servingParts.hasWork();
     }
 
     /// When the next timer is due, on the clock's monotonic scale; [Long#MAX_VALUE] if there is
@@ -244,5 +251,18 @@ public final class Host {
     /// Makes the node secure. Call it before the first turn.
     public void restrictClients(AccessControl access) {
         requests.restrictClients(access);
+    }
+
+    /// `receiver` gets the requests about sagas, must not block, and calls [#answer] for each. Call
+    /// it before the first turn.
+    public void passSagaRequestsTo(Consumer<Request> receiver) {
+        requests.passSagaRequestsTo(receiver);
+    }
+
+    /// Answers a request that was passed on; call it between turns.
+    public void answer(RequestId id, Outcome outcome) {
+        if (!lifecycle.isServing()) return;
+        requests.nodeActorAnswered(new ActorOutbox.Reply(id, outcome));
+        hasUnsentAnswers = true;
     }
 }

@@ -70,6 +70,7 @@ public final class CapstanClient implements AutoCloseable {
     private final Transactions transactions;
     private final TablePolicyRefresher policyRefresher;
     private final ClusterAdministration administration = new ClusterAdministration(this);
+    private final Sagas sagas = new Sagas(this);
     private final NodeNames names;
 
     /// Creates a client, which connects at its first request. `contacts`: some of the cluster's
@@ -151,6 +152,11 @@ public final class CapstanClient implements AutoCloseable {
     /// Lists the cluster's transactions and resolves unknown outcomes.
     public Transactions transactions() {
         return transactions;
+    }
+
+    /// Starts and follows sagas.
+    public Sagas sagas() {
+        return sagas;
     }
 
     /// The level of a read that names none. System tables are read at their own level.

@@ -29,6 +29,11 @@ public record SagaStatus(
         timeline = List.copyOf(timeline);
     }
 
+    /// How many steps have taken effect, and are not being compensated.
+    public int stepsDone() {
+        return (int) steps.stream().filter(step -> step.state() == StepStatus.State.DONE).count();
+    }
+
     /// The same without results and timeline, for lists.
     public SagaStatus summary() {
         return new SagaStatus(

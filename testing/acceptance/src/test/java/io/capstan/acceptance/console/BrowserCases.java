@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.capstan.acceptance.OtherPrograms;
 import io.capstan.client.ReadOptions;
 import io.capstan.client.net.Table;
+import io.capstan.client.saga.SagaAction;
+import io.capstan.client.saga.SagaDefinition;
+import io.capstan.client.saga.SagaStep;
+import io.capstan.client.saga.SqlStatement;
 import io.capstan.core.Bytes;
 import io.capstan.sim.run.ScenarioFile;
 import java.io.IOException;
@@ -12,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -205,6 +210,21 @@ abstract class BrowserCases {
                     return browser.holds("document.body.textContent.includes('hot row <img')");
                 });
         inspectOnAllScreens("keyspace");
+    }
+
+    @Test
+    void theTimelineOfASagaShowsAttemptsAndResultsAsText() throws IOException {
+        var echo = SagaAction.sql("capstan", SqlStatement.of("SELECT $1::text AS echo", MARKUP));
+        var refused = SagaAction.sql("capstan", SqlStatement.of("SELECT 1").expectingRows(2));
+        SagaDefinition saga =
+                SagaDefinition.named("trip")
+                        .then(SagaStep.of("hotel", echo).compensatedBy(echo))
+                        .then(SagaStep.of("payment", refused));
+        cluster.client.sagas().start("trip-1", saga, Map.of());
+        browser.enter("Sagas");
+        browser.await("document.querySelector('.track .attempt.compensation.done')");
+        browser.awaitText("{\"echo\":\"<img");
+        inspectOnAllScreens("sagas");
     }
 
     @Test

@@ -76,6 +76,8 @@ abstract class RouteCases {
                             "rows/get",
                             "rows/write",
                             "rows/keyspace",
+                            "rows/sagas",
+                            "rows/saga",
                             "sql",
                             "compare"))
                 assertThat(cluster.post(3, route, "{}")).startsWith("403").contains("console.rows");

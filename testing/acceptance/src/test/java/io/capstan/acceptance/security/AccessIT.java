@@ -105,6 +105,13 @@ class AccessIT {
         }
     }
 
+    @Nested
+    class Sagas extends SagaAccessCases {
+        Sagas() {
+            super(cluster);
+        }
+    }
+
     @Test
     void commandsManageAReaderOfOneTable(@TempDir Path folder) throws IOException {
         Path file = Files.writeString(folder.resolve("password"), SecureCluster.PASSWORD + "\r\n");

@@ -1,0 +1,128 @@
+package io.capstan.server.saga;
+
+import io.capstan.client.net.CapstanClient;
+import io.capstan.client.net.LocalNode;
+import io.capstan.core.Bytes;
+import io.capstan.core.request.AdminOperation;
+import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Request;
+import io.capstan.core.trace.TraceContext;
+import io.capstan.saga.engine.SagaCounts;
+import io.capstan.saga.engine.SagaEngine;
+import io.capstan.saga.engine.port.SagaPorts;
+import io.capstan.saga.engine.port.SqlSessions;
+import io.capstan.saga.http.AllowedHosts;
+import io.capstan.saga.http.JdkHttpCaller;
+import io.capstan.server.postgres.ClusterSessions;
+import io.capstan.server.security.Caller;
+import io.capstan.server.security.NodeSecurity;
+import io.capstan.sql.api.OpenSessionRequest;
+import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
+
+/// The sagas of one node: gives the engine its threads, HTTP calls, SQL sessions and grants, and
+/// takes the clients' requests off the host's thread.
+public final class NodeSagas implements AutoCloseable {
+    /// Requests that are being answered; a further one is refused with `CAP-1103`.
+    private static final int MAX_REQUESTS = 1_024;
+
+    private final Semaphore openRequests = new Semaphore(MAX_REQUESTS);
+
+    /// Not virtual threads: a few long SQL statements would keep all others from running.
+    private final ExecutorService threads =
+            Executors.newCachedThreadPool(
+                    Thread.ofPlatform().daemon().name("capstan-saga").factory());
+
+    private final CapstanClient client;
+    private final JdkHttpCaller http;
+    private final SagaAccess access;
+    private final SagaEngine engine;
+    private final SagaRequests requests;
+
+    public NodeSagas(
+            String name,
+            LocalNode node,
+            AllowedHosts hosts,
+            ClusterSessions sql,
+            Optional<NodeSecurity> security) {
+        LocalNode trusted =
+                security.map(secure -> secure.access().actingAs(Caller.INTERNAL, node))
+                        .orElse(node);
+        client = CapstanClient.builder().buildFor(trusted, () -> TraceContext.NONE);
+        http = new JdkHttpCaller(hosts);
+        access = new SagaAccess(security);
+        engine = new SagaEngine(client, new SagaPorts(name, threads, http, asOwner(sql), access));
+        requests = new SagaRequests(engine, access);
+    }
+
+    private static SqlSessions asOwner(ClusterSessions sql) {
+        return (user, database, settings, sqlClient) ->
+                sql.open(
+                        new OpenSessionRequest(user, database, settings, sql.newProcessId()),
+                        new Caller(user, "saga", ""),
+                        sqlClient,
+                        () -> TraceContext.NONE);
+    }
+
+    /// Begins to run sagas. Call it once the node serves.
+    public synchronized void start() {
+        if (!threads.isShutdown()) engine.start();
+    }
+
+    /// Called on the host's thread with a [AdminOperation.SagaRequest]. `reply` is called once, on
+    /// any thread.
+    public void requested(Request request, Consumer<Outcome> reply) {
+        Bytes body = ((AdminOperation.SagaRequest) request.operation()).body();
+        Optional<Caller> sender = access.sender(request);
+        if (sender.isEmpty())
+            reply.accept(
+                    new Outcome.Refused(
+                            ErrorCode.NOT_READY, "the request's connection has ended; retry"));
+        else if (threads.isShutdown())
+            reply.accept(
+                    new Outcome.Refused(
+                            ErrorCode.NODE_STOPS, "the node is shutting down; connect to another"));
+        else if (!openRequests.tryAcquire())
+            reply.accept(
+                    new Outcome.Refused(
+                            ErrorCode.OVERLOADED,
+                            "the node is answering "
+                                    + MAX_REQUESTS
+                                    + " requests about sagas; try again later"));
+        else Thread.startVirtualThread(() -> reply.accept(answer(sender.get(), body)));
+    }
+
+    private Outcome answer(Caller sender, Bytes body) {
+        try {
+            return requests.answer(sender, body);
+        } catch (RuntimeException defect) {
+            System.getLogger("capstan.saga")
+                    .log(System.Logger.Level.ERROR, "a request about sagas has failed", defect);
+            return new Outcome.Unknown("the node has failed to answer; its log says why");
+        } finally {
+            openRequests.release();
+        }
+    }
+
+    public SagaCounts counts() {
+        return engine.counts();
+    }
+
+    public long openBreakers() {
+        return http.openBreakers();
+    }
+
+    /// Other nodes take over the sagas that this one runs.
+    @Override
+    public synchronized void close() {
+        if (threads.isShutdown()) return;
+        engine.close();
+        http.close();
+        client.close();
+        threads.shutdown();
+    }
+}

@@ -1,0 +1,129 @@
+package io.capstan.server.saga;
+
+import io.capstan.client.net.CapstanException;
+import io.capstan.client.saga.SagaStatus;
+import io.capstan.client.saga.wire.SagaCall;
+import io.capstan.client.saga.wire.SagaCodecs;
+import io.capstan.core.Bytes;
+import io.capstan.core.consistency.ReadPosition;
+import io.capstan.core.id.ShardId;
+import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Result;
+import io.capstan.core.request.Row;
+import io.capstan.core.time.HybridTime;
+import io.capstan.core.wire.MalformedDataException;
+import io.capstan.saga.engine.SagaEngine;
+import io.capstan.saga.store.SagaPage;
+import io.capstan.server.security.AuditLog;
+import io.capstan.server.security.Caller;
+import java.util.List;
+import java.util.Optional;
+
+/// Carries out one client's request about sagas, and audits it.
+///
+/// Invariants
+/// 1. The owner of a new saga is the user who has logged in. No request can name another.
+/// 2. To a user who does not administer all tables, another's saga looks like none.
+record SagaRequests(SagaEngine engine, SagaAccess access) {
+    Outcome answer(Caller caller, Bytes body) {
+        SagaCall call;
+        try {
+            call = SagaCall.CODEC.decode(body);
+        } catch (MalformedDataException e) {
+            return new Outcome.Refused(ErrorCode.MALFORMED, String.valueOf(e.getMessage()));
+        }
+        Outcome outcome = outcome(caller, call);
+        change(call).ifPresent(what -> audit(caller, what, outcome));
+        return outcome;
+    }
+
+    private Outcome outcome(Caller caller, SagaCall call) {
+        try {
+            return carryOut(caller, call);
+        } catch (CapstanException failure) {
+            // The client begins its message in the same way.
+            String why =
+                    String.valueOf(failure.getMessage())
+                            .replaceFirst("^(CAP-\\d+|outcome unknown): ", "");
+            return failure.code()
+                    .<Outcome>map(code -> new Outcome.Refused(code, why))
+                    .orElseGet(() -> new Outcome.Unknown(why));
+        }
+    }
+
+    private Outcome carryOut(Caller caller, SagaCall call) {
+        String user = caller.user();
+        return switch (call) {
+            case SagaCall.Start it -> done(engine.run(user, it.id(), it.definition(), it.input()));
+            case SagaCall.Find(String id) -> done(visible(caller, id));
+            case SagaCall.Resume(String id, boolean skip) ->
+                    done(engine.resume(visible(caller, id).id(), user, skip));
+            case SagaCall.Compensate(String id, boolean force) ->
+                    done(engine.compensate(visible(caller, id).id(), user, force));
+            case SagaCall.ListPage wanted -> {
+                int limit = Math.clamp(wanted.limit(), 1, SagaCall.ListPage.MAX_LIMIT);
+                SagaPage page =
+                        engine.list(
+                                access.onlyOwner(caller),
+                                wanted.unfinishedOnly(),
+                                wanted.after(),
+                                limit);
+                yield done(page.sagas(), page.next());
+            }
+        };
+    }
+
+    private SagaStatus visible(Caller caller, String id) {
+        Optional<String> only = access.onlyOwner(caller);
+        return engine.find(id)
+                .filter(saga -> only.orElse(saga.owner()).equals(saga.owner()))
+                .orElseThrow(() -> SagaEngine.unknown(id));
+    }
+
+    private static Outcome done(SagaStatus saga) {
+        return done(List.of(saga), Bytes.EMPTY);
+    }
+
+    private static Outcome done(List<SagaStatus> sagas, Bytes continuation) {
+        List<Row> rows =
+                sagas.stream()
+                        .map(saga ->
+                                new Row(
+                                        Bytes.utf8(saga.id()),
+                                        SagaCodecs.STATUS.encode(saga),
+                                        HybridTime.ZERO))
+                        .toList();
+        return new Outcome.Done(
+                new Result.Rows(rows, continuation),
+                ShardId.SYSTEM,
+                ReadPosition.atIndex(0, HybridTime.ZERO),
+                HybridTime.ZERO);
+    }
+
+    /// Empty for a request that only reads. Inputs are left out, like all values.
+    private static Optional<String> change(SagaCall call) {
+        return switch (call) {
+            case SagaCall.Start start ->
+                    Optional.of("start saga " + start.id() + " of " + start.definition().name());
+            case SagaCall.Resume(String id, boolean skip) ->
+                    Optional.of("resume saga " + id + (skip ? " with a skip" : ""));
+            case SagaCall.Compensate(String id, boolean force) ->
+                    Optional.of("compensate saga " + id + (force ? " by force" : ""));
+            case SagaCall.Find _, SagaCall.ListPage _ -> Optional.empty();
+        };
+    }
+
+    private void audit(Caller caller, String what, Outcome outcome) {
+        if (outcome instanceof Outcome.Refused refused)
+            access.audit(
+                    AuditLog.Event.REQUEST_REFUSED,
+                    caller,
+                    "refused with " + refused.code() + ": " + what);
+        else
+            access.audit(
+                    AuditLog.Event.CHANGE,
+                    caller,
+                    (outcome instanceof Outcome.Done ? "done: " : "unknown: ") + what);
+    }
+}

@@ -1,0 +1,146 @@
+package io.capstan.saga.file;
+
+import io.capstan.client.saga.SagaDefinition;
+import io.capstan.client.saga.SagaValue;
+import io.capstan.saga.json.InvalidJsonException;
+import io.capstan.saga.json.JsonValues;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// The YAML file of a saga, as `docs/use/sagas.md` describes it. Its methods throw a
+/// [MalformedFileException].
+public final class SagaFile {
+    /// The caller refuses a longer file.
+    public static final int MAX_BYTES = 1 << 20;
+
+    private static final String DEFAULT_DATABASE = "capstan";
+    private static final Pattern STEP = Pattern.compile("step ([\\w-]+): ");
+
+    private final SagaDefinition definition;
+    private final Map<String, StepReader.StepLines> steps;
+    private final Map<String, DeclaredInput> declared = new LinkedHashMap<>();
+
+    /// That of `inputs`. Without it the file takes the inputs that it refers to.
+    private final Optional<Integer> inputsLine;
+
+    public static SagaFile parse(byte[] file) {
+        return new SagaFile(YamlValue.root(YamlParser.parse(FileText.decode(file))));
+    }
+
+    /// Reads a JSON object of inputs.
+    public static SagaValue.Fields parseInputs(byte[] file) {
+        try {
+            if (JsonValues.parse(FileText.decode(file)) instanceof SagaValue.Fields all) return all;
+            throw new MalformedFileException(1, "the inputs must be a JSON object");
+        } catch (InvalidJsonException e) {
+            throw new MalformedFileException(e.line(), String.valueOf(e.getMessage()));
+        }
+    }
+
+    private SagaFile(YamlValue root) {
+        YamlFields fields =
+                root.fields("a saga", "name", "inputs", "deadline", "retry", "database", "steps");
+        YamlValue name = fields.required("name");
+        SagaDefinition named = name.check(() -> SagaDefinition.named(name.text()));
+        fields.optional("inputs")
+                .map(YamlValue::entries)
+                .orElse(Map.of())
+                .forEach((key, entry) -> declared.put(key, DeclaredInput.read(key, entry)));
+        inputsLine = fields.optional("inputs").map(YamlValue::line);
+        StepReader reader =
+                new StepReader(
+                        fields.optional("deadline")
+                                .map(time -> time.check(() -> named.withDeadline(time.duration())))
+                                .orElse(named),
+                        fields.optional("database").map(YamlValue::text).orElse(DEFAULT_DATABASE),
+                        fields.optional("retry"));
+        definition = reader.read(fields.required("steps"));
+        steps = reader.lines();
+        for (ActionReader.Use use : usesOfInputs())
+            nameOf(use).ifPresent(input -> requireKnown(input, use.line()));
+    }
+
+    public SagaDefinition definition() {
+        return definition;
+    }
+
+    /// The input of one run: the file's defaults, replaced by `values`, and these by `texts`, which
+    /// are read as the file declares.
+    public SagaValue.Fields input(SagaValue.Fields values, Map<String, String> texts) {
+        Map<String, SagaValue> given = new TreeMap<>(values.fields());
+        texts.forEach((name, text) ->
+                given.put(
+                        name,
+                        declared.containsKey(name)
+                                ? declared.get(name).parse(text)
+                                : new SagaValue.Text(text)));
+        given.keySet().forEach(name -> requireKnown(name, inputsLine.orElse(1)));
+        for (DeclaredInput input : declared.values()) {
+            input.byDefault().ifPresent(value -> given.putIfAbsent(input.name(), value));
+            SagaValue value = given.get(input.name());
+            if (value == null) throw missing(List.of(input.name()), input.line());
+            input.check(value);
+        }
+        SagaValue.Fields input = new SagaValue.Fields(given);
+        usesOfInputs().forEach(use -> requirePresent(use, input));
+        return input;
+    }
+
+    /// The line of the step that a refusal of the cluster is about, if it names one.
+    public Optional<Integer> lineOf(String refusal) {
+        Matcher step = STEP.matcher(refusal);
+        return step.find()
+                ? Optional.ofNullable(steps.get(step.group(1))).map(lines -> lines.lineOf(refusal))
+                : Optional.empty();
+    }
+
+    private List<ActionReader.Use> usesOfInputs() {
+        return steps.values().stream()
+                .flatMap(step -> step.uses().stream())
+                .filter(use -> use.reference().isInput())
+                .toList();
+    }
+
+    /// Empty for `${input}`, which stands for all.
+    private static Optional<String> nameOf(ActionReader.Use use) {
+        return use.reference().path().stream().skip(1).findFirst();
+    }
+
+    private void requireKnown(String name, int line) {
+        List<Optional<String>> used = usesOfInputs().stream().map(SagaFile::nameOf).toList();
+        if (inputsLine.isEmpty() && used.contains(Optional.empty())) return;
+        Stream<String> names =
+                inputsLine.isPresent()
+                        ? declared.keySet().stream()
+                        : used.stream().flatMap(Optional::stream);
+        List<String> known = names.distinct().toList();
+        if (!known.contains(name))
+            throw new MalformedFileException(
+                    line,
+                    "the saga has no input '" + name + "'; " + YamlFields.advice(name, known));
+    }
+
+    private static void requirePresent(ActionReader.Use use, SagaValue input) {
+        List<String> path = use.reference().path();
+        SagaValue value = input;
+        for (int i = 1; i < path.size(); i++) {
+            List<String> sofar = path.subList(1, i + 1);
+            value = value.get(path.get(i)).orElseThrow(() -> missing(sofar, use.line()));
+        }
+    }
+
+    private static MalformedFileException missing(List<String> path, int line) {
+        return new MalformedFileException(
+                line,
+                "the input "
+                        + String.join(".", path)
+                        + " is missing"
+                        + (path.size() == 1 ? "; add --input " + path.getFirst() + "=VALUE" : ""));
+    }
+}

@@ -1,0 +1,64 @@
+package io.capstan.saga.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.capstan.client.saga.SagaValue;
+import io.capstan.saga.json.JsonValues;
+import java.io.ByteArrayOutputStream;
+import java.net.http.HttpResponse;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Flow;
+import org.jspecify.annotations.Nullable;
+
+/// Reads the body of an answer as JSON, else as text. An empty or too large one is null. The JDK's
+/// own limit would fail the call, although its status says what has happened.
+final class LimitedBody implements HttpResponse.BodySubscriber<SagaValue> {
+    /// The rest of a longer body is not read.
+    static final int MAX_BYTES = 256 << 10;
+
+    private final CompletableFuture<SagaValue> body = new CompletableFuture<>();
+    private final ByteArrayOutputStream received = new ByteArrayOutputStream();
+    private Flow.@Nullable Subscription subscription;
+
+    @Override
+    public CompletionStage<SagaValue> getBody() {
+        return body;
+    }
+
+    @Override
+    public void onSubscribe(Flow.Subscription offered) {
+        subscription = offered;
+        offered.request(Long.MAX_VALUE);
+    }
+
+    @Override
+    public void onNext(List<ByteBuffer> buffers) {
+        if (body.isDone()) return;
+        for (ByteBuffer buffer : buffers) {
+            byte[] bytes = new byte[buffer.remaining()];
+            buffer.get(bytes);
+            received.writeBytes(bytes);
+        }
+        if (received.size() <= MAX_BYTES) return;
+        body.complete(new SagaValue.Null());
+        Objects.requireNonNull(subscription).cancel();
+    }
+
+    @Override
+    public void onError(Throwable failure) {
+        body.completeExceptionally(failure);
+    }
+
+    @Override
+    public void onComplete() {
+        String text = received.toString(UTF_8).replaceFirst("^\uFEFF", "");
+        body.complete(
+                text.isBlank()
+                        ? new SagaValue.Null()
+                        : JsonValues.tryParse(text).orElseGet(() -> new SagaValue.Text(text)));
+    }
+}
