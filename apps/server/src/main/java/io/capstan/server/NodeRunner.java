@@ -33,6 +33,7 @@ import io.capstan.server.port.PortFailure;
 import io.capstan.server.port.SystemClock;
 import io.capstan.server.port.SystemEntropy;
 import io.capstan.server.port.disk.FileDisk;
+import io.capstan.server.port.disk.TemporaryFolder;
 import io.capstan.server.port.disk.UnsyncedLossDisk;
 import io.capstan.server.port.network.ConnectionLimits;
 import io.capstan.server.port.network.EventLoops;
@@ -209,6 +210,8 @@ public final class NodeRunner implements AutoCloseable {
                                     local,
                                     security,
                                     settings.sql(),
+                                    new TemporaryFolder(
+                                            settings.data(), settings.sql().temporaryBytes()),
                                     openSessions,
                                     new PeerSessions(this::status, new PeerHttp(security))));
             admin.mountBalance(() -> loop.query(host, Host::balance));

@@ -80,6 +80,7 @@ public final class NodeSettingsFactory {
                 number(given, SqlSchema.MAX_CONNECTIONS),
                 given.of(SqlSchema.WRITE_TIMEOUT),
                 given.of(SqlSchema.MEMORY),
+                given.of(SqlSchema.TEMPORARY_FILES),
                 given.of(SqlSchema.MAX_SNAPSHOT_AGE));
     }
 

@@ -46,6 +46,13 @@ final class SqlSchema {
                             _ -> Optional.of(PostgresSettings.defaultMemoryBytes())),
                     "What all SQL sessions on this node may hold together. Beyond it, a statement fails with SQLSTATE 53200.");
 
+    static final Setting<Long> TEMPORARY_FILES =
+            Setting.of(
+                    "sql.temporary_files",
+                    RangeType.size(0, 1L << 44),
+                    PostgresSettings.DEFAULT_TEMPORARY_BYTES,
+                    "What the temporary files of SQL statements in the data folder may hold together. Beyond it, a statement fails with SQLSTATE 53400. With 0, nothing spills to disk.");
+
     static final Setting<Duration> MAX_SNAPSHOT_AGE =
             Setting.of(
                     "sql.max_snapshot_age",
@@ -54,7 +61,13 @@ final class SqlSchema {
                     "For so long, the statements and transactions of this node keep the old versions that they read, whatever version_age is. Beyond it, they fail with SQLSTATE 72000.");
 
     static final List<Setting<?>> ALL =
-            List.of(LISTEN, MAX_CONNECTIONS, WRITE_TIMEOUT, MEMORY, MAX_SNAPSHOT_AGE);
+            List.of(
+                    LISTEN,
+                    MAX_CONNECTIONS,
+                    WRITE_TIMEOUT,
+                    MEMORY,
+                    TEMPORARY_FILES,
+                    MAX_SNAPSHOT_AGE);
 
     private SqlSchema() {}
 

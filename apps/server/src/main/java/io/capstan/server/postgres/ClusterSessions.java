@@ -13,6 +13,7 @@ import io.capstan.sql.api.OpenSessionRequest;
 import io.capstan.sql.api.SqlClient;
 import io.capstan.sql.api.SqlSession;
 import io.capstan.sql.memory.NodeMemory;
+import io.capstan.sql.memory.TemporaryFiles;
 import io.capstan.sql.session.Engine;
 import io.capstan.sqlstore.ClusterStore;
 import io.capstan.sqlstore.Keyspaces;
@@ -51,11 +52,16 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
             LocalNode node,
             Optional<NodeSecurity> security,
             PostgresSettings limits,
+            TemporaryFiles files,
             NodeSessions local,
             PeerSessions peers) {
         this.local = local;
         this.peers = peers;
-        memory = new NodeMemory(limits.memoryBytes(), new AtomicLong()::addAndGet);
+        memory =
+                new NodeMemory(
+                        limits.memoryBytes(),
+                        new AtomicLong()::addAndGet,
+                        Optional.of(files).filter(_ -> limits.temporaryBytes() > 0));
         engine = new Engine(new SystemEnvironment(memory));
         this.node = node;
         this.security = security;

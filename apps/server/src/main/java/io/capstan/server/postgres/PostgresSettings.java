@@ -12,6 +12,7 @@ import java.time.Duration;
 /// @param maxConnections one more client is refused with 53300
 /// @param writeTimeout a client that takes none of its answers for this long is disconnected
 /// @param memoryBytes what all sessions together may hold; beyond it, 53200
+/// @param temporaryBytes what their temporary files may hold; beyond it, 53400
 /// @param maxSnapshotAge for so long a snapshot keeps the versions that it reads; beyond it, 72000
 public record PostgresSettings(
         InetSocketAddress listen,
@@ -19,10 +20,11 @@ public record PostgresSettings(
         int maxConnections,
         Duration writeTimeout,
         long memoryBytes,
+        long temporaryBytes,
         Duration maxSnapshotAge) {
     public static final int DEFAULT_MAX_CONNECTIONS = 500;
     public static final Duration DEFAULT_WRITE_TIMEOUT = Duration.ofMinutes(1);
-
+    public static final long DEFAULT_TEMPORARY_BYTES = 32L << 30;
     public static final Duration DEFAULT_MAX_SNAPSHOT_AGE = Duration.ofHours(1);
 
     /// With the default limits for memory and snapshots.
@@ -37,6 +39,7 @@ public record PostgresSettings(
                 maxConnections,
                 writeTimeout,
                 defaultMemoryBytes(),
+                DEFAULT_TEMPORARY_BYTES,
                 DEFAULT_MAX_SNAPSHOT_AGE);
     }
 

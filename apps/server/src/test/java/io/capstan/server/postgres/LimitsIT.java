@@ -66,7 +66,11 @@ class LimitsIT {
     @Test
     void aStatementEndsAtItsMemoryOrTimeLimit() throws IOException {
         RawClient client = connect();
-        assertThat(client.query("select repeat('x', 10000) || g from " + ENDLESS + " order by 1"))
+        assertThat(
+                        client.query(
+                                "select array(select repeat('x', 10000) || g from "
+                                        + ENDLESS
+                                        + ")"))
                 .isEqualTo("E:53200 Z:I");
         client.query("set statement_timeout = 50");
         assertThat(client.query("select count(*) from " + ENDLESS)).isEqualTo("E:57014 Z:I");

@@ -108,7 +108,12 @@ final class SetOperationBinder {
                                     state.slots.allocate());
                 };
         if (!operation.all()) {
-            rows = new Distinct(rows, NamedValue.values(inputs.columns()), state.slots.allocate());
+            rows =
+                    new Distinct(
+                            rows,
+                            slots,
+                            NamedValue.values(inputs.columns()),
+                            state.slots.allocate());
         }
         return BoundFrom.unnamed(rows, inputs.rows(), inputs.columns(), state.dependencies(mark));
     }

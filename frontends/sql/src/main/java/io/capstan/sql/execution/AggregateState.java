@@ -4,29 +4,31 @@ import io.capstan.sql.expression.Execution;
 import io.capstan.sql.expression.Expressions;
 import io.capstan.sql.expression.MemoryBudget;
 import io.capstan.sql.function.Accumulator;
-import java.util.ArrayList;
+import io.capstan.sql.relation.RowCursor;
+import io.capstan.sql.spill.RowSorter;
 import java.util.Arrays;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The state of one aggregate call in one group or frame. With DISTINCT or ORDER BY, the arguments
-/// wait in memory until the group is complete.
+/// wait until the group is complete.
 final class AggregateState {
-    private static final int OVERHEAD_BYTES = 64;
+    private static final int OVERHEAD_BYTES = 96;
+
+    /// An empty set or sorter, with its shares of the memory.
+    private static final int COLLECTION_BYTES = 256;
 
     private final AggregateCall call;
     private final Accumulator accumulator;
     private final MemoryBudget memory;
     private final Execution execution;
-    private final @Nullable SeenRows seen;
-    private final List<@Nullable Object[]> unsorted = new ArrayList<>();
+    private @Nullable FirstOccurrences distinct;
+    private @Nullable RowSorter unsorted;
 
     AggregateState(AggregateCall call, MemoryBudget memory, Execution execution) {
         this.call = call;
         this.accumulator = call.function().newAccumulator(execution.functions());
         this.memory = memory;
         this.execution = execution;
-        this.seen = call.distinct() ? new SeenRows(call.arguments(), memory) : null;
         memory.adjust(OVERHEAD_BYTES + accumulator.sizeBytes());
     }
 
@@ -36,29 +38,55 @@ final class AggregateState {
             return;
         }
         @Nullable Object[] arguments = Expressions.evaluate(call.arguments(), execution);
-        if (seen != null && !seen.add(arguments)) {
-            return;
+        if (call.distinct() && distinct == null) {
+            memory.adjust(COLLECTION_BYTES);
+            distinct = new FirstOccurrences(call.arguments(), memory, execution);
         }
+        if (distinct == null || distinct.add(arguments, () -> withSortKeys(arguments))) {
+            accept(withSortKeys(arguments));
+        }
+    }
+
+    private @Nullable Object[] withSortKeys(@Nullable Object[] arguments) {
         if (call.order().isEmpty()) {
-            accumulate(arguments);
-            return;
+            return arguments;
         }
         @Nullable Object[] row = Arrays.copyOf(arguments, arguments.length + call.order().size());
         for (int i = 0; i < call.order().size(); i++) {
             row[arguments.length + i] = call.order().get(i).value().evaluate(execution);
         }
-        memory.reserve(row);
+        return row;
+    }
+
+    private void accept(@Nullable Object[] row) {
+        if (call.order().isEmpty()) {
+            accumulate(row);
+            return;
+        }
+        if (unsorted == null) {
+            memory.adjust(COLLECTION_BYTES);
+            int offset = call.arguments().size();
+            unsorted = new RowSorter(Ordering.comparator(call.order(), offset, execution), memory);
+        }
         unsorted.add(row);
     }
 
+    /// A window, which has neither DISTINCT nor ORDER BY in its calls, adds more rows afterwards.
     @Nullable Object result() {
         int argumentCount = call.arguments().size();
-        unsorted.sort(Ordering.comparator(call.order(), argumentCount, execution));
-        for (@Nullable Object[] row : unsorted) {
-            memory.release(row);
-            accumulate(Arrays.copyOf(row, argumentCount));
+        if (distinct != null) {
+            RowCursor rest = distinct.rest();
+            for (var row = rest.next(); row != null; row = rest.next()) {
+                accept(Arrays.copyOf(row, argumentCount + call.order().size()));
+            }
         }
-        unsorted.clear();
+        if (unsorted != null) {
+            RowCursor sorted = unsorted.sorted();
+            for (var row = sorted.next(); row != null; row = sorted.next()) {
+                accumulate(Arrays.copyOf(row, argumentCount));
+            }
+            unsorted = null;
+        }
         return accumulator.result();
     }
 

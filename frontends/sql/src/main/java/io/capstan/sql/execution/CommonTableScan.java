@@ -1,26 +1,22 @@
 package io.capstan.sql.execution;
 
 import io.capstan.sql.expression.Execution;
-import io.capstan.sql.expression.MemoryBudget;
 import io.capstan.sql.expression.SlotList;
 import io.capstan.sql.relation.RowCursor;
-import java.util.ArrayList;
-import java.util.List;
+import io.capstan.sql.spill.RowList;
 import org.jspecify.annotations.Nullable;
 
 /// Reads a query of WITH. All its scans share one cache, so the query runs once, and only as far as
 /// some scan reads.
 public record CommonTableScan(String name, Subplan query, StateCache cache, SlotList slots)
         implements Operator {
-    private record SharedRows(
-            List<@Nullable Object[]> known, RowCursor remaining, MemoryBudget memory) {
+    private record SharedRows(RowList known, RowCursor remaining) {
         @Nullable Object @Nullable [] get(int index) {
             if (index < known.size()) {
                 return known.get(index);
             }
             @Nullable Object[] row = remaining.next();
             if (row != null) {
-                memory.reserve(row);
                 known.add(row);
             }
             return row;
@@ -34,8 +30,7 @@ public record CommonTableScan(String name, Subplan query, StateCache cache, Slot
                         execution,
                         SharedRows.class,
                         memory ->
-                                new SharedRows(
-                                        new ArrayList<>(), query.open(execution, demand), memory));
+                                new SharedRows(new RowList(memory), query.open(execution, demand)));
         RowCursor rows =
                 new RowCursor() {
                     private int position;

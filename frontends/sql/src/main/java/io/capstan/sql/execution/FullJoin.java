@@ -14,8 +14,9 @@ public record FullJoin(
         implements Operator {
     @Override
     public Cursor newCursor(Execution execution, int demand) {
-        var table = new JoinTable(rightSlots, match, execution);
-        var _ = table.fill(right, execution.renewMemory(memorySlot), Long.MAX_VALUE);
+        var table = new JoinTable(rightSlots, match, execution.renewMemory(memorySlot), execution);
+        var _ = table.fill(right, true);
+        table.noteMatches();
         Cursor outer = left.open(execution, demand);
         return new Cursor() {
             private Cursor inner = Cursor.EMPTY;
@@ -30,7 +31,7 @@ public record FullJoin(
                 if (!outer.next()) {
                     leftFinished = true;
                     leftSlots.setNull(execution);
-                    inner = table.unmatched();
+                    inner = Cursor.over(table.unmatched(), rightSlots, execution);
                     return inner.next();
                 }
                 inner = table.probe();

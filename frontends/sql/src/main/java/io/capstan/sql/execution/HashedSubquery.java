@@ -1,14 +1,11 @@
 package io.capstan.sql.execution;
 
 import io.capstan.sql.expression.Execution;
-import io.capstan.sql.expression.Expressions;
 import io.capstan.sql.expression.MemoryBudget;
 import io.capstan.sql.expression.SlotList;
 import io.capstan.sql.relation.RowCursor;
 import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The rows of an uncorrelated subquery for `(a, b) IN (...)`. It reads them once. Each pass then
@@ -16,10 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// only where either side is null, and so makes the result unknown.
 public record HashedSubquery(Operator input, SlotList slots, HashMatch match, StateCache cache)
         implements Operator {
-    /// One row for each key.
-    private record Rows(
-            Map<List<@Nullable Object>, @Nullable Object[]> complete,
-            Map<List<@Nullable Object>, @Nullable Object[]> withNulls) {}
+    private record Rows(JoinTable complete, JoinTable withNulls) {}
 
     @Override
     public Cursor newCursor(Execution execution, int demand) {
@@ -28,44 +22,49 @@ public record HashedSubquery(Operator input, SlotList slots, HashMatch match, St
             return Cursor.EMPTY;
         }
         List<@Nullable Object> key = match.probeKey(execution);
-        @Nullable Object[] row =
+        boolean found =
                 key.contains(null)
-                        ? firstPossible(rows.complete(), key, execution)
-                        : rows.complete().get(key);
-        if (row == null) {
-            row = firstPossible(rows.withNulls(), key, execution);
+                        ? loadFirstPossible(rows.complete(), key, execution)
+                        : rows.complete().probe(key).next();
+        if (!found && !loadFirstPossible(rows.withNulls(), key, execution)) {
+            return Cursor.EMPTY;
         }
-        return row == null
-                ? Cursor.EMPTY
-                : Cursor.over(RowCursor.of(Collections.singletonList(row)), slots, execution);
+        return Cursor.over(
+                RowCursor.of(Collections.singletonList(slots.save(execution))), slots, execution);
     }
 
     private Rows read(MemoryBudget memory, Execution execution) {
-        var rows = new Rows(new LinkedHashMap<>(), new LinkedHashMap<>());
+        var rows =
+                new Rows(
+                        new JoinTable(slots, match, memory, execution),
+                        new JoinTable(slots, match, memory, execution));
         Cursor all = input.open(execution, ALL_ROWS);
         while (all.next()) {
-            List<@Nullable Object> key =
-                    match.buildKey(Expressions.evaluate(match.buildKeys(), execution));
-            @Nullable Object[] row = slots.save(execution);
-            if ((key.contains(null) ? rows.withNulls() : rows.complete()).putIfAbsent(key, row)
-                    == null) {
-                memory.reserveHashEntry(row);
+            @Nullable Object[] row = slots.save(execution, match.buildKeys());
+            List<@Nullable Object> key = rows.complete().keyOf(row);
+            JoinTable table = key.contains(null) ? rows.withNulls() : rows.complete();
+            if (!table.hasInMemory(key)) {
+                table.add(key, row);
             }
         }
+        rows.complete().finish();
+        rows.withNulls().finish();
         return rows;
     }
 
-    private static @Nullable Object @Nullable [] firstPossible(
-            Map<List<@Nullable Object>, @Nullable Object[]> rows,
-            List<@Nullable Object> key,
-            Execution execution) {
-        for (var entry : rows.entrySet()) {
-            execution.step();
-            if (mayBeEqual(entry.getKey(), key)) {
-                return entry.getValue();
+    private boolean loadFirstPossible(
+            JoinTable table, List<@Nullable Object> key, Execution execution) {
+        if (table.isEmpty()) {
+            return false;
+        }
+        RowCursor rows = table.unmatched();
+        for (var row = rows.next(); row != null; row = rows.next()) {
+            if (mayBeEqual(table.keyOf(row), key)) {
+                slots.load(execution, row);
+                return true;
             }
         }
-        return null;
+        return false;
     }
 
     private static boolean mayBeEqual(List<@Nullable Object> one, List<@Nullable Object> other) {

@@ -8,20 +8,11 @@ import org.jspecify.annotations.Nullable;
 /// `right`; with a [HashLookup] there, this is a hash join.
 ///
 /// @param nullExtended in a left join, the slots that are null for a left row without a match
-public record NestedLoop(
-        Operator left,
-        SlotList leftSlots,
-        Operator right,
-        @Nullable SlotList nullExtended,
-        int memorySlot)
+public record NestedLoop(Operator left, Operator right, @Nullable SlotList nullExtended)
         implements Operator {
     @Override
     public Cursor newCursor(Execution execution, int demand) {
-        Cursor rows = left.open(execution, Filter.withSpareRows(demand));
-        Cursor outer =
-                right instanceof HashLookup lookup
-                        ? new OuterBatches(rows, this, lookup, execution)
-                        : rows;
+        Cursor outer = left.open(execution, Filter.withSpareRows(demand));
         return new Cursor() {
             private Cursor inner = Cursor.EMPTY;
 

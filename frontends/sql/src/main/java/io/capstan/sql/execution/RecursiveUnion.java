@@ -1,11 +1,10 @@
 package io.capstan.sql.execution;
 
 import io.capstan.sql.expression.Execution;
+import io.capstan.sql.expression.MemoryBudget;
 import io.capstan.sql.expression.SlotList;
 import io.capstan.sql.relation.RowCursor;
-import java.util.ArrayList;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
+import io.capstan.sql.spill.RowList;
 
 /// WITH RECURSIVE: runs `step` on the rows of the previous round until a round finds none.
 ///
@@ -15,12 +14,14 @@ public record RecursiveUnion(
         implements Operator {
     @Override
     public Cursor newCursor(Execution execution, int demand) {
-        var seen = new SeenRows(initial.outputs(), execution.renewMemory(memorySlot));
+        MemoryBudget memory = execution.renewMemory(memorySlot);
+        var seen = new SeenRows(initial.outputs(), memory);
         return new Cursor() {
             private RowCursor round = initial.open(execution, ALL_ROWS);
 
-            // The CommonTableScan above holds the same values and counts their memory.
-            private List<@Nullable Object[]> found = new ArrayList<>();
+            private MemoryBudget workingMemory = memory.newShare();
+            private MemoryBudget foundMemory = memory.newShare();
+            private RowList found = new RowList(foundMemory);
 
             @Override
             public boolean next() {
@@ -29,7 +30,10 @@ public record RecursiveUnion(
                         return false;
                     }
                     execution.set(workingSlot, new HeldRows(found));
-                    found = new ArrayList<>();
+                    workingMemory.releaseAll();
+                    workingMemory = foundMemory;
+                    foundMemory = memory.newShare();
+                    found = new RowList(foundMemory);
                     round = step.open(execution, ALL_ROWS);
                 }
                 return true;

@@ -10,13 +10,23 @@ import org.jspecify.annotations.Nullable;
 
 /// Remembers rows, to recognise duplicates. Nulls count as equal.
 final class SeenRows {
-    private final Set<List<@Nullable Object>> keys = new LinkedHashSet<>();
+    private Set<List<@Nullable Object>> keys = new LinkedHashSet<>();
     private final List<Expression> columns;
     private final MemoryBudget memory;
 
     SeenRows(List<Expression> columns, MemoryBudget memory) {
         this.columns = columns;
         this.memory = memory;
+    }
+
+    boolean contains(@Nullable Object[] row) {
+        return keys.contains(Expressions.hashKey(columns, row));
+    }
+
+    /// Releases the whole budget.
+    void clear() {
+        keys = new LinkedHashSet<>();
+        memory.releaseAll();
     }
 
     /// Returns whether the row is new.

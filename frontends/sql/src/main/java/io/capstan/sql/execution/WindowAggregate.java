@@ -3,6 +3,7 @@ package io.capstan.sql.execution;
 import io.capstan.sql.expression.Execution;
 import io.capstan.sql.expression.MemoryBudget;
 import io.capstan.sql.expression.SlotList;
+import io.capstan.sql.relation.RowCursor;
 import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +19,7 @@ public record WindowAggregate(Sort sort, int partitionKeys, List<FramedCall> cal
     @Override
     public Cursor newCursor(Execution execution, int demand) {
         calls.forEach(call -> call.frame().checkOffsets(execution));
-        List<@Nullable Object[]> rows = sort.sortedRows(execution, ALL_ROWS);
+        RowCursor rows = sort.sortedRows(execution, ALL_ROWS);
         SlotList slots = sort.slots();
         Comparator<@Nullable Object[]> byPartition =
                 Ordering.comparator(
@@ -27,39 +28,37 @@ public record WindowAggregate(Sort sort, int partitionKeys, List<FramedCall> cal
                 Ordering.comparator(sort.order(), slots.size(), execution);
         return new Cursor() {
             private List<WindowEvaluator> evaluators = List.of();
+            private WindowPartition partition =
+                    new WindowPartition(slots, execution.renewMemory(memorySlot), execution);
+            private @Nullable Object @Nullable [] firstUnread = rows.next();
             private int position;
-            private int partitionStart;
-            private int partitionEnd;
 
             @Override
             public boolean next() {
-                if (position == rows.size()) {
-                    return false;
-                }
-                if (position == partitionEnd) {
-                    startPartition();
+                if (position == partition.size()) {
+                    if (firstUnread == null) {
+                        return false;
+                    }
+                    readPartition(firstUnread);
                 }
                 for (WindowEvaluator evaluator : evaluators) {
-                    evaluator.evaluateAt(position - partitionStart);
+                    evaluator.evaluateAt(position);
                 }
-                slots.load(execution, rows.get(position++));
+                partition.load(position++);
                 return true;
             }
 
-            private void startPartition() {
-                partitionStart = position;
-                while (partitionEnd < rows.size()
-                        && byPartition.compare(rows.get(partitionStart), rows.get(partitionEnd))
-                                == 0) {
-                    partitionEnd++;
-                }
-                var partition =
-                        new WindowPartition(
-                                rows.subList(partitionStart, partitionEnd),
-                                slots,
-                                byPeers,
-                                execution);
+            private void readPartition(@Nullable Object[] first) {
                 MemoryBudget memory = execution.renewMemory(memorySlot);
+                partition = new WindowPartition(slots, memory, execution);
+                partition.add(first, true);
+                position = 0;
+                @Nullable Object[] previous = first;
+                while ((firstUnread = rows.next()) != null
+                        && byPartition.compare(first, firstUnread) == 0) {
+                    partition.add(firstUnread, byPeers.compare(previous, firstUnread) != 0);
+                    previous = firstUnread;
+                }
                 evaluators =
                         calls.stream()
                                 .map(call ->

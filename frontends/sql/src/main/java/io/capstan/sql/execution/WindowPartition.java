@@ -4,40 +4,30 @@ import static java.util.Objects.requireNonNull;
 
 import io.capstan.sql.expression.Execution;
 import io.capstan.sql.expression.Expression;
+import io.capstan.sql.expression.MemoryBudget;
 import io.capstan.sql.expression.SlotList;
+import io.capstan.sql.spill.RowList;
 import io.capstan.sql.syntax.Window;
-import java.util.Comparator;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The sorted rows of one partition. Rows with equal sort keys are peers and form a group.
 final class WindowPartition {
-    private final List<@Nullable Object[]> rows;
+    private final PeerGroups groups = new PeerGroups();
+    private final RowList rows;
     private final SlotList slots;
+    private final MemoryBudget memory;
     private final Execution execution;
-    private final int[] groupOfRow;
-    private final int[] groupStarts;
-    private final int groupCount;
 
-    WindowPartition(
-            List<@Nullable Object[]> rows,
-            SlotList slots,
-            Comparator<@Nullable Object[]> order,
-            Execution execution) {
-        this.rows = rows;
+    WindowPartition(SlotList slots, MemoryBudget memory, Execution execution) {
         this.slots = slots;
+        this.memory = memory;
         this.execution = execution;
-        groupOfRow = new int[rows.size()];
-        groupStarts = new int[rows.size() + 1];
-        int group = 0;
-        for (int row = 1; row < rows.size(); row++) {
-            if (order.compare(rows.get(row - 1), rows.get(row)) != 0) {
-                groupStarts[++group] = row;
-            }
-            groupOfRow[row] = group;
-        }
-        groupCount = group + 1;
-        groupStarts[groupCount] = rows.size();
+        rows = new RowList(memory);
+    }
+
+    void add(@Nullable Object[] row, boolean beginsGroup) {
+        rows.add(row);
+        groups.add(beginsGroup, memory);
     }
 
     int size() {
@@ -45,11 +35,11 @@ final class WindowPartition {
     }
 
     int groupOf(int row) {
-        return groupOfRow[row];
+        return groups.groupOf(row);
     }
 
     int groupStart(long group) {
-        return groupStarts[Math.clamp(group, 0, groupCount)];
+        return groups.startOf(group);
     }
 
     void load(int row) {

@@ -1,13 +1,18 @@
 package io.capstan.sql.expression;
 
+import io.capstan.core.Bytes;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.memory.BlockFile;
 import io.capstan.sql.memory.StatementMemory;
 import io.capstan.sql.type.Values;
+import java.util.BitSet;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Counts the estimated size of the rows that a statement, or one of its operators, holds. Nothing
-/// spills to disk: at its own limit or that of its node, the statement fails with 53200.
+/// Counts the estimated size of the rows that a statement, or one of its operators, holds, and owns
+/// its blocks of the temporary file. A share that [#isFull] moves rows there. If the statement
+/// still reaches its own limit or that of its node, it fails with 53200.
 public final class MemoryBudget {
     /// The array of a row and its entry in a list.
     private static final int ROW_OVERHEAD_BYTES = 24;
@@ -15,23 +20,28 @@ public final class MemoryBudget {
     /// The key and the entry of a row in a hash table.
     private static final int HASH_ENTRY_BYTES = 104;
 
-    private final @Nullable MemoryBudget statement;
+    /// A share looks at the free memory whenever it has grown by this much. Less is never spilled.
+    private static final int CHECK_STEP_BYTES = 4 << 10;
+
+    private final @Nullable MemoryBudget parent;
     private final StatementMemory shared;
     private final long limitBytes;
     private long reservedBytes;
+    private long nextCheckBytes = CHECK_STEP_BYTES;
+    private @Nullable BitSet blocks;
 
     MemoryBudget(StatementMemory shared, long limitBytes) {
         this(null, shared, limitBytes);
     }
 
-    private MemoryBudget(
-            @Nullable MemoryBudget statement, StatementMemory shared, long limitBytes) {
-        this.statement = statement;
+    private MemoryBudget(@Nullable MemoryBudget parent, StatementMemory shared, long limitBytes) {
+        this.parent = parent;
         this.shared = shared;
         this.limitBytes = limitBytes;
     }
 
-    MemoryBudget newShare() {
+    /// A part that can be released alone. Releasing this budget ends it too.
+    public MemoryBudget newShare() {
         return new MemoryBudget(this, shared, limitBytes);
     }
 
@@ -41,9 +51,32 @@ public final class MemoryBudget {
 
     /// What the whole statement can still reserve.
     public long freeBytes() {
-        return statement != null
-                ? statement.freeBytes()
+        return parent != null
+                ? parent.freeBytes()
                 : Math.min(limitBytes - reservedBytes, shared.freeBytes());
+    }
+
+    /// Whether the share holds more than is still free, and could spill. So the first of several
+    /// large operators gets half of the memory, the next a quarter, and there is room for each.
+    public boolean isFull() {
+        if (reservedBytes < nextCheckBytes) return false;
+        if (reservedBytes > freeBytes() && shared.canSpill()) return true;
+        nextCheckBytes = reservedBytes + CHECK_STEP_BYTES;
+        return false;
+    }
+
+    /// Writes to the temporary file, and returns the first block.
+    public int write(Bytes bytes) {
+        int first = shared.file().write(bytes);
+        for (MemoryBudget owner = this; owner != null; owner = owner.parent) {
+            if (owner.blocks == null) owner.blocks = new BitSet();
+            owner.blocks.set(first, first + BlockFile.blocksFor(bytes.length()));
+        }
+        return first;
+    }
+
+    public Bytes read(int firstBlock, int length) {
+        return shared.file().read(firstBlock, length);
     }
 
     public void reserve(@Nullable Object[] row) {
@@ -60,13 +93,19 @@ public final class MemoryBudget {
 
     public void releaseAll() {
         adjust(-reservedBytes);
+        nextCheckBytes = CHECK_STEP_BYTES;
+        if (blocks == null) return;
+        shared.file().free(blocks);
+        for (MemoryBudget owner = parent; owner != null; owner = owner.parent)
+            Objects.requireNonNull(owner.blocks).andNot(blocks);
+        blocks = null;
     }
 
     /// Checks that there is room for values that live only while one row is computed. The node must
     /// also have room for the copies that converting and sending them makes.
     public void requireFree(long bytes) {
-        if (statement != null) {
-            statement.requireFree(bytes);
+        if (parent != null) {
+            parent.requireFree(bytes);
         } else {
             requireWithinLimit(bytes);
             shared.chargePeak(2 * bytes);
@@ -75,8 +114,8 @@ public final class MemoryBudget {
 
     /// Reserves bytes, or releases them if the number is negative.
     public void adjust(long bytes) {
-        if (statement != null) {
-            statement.adjust(bytes);
+        if (parent != null) {
+            parent.adjust(bytes);
         } else {
             requireWithinLimit(bytes);
             shared.adjust(bytes);
@@ -90,7 +129,7 @@ public final class MemoryBudget {
                 .withDetail(
                         "The statement needs more than its limit of " + limitBytes / 1024 + " kB.")
                 .withHint(
-                        "Sort, group or join fewer rows, add an index, or raise"
+                        "Hold fewer rows or smaller values at once, or raise"
                                 + " capstan.statement_memory.");
     }
 

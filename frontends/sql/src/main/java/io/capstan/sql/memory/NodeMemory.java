@@ -3,6 +3,7 @@ package io.capstan.sql.memory;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
+import java.util.Optional;
 import java.util.function.LongUnaryOperator;
 
 /// The budget of all sessions of a node: the setting `sql.memory`. Many threads call it at once.
@@ -17,10 +18,18 @@ public final class NodeMemory {
     private static final int RESERVE_DIVISOR = 8;
 
     private final long limitBytes;
+    private final Optional<TemporaryFiles> files;
     private final LongUnaryOperator addAndGetUsedBytes;
 
-    /// `addAndGetUsedBytes` changes a counter atomically. Pure code cannot create one.
+    /// A node without temporary files.
     public NodeMemory(long limitBytes, LongUnaryOperator addAndGetUsedBytes) {
+        this(limitBytes, addAndGetUsedBytes, Optional.empty());
+    }
+
+    /// `addAndGetUsedBytes` changes a counter atomically. Pure code cannot create one.
+    public NodeMemory(
+            long limitBytes, LongUnaryOperator addAndGetUsedBytes, Optional<TemporaryFiles> files) {
+        this.files = files;
         this.limitBytes = limitBytes;
         this.addAndGetUsedBytes = addAndGetUsedBytes;
     }
@@ -31,6 +40,10 @@ public final class NodeMemory {
 
     public long usedBytes() {
         return addAndGetUsedBytes.applyAsLong(0);
+    }
+
+    Optional<TemporaryFiles> files() {
+        return files;
     }
 
     /// What large statements can still get.

@@ -1,5 +1,6 @@
 package io.capstan.sql.memory;
 
+import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /// What one session holds of its node's memory: that of its running statement, of its transaction,
@@ -55,6 +56,7 @@ public final class SessionMemory {
 
     /// Returns everything to the node. Later calls concern the node no longer.
     public void close() {
+        endStatement();
         setTaken(0);
         node = NodeMemory.UNLIMITED;
     }
@@ -63,6 +65,10 @@ public final class SessionMemory {
         long nowBytes = transactionSize.getAsLong();
         adjust(nowBytes - transactionBytes);
         transactionBytes = nowBytes;
+    }
+
+    Optional<TemporaryFiles> files() {
+        return node.files();
     }
 
     long freeBytes() {

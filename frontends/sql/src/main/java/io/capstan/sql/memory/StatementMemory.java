@@ -1,5 +1,8 @@
 package io.capstan.sql.memory;
 
+import io.capstan.core.Invariant;
+import org.jspecify.annotations.Nullable;
+
 /// What one attempt of a statement holds of its node's memory. Every method that charges fails with
 /// 53200 if the node has no room.
 public final class StatementMemory {
@@ -10,6 +13,7 @@ public final class StatementMemory {
     private long chargedBytes;
     private long peakBytes = NEGLIGIBLE_BYTES;
     private boolean ended;
+    private @Nullable BlockFile file;
 
     StatementMemory(SessionMemory session) {
         this.session = session;
@@ -41,8 +45,20 @@ public final class StatementMemory {
         return session.freeBytes();
     }
 
-    /// Returns what was charged.
+    public boolean canSpill() {
+        return !ended && session.files().isPresent();
+    }
+
+    /// The statement's temporary file, which exists from the first call on. See [#canSpill].
+    public BlockFile file() {
+        Invariant.check(canSpill(), "the statement has no temporary file");
+        if (file == null) file = new BlockFile(session.files().orElseThrow().create());
+        return file;
+    }
+
+    /// Removes the temporary file, and returns what was charged.
     long end() {
+        if (file != null) file.close();
         ended = true;
         return chargedBytes;
     }

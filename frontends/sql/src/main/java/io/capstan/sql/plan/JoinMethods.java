@@ -61,13 +61,13 @@ final class JoinMethods {
         boolean lateral = source.dependencies().intersects(leftSlots);
         boolean compare = source instanceof Source.Stored || planner.comparesCandidates();
         if (!lateral && !(compare && isRepeatable(source))) {
-            return loop(left, leftSlots, member, hashed(source, conditions, null));
+            return loop(left, member, hashed(source, conditions, null));
         }
         var direct = new Access(planner.planSource(source, conditions, WantedOrder.ALL_ROWS), 0);
         Optional<CandidatePlan> batched =
                 lookupJoin(left, leftSlots, direct.pass().operator(), member.outer());
         if (lateral || batched.isPresent()) {
-            return batched.orElseGet(() -> loop(left, leftSlots, member, direct));
+            return batched.orElseGet(() -> loop(left, member, direct));
         }
         Access hashed = hashed(source, conditions, direct.pass());
         double passes =
@@ -78,7 +78,6 @@ final class JoinMethods {
                 passes > 1 && conditions.stream().allMatch(condition -> isLocal(condition, source));
         return loop(
                 left,
-                leftSlots,
                 member,
                 repeatsWork || hashed.cost(passes) < direct.cost(passes) ? hashed : direct);
     }
@@ -119,16 +118,9 @@ final class JoinMethods {
         return Optional.of(new CandidatePlan(join, left.rows(), cost, left.sorted()));
     }
 
-    private CandidatePlan loop(
-            CandidatePlan left, BitSet leftSlots, JoinList.Member member, Access right) {
+    private CandidatePlan loop(CandidatePlan left, JoinList.Member member, Access right) {
         SlotList nullExtended = member.outer() ? slots.usedAmong(member.source().slots()) : null;
-        var join =
-                new NestedLoop(
-                        left.operator(),
-                        slots.usedAmong(leftSlots),
-                        right.pass().operator(),
-                        nullExtended,
-                        slots.allocate());
+        var join = new NestedLoop(left.operator(), right.pass().operator(), nullExtended);
         return new CandidatePlan(
                 join,
                 left.rows() * right.pass().rows(),
@@ -151,11 +143,9 @@ final class JoinMethods {
                         slots.usedAmong(source.slots()),
                         match,
                         slots.newCache(source.dependencies()),
-                        direct == null
-                                ? null
-                                : new HashLookup.Overflow(
-                                        direct.operator(),
-                                        usesIndex(source, conditions, match, direct, input)));
+                        direct != null && usesIndex(source, conditions, match, direct, input)
+                                ? direct.operator()
+                                : null);
         double rows = Costs.rowsAfter(input.rows(), joining);
         double compared = match.buildKeys().isEmpty() ? input.rows() : rows;
         return new Access(

@@ -44,20 +44,19 @@ public final class PlanPrinter {
                 printOperator(input, indent + ARROW);
             }
         }
-        if (operator instanceof HashLookup lookup && lookup.overflow() != null) {
-            printOverflow(lookup.overflow(), indent);
+        if (operator instanceof HashLookup lookup && lookup.indexed() != null) {
+            printIndexed(lookup.indexed(), indent);
         }
         for (Expression expression : description.expressions()) {
             Expressions.forEach(expression, node -> printSubquery(node, indent));
         }
     }
 
-    /// Shows where the rows come from if a hash table does not fit: before the run, an index; after
-    /// it, whatever was used. Passes for batches appear as the loops of the table's input.
-    private void printOverflow(HashLookup.Overflow overflow, String indent) {
-        if (statistics == null ? overflow.usesIndex() : statistics.of(overflow.direct()).hasRun()) {
+    /// Shows the index that takes over if a hash table does not fit; after a run, only if it did.
+    private void printIndexed(Operator indexed, String indent) {
+        if (statistics == null || statistics.of(indexed).hasRun()) {
             lines.add(indent + (statistics == null ? "If Too Large" : "Too Large") + " for Memory");
-            printOperator(overflow.direct(), indent + "  " + ARROW);
+            printOperator(indexed, indent + "  " + ARROW);
         }
     }
 

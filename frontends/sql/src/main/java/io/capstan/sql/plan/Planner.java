@@ -74,7 +74,11 @@ public final class Planner {
         Operator locked = locking.forWrite(planFrom(from, where, WantedOrder.ALL_ROWS).operator());
         return from instanceof Source.Stored
                 ? locked
-                : new Distinct(locked, target.primaryKey(), slots.allocate());
+                : new Distinct(
+                        locked,
+                        slots.usedAmong(from.slots()),
+                        target.primaryKey(),
+                        slots.allocate());
     }
 
     SlotAllocator slots() {

@@ -177,10 +177,9 @@ final class SelectPlanner {
         }
         Operator rows = compute(expandSets(input, query.setCalls()), query.outputs());
         if (distinct.on()) {
-            return new Distinct(
-                    needsSort ? sort(rows, false) : rows, distinct.keys(), slots.allocate());
+            return distinct(needsSort ? sort(rows, false) : rows, distinct);
         }
-        rows = new Distinct(rows, distinct.keys(), slots.allocate());
+        rows = distinct(rows, distinct);
         return needsSort ? sort(rows, true) : rows;
     }
 
@@ -196,9 +195,7 @@ final class SelectPlanner {
                                 || !(setResults.get(output.slot())
                                         || Expressions.isVolatile(output.value()));
         Operator rows = compute(input, query.outputs().stream().filter(isEarly).toList());
-        rows =
-                new Distinct(
-                        needsSort ? sort(rows, false) : rows, distinct.keys(), slots.allocate());
+        rows = distinct(needsSort ? sort(rows, false) : rows, distinct);
         return compute(
                 expandSets(rows, query.setCalls()),
                 query.outputs().stream().filter(isEarly.negate()).toList());
@@ -214,6 +211,10 @@ final class SelectPlanner {
             }
         }
         return results;
+    }
+
+    private Operator distinct(Operator input, LogicalQuery.Deduplication distinct) {
+        return new Distinct(input, currentRow(), distinct.keys(), slots.allocate());
     }
 
     private Operator sort(Operator input, boolean everyRowReachesLimit) {

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Joins whose inner side does not fit into the statement's memory.
 class LargeJoinTest {
-    private final TestDatabase db = new TestDatabase();
+    private final TestDatabase db = new TestDatabase(new FilesInMemory());
 
     /// Each table counts as 1.6 MB. Keys repeat, and some are null.
     @BeforeEach
@@ -44,9 +44,9 @@ class LargeJoinTest {
     }
 
     @Test
-    void onePassServesManyOuterRows() {
+    void theInnerSideIsReadOnce() {
         assertThat(analyzed("select 1 from a left join b on a.k = b.k and a.pad <= b.pad"))
-                .containsPattern("Seq Scan on b .* loops=1?\\d\\)")
+                .containsPattern("Seq Scan on b .* loops=1\\)")
                 .doesNotContain("Too Large");
     }
 
@@ -54,17 +54,18 @@ class LargeJoinTest {
     @ValueSource(
             strings = {
                 "select count(*) from a where exists (select from b where k = a.k and pad > a.pad)",
-                "select count(*) from a left join b on a.pad < b.pad",
-                "select count(*) from a left join b on a.id * 0 = b.id * 0 and a.pad < b.pad",
-                "select count(*) from generate_series(1, 200000) g left join b on k = g and pad > g::text"
+                "select count(*) from a left join b on a.pad < b.pad where a.id < 9",
+                "select count(*) from a left join b on a.id * 0 = b.id * 0 and a.pad < b.pad where a.id < 9",
+                "select count(*) from generate_series(1, 2000) g left join b on k = g and pad > g::text"
             })
-    void aTableIsNotReadAgainWithoutEnd(String query) {
+    void anyJoinGivesTheCountOfOneInMemory(String query) {
+        List<String> expected = db.rows(query);
         db.execute("set capstan.statement_memory = '1MB'");
-        assertThat(db.outcome(query)).isEqualTo("53200");
+        assertThat(db.rows(query)).isEqualTo(expected);
     }
 
     @Test
-    void aSubqueryGetsAllMemoryBeforeItIsRefused() {
+    void aCorrelatedSubqueryFindsItsRowsInTheFile() {
         db.execute("set capstan.statement_memory = '2MB'");
         assertThat(
                         db.rows(

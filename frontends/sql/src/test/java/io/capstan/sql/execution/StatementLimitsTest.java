@@ -35,9 +35,10 @@ class StatementLimitsTest {
 
     @Test
     void aTableThatIsTooLargeToHashCanStillBeJoined() {
+        var db = new TestDatabase(new FilesInMemory());
         db.execute("create table t (n int, pad text); set capstan.statement_memory = '9MB'");
         db.execute("insert into t select g, repeat('x', 10000) from generate_series(1, 150) g");
-        limitMemory();
+        db.execute("set capstan.statement_memory = '1MB'");
         assertThat(db.rows("select count(pad) from generate_series(0, 3) g left join t on n = g"))
                 .containsExactly("3");
     }

@@ -1,0 +1,130 @@
+package io.capstan.sql.execution;
+
+import io.capstan.sql.expression.Execution;
+import io.capstan.sql.expression.Expressions;
+import io.capstan.sql.expression.MemoryBudget;
+import io.capstan.sql.spill.HashSorter;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// The groups of one pass of an [Aggregate].
+///
+/// Once the table is full, the rows of further groups wait in the temporary file. So do all rows if
+/// the groups go on growing, as with `string_agg` or DISTINCT. Afterwards the waiting rows are read
+/// by the hash of their key, and each of their groups is finished and forgotten in its turn.
+final class GroupTable {
+    private final Aggregate plan;
+    private final MemoryBudget owner;
+    private final MemoryBudget memory;
+    private final Execution execution;
+    private final Map<List<@Nullable Object>, Group> groups = new LinkedHashMap<>();
+    private @Nullable HashSorter waiting;
+
+    /// A full table takes rows of its groups until it has this size; 0 once it has reached it.
+    private long ceilingBytes;
+
+    private final class Group {
+        final @Nullable Object[] firstRow = plan.slots().save(execution);
+        final List<AggregateState> states = new ArrayList<>(plan.calls().size());
+        final MemoryBudget share = memory.newShare();
+
+        Group() {
+            share.reserveHashEntry(firstRow);
+            for (AggregateCall call : plan.calls())
+                states.add(new AggregateState(call, share, execution));
+        }
+
+        void add() {
+            for (AggregateState state : states) state.add();
+        }
+
+        void finish() {
+            execution.step();
+            plan.slots().load(execution, firstRow);
+            for (int i = 0; i < states.size(); i++)
+                execution.set(plan.calls().get(i).slot(), states.get(i).result());
+            share.releaseAll();
+        }
+    }
+
+    GroupTable(Aggregate plan, MemoryBudget owner, Execution execution) {
+        this.plan = plan;
+        this.owner = owner;
+        this.execution = execution;
+        memory = owner.newShare();
+    }
+
+    /// Reads all rows, and returns their groups.
+    Cursor read(Cursor rows) {
+        if (plan.keys().isEmpty()) {
+            var only = new Group();
+            groups.put(List.of(), only);
+            while (rows.next()) only.add();
+            return finish(groups);
+        }
+        while (rows.next()) add();
+        return waiting == null
+                ? finish(groups)
+                : finishWaiting(waiting.batches()).followedBy(() -> finish(groups));
+    }
+
+    private void add() {
+        List<@Nullable Object> key = currentKey();
+        if (waiting == null && memory.isFull()) {
+            waiting = new HashSorter(owner, execution);
+            ceilingBytes = memory.reservedBytes() + memory.reservedBytes() / 8;
+        }
+        if (waiting == null) {
+            groups.computeIfAbsent(key, _ -> new Group()).add();
+            return;
+        }
+        if (memory.reservedBytes() > ceilingBytes) ceilingBytes = 0;
+        Group group = ceilingBytes == 0 ? null : groups.get(key);
+        if (group != null) group.add();
+        else waiting.add(key, plan.slots().save(execution));
+    }
+
+    private List<@Nullable Object> currentKey() {
+        return Expressions.hashKey(plan.keys(), Expressions.evaluate(plan.keys(), execution));
+    }
+
+    private Cursor finishWaiting(HashSorter.Batches batches) {
+        return new Cursor() {
+            private Cursor batch = Cursor.EMPTY;
+
+            @Override
+            public boolean next() {
+                if (batch.next()) return true;
+                if (!batches.nextBatch()) return false;
+                batch = finish(readBatch(batches));
+                return batch.next();
+            }
+        };
+    }
+
+    private Map<List<@Nullable Object>, Group> readBatch(HashSorter.Batches batches) {
+        Map<List<@Nullable Object>, Group> batch = new LinkedHashMap<>();
+        Cursor rows = Cursor.over(batches::nextRow, plan.slots(), execution);
+        while (rows.next()) batch.computeIfAbsent(currentKey(), this::takeGroup).add();
+        return batch;
+    }
+
+    private Group takeGroup(List<@Nullable Object> key) {
+        return Objects.requireNonNullElseGet(groups.remove(key), Group::new);
+    }
+
+    private static Cursor finish(Map<List<@Nullable Object>, Group> complete) {
+        Iterator<Group> remaining = complete.values().iterator();
+        return () -> {
+            if (!remaining.hasNext()) return false;
+            remaining.next().finish();
+            remaining.remove();
+            return true;
+        };
+    }
+}
